@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Configs.Effects;
-using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Guard.Effects;
@@ -30,7 +28,7 @@ public static class NodeOperations
         {
             var node = await DepartingMachines.LocateAsync(readOnly, Find(readOnly, name), cancellationToken);
             var located = readOnly.For(readOnly.Desired.WithNode(node));
-            return await ProposeAsync(located, located.Desired, new([new(node)], GoesOn: false), false, cancellationToken);
+            return await LeavingProposals.ProposeAsync(located, located.Desired, new([new(node)], GoesOn: false), false, cancellationToken);
         };
 
     /// <summary>'slipway reprovision': the machine is wiped and installed again.</summary>
@@ -46,7 +44,7 @@ public static class NodeOperations
             var known = hasFingerprint ? node : await DepartingMachines.RecogniseAsync(readOnly, node, cancellationToken);
             var wanted = readOnly.Desired.WithNode(known);
             var leaving = new LeavingRun([new(known) { Returns = true }], GoesOn: true);
-            var proposal = await ProposeAsync(readOnly, wanted, leaving, switchedOff: false, cancellationToken);
+            var proposal = await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff: false, cancellationToken);
 
             // --yes approves each new plan, and somebody else may have installed the machine since the first.
             var wipes = proposal.Plan.Actions.Any(action => action.Phase == DeparturePlanner.ResetId);
@@ -115,7 +113,10 @@ public static class NodeOperations
             var edit = source.Edit(text, summary);
             var wanted = await source.Build(spec);
             var leaving = new LeavingRun([.. nodes.Select(node => new Departure(node) { IsDead = dead, IsRemoved = true })], true, edit);
-            var proposal = RemovalRecord.AddTo(await ProposeAsync(readOnly, wanted, leaving, switchedOff, cancellationToken), names);
+            var proposal = RemovalRecord.AddTo(
+                await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff, cancellationToken),
+                names
+            );
             return known.Count > 0 && edit is null
                 ? proposal with
                 {
@@ -212,8 +213,11 @@ public static class NodeOperations
             var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(text, summary));
             // A node that has moved may be the only control plane, so etcd must be queried at the new address.
             var before = hasMoved ? readOnly.For(readOnly.Desired.WithNode(node with { Address = final })) : readOnly;
-            var proposal = await ProposeDayZeroAsync(readOnly.For(wanted), leaving, switchedOff, cancellationToken)
-                ?? RemovalRecord.AddTo(await ProposeAsync(before, wanted, leaving, switchedOff, cancellationToken), [name]);
+            var proposal = await LeavingProposals.ProposeDayZeroAsync(readOnly.For(wanted), leaving, switchedOff, cancellationToken)
+                ?? RemovalRecord.AddTo(
+                    await LeavingProposals.ProposeAsync(before, wanted, leaving, switchedOff, cancellationToken),
+                    [name]
+                );
             return node.Role == NodeRole.ControlPlane && seen is { Mode: NodeMode.Maintenance, Fingerprint: { } fingerprint }
                 ? proposal with
                 {
@@ -222,86 +226,6 @@ public static class NodeOperations
                 }
                 : proposal;
         };
-
-    /// <param name="before">The cluster as its spec is now.</param>
-    /// <param name="wanted">The cluster afterwards.</param>
-    private static async Task<Proposal> ProposeAsync(
-        RunContext before,
-        DesiredState wanted,
-        LeavingRun leaving,
-        bool switchedOff,
-        CancellationToken cancellationToken
-    )
-    {
-        var skipsDrain = before.Options.Drain.Skip;
-        leaving = leaving with { Departures = [.. leaving.Departures.Select(departure => departure with { SkipsDrain = skipsDrain })] };
-        var after = before.For(wanted);
-        leaving = await leaving.FindValidatorsAsync(after, cancellationToken);
-        var plan = await leaving.PlanAsync(after, before.Desired, cancellationToken);
-        if (leaving.Departures.All(departure => departure.IsRemoved) && HasNeverRun(after))
-        {
-            return leaving.ProposeEditAlone();
-        }
-
-        var unconfirmed = plan.MustBeOff.Count > 0 && !switchedOff ? NotSwitchedOff(plan.MustBeOff) : null;
-        if (leaving.Edit is not null && FindNeededRestore(before.Desired.Spec, after, leaving.Departures[0]) is { } restore)
-        {
-            return leaving.ProposeEditThenFail(restore) with { Desired = wanted, Unconfirmed = unconfirmed };
-        }
-
-        var shown = leaving.Complete(plan.Plan);
-        var wiped = leaving
-            .Departures.Select(departure => departure.Node)
-            .Where(node => shown.Actions.Any(action => action.Phase == DeparturePlanner.ResetId && action.Target == node.Name));
-        // A machine that is wiped has another fingerprint afterwards.
-        var resets = new ResetFile(before.Folder);
-        var stale = wiped.ToDictionary(node => node.Name, node => new ResetRecord(node.MaintenanceFingerprint, null));
-        wanted = wanted with { Spec = ResetRecord.WithoutStale(wanted.Spec, stale) };
-        var refusal = DepartingMachines.FindRefusal(after, before.Desired.Spec, leaving.Departures, plan.Refusal)
-            ?? ConfigDryRun.FindUntested(shown.Actions, before.Options);
-        var limited = leaving.Limit(wanted, shown);
-        return new Proposal(shown, leaving.CreatePhases(wanted.Spec, before.Desired.Spec))
-        {
-            Desired = limited,
-            Preview =
-                leaving.Departures is [{ Returns: true } returning] && !shown.IsEmpty
-                    ? token => new ReinstallCheck(after.WithFacts(limited)).PreviewAsync(returning.Node, shown, token)
-                    : null,
-            Unchanged = refusal is null ? "Nothing is left to do." : "Nothing can be done yet.",
-            Refusal = refusal,
-            Unconfirmed = unconfirmed,
-            Begin = () => resets.Begin(wiped),
-        };
-    }
-
-    /// <summary>
-    /// Finds a replacement that has no etcd to join. A restore needs the new machine in the spec if no other control plane is left, or if
-    /// the machine occupies the node's address.
-    /// </summary>
-    private static SlipwayException? FindNeededRestore(ClusterSpec before, RunContext after, Departure departure)
-    {
-        var node = departure.Node;
-        var observed = after.Facts.Snapshot();
-        var isReplacement = departure.Returns && node.Role == NodeRole.ControlPlane && observed.Nodes[node.Name].IsBlank;
-        if (!isReplacement || observed.Cluster.Etcd is { Count: > 0 })
-        {
-            return null;
-        }
-
-        var hasSurvivor = before.ControlPlanes.Any(other => observed.Nodes.GetValueOrDefault(other.Name)?.Mode == NodeMode.Configured);
-        if (hasSurvivor && before.NodesWith(node.Address).Count == 0)
-        {
-            return null;
-        }
-
-        return new(FailureReason.Unsafe, $"{node.Name} is replaced only in the spec, because there is no etcd that its machine could join")
-        {
-            Node = node.Name,
-            Expected = "etcd with a quorum",
-            Found = observed.Cluster.Gaps.Etcd ?? "no members",
-            Step = new NodeFixes(after.Desired.Spec, node, observed).RestoreEtcd,
-        };
-    }
 
     private static async Task<ObservedState> ObserveControlPlanesAsync(
         RunContext readOnly,
@@ -313,39 +237,6 @@ public static class NodeOperations
         await NodeFacts.For(readOnly).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
         await NodeFacts.For(readOnly).ObserveEtcdAsync(nodes, cancellationToken);
         return readOnly.Facts.Snapshot();
-    }
-
-    /// <summary>No run has begun, and all control planes that were asked are blank.</summary>
-    private static bool HasNeverRun(RunContext asked) =>
-        asked.Facts.Local.Bootstrap is null && EtcdBootstrap.HasHappened(asked.Desired.Spec, asked.Facts.Snapshot()) == false;
-
-    /// <summary>Before the bootstrap there is no cluster to leave: the spec gets the other machine, and day 0 goes on as by 'up'.</summary>
-    /// <returns>Null for a cluster that has been bootstrapped, or may have been.</returns>
-    private static async Task<Proposal?> ProposeDayZeroAsync(
-        RunContext after,
-        LeavingRun leaving,
-        bool switchedOff,
-        CancellationToken cancellationToken
-    )
-    {
-        LocalFacts.For(after).Observe();
-        var up = after.Facts.Local is { IsDayZero: true } or { Bootstrap: null }
-            ? await UpOperation.Create()(after, cancellationToken)
-            : null;
-        if (up is null || !(EtcdBootstrap.IsYetToCome(after.Desired.Spec, after.Facts.Snapshot()) || HasNeverRun(after)))
-        {
-            return null;
-        }
-
-        var node = leaving.Departures[0].Node;
-        var warning =
-            $"keep the old machine of {node.Name} switched off until its disk is wiped: it has the config, and would join by that name";
-        return leaving.AddEditTo(up with { Plan = up.Plan with { Warnings = [warning, .. up.Plan.Warnings] } }) with
-        {
-            Desired = after.Desired,
-            RunRefusesItself = false,
-            Unconfirmed = node.Client.Votes() && !switchedOff ? NotSwitchedOff([node.Name]) : null,
-        };
     }
 
     /// <summary>Also what is found when everything was done already.</summary>
@@ -377,17 +268,6 @@ public static class NodeOperations
                 new NextStep("see it with", AdvisedCommand.Status).Append("; only if it shall be wiped, run the same command again")
             ),
             "the machine was not wiped"
-        );
-
-    private static SlipwayException NotSwitchedOff(IReadOnlyList<string> validators) =>
-        LeavingRun.Refuse(
-            new ChangeRefusal(
-                validators,
-                "nobody has confirmed that the old machine is switched off: its validator may still run",
-                "a machine that is switched off",
-                "no answer from it, which proves nothing",
-                NextStep.Do(new ManualStep.Retry("--switched-off"), "switch it off, then add --switched-off")
-            )
         );
 
     private static SlipwayException? FindUnconfirmed(string name, string address, string confirmation, IReadOnlyList<string> confirmed) =>
