@@ -302,14 +302,15 @@ internal sealed partial class Game
         }
     }
 
-    private void CorrectAddresses() =>
-        Edit(
-            "addresses as they are",
-            _spec with
-            {
-                Nodes = [.. _spec.Nodes.Select(node => node with { Address = MachineOf(node).Address })],
-            }
-        );
+    private void CorrectAddresses()
+    {
+        var nodes = _spec.Nodes.ConvertAll(node => node with { Address = MachineOf(node).Address });
+        // A running machine may have the address of one that is off, and such a spec would be invalid.
+        if (nodes.DistinctBy(node => node.Address).Count() == nodes.Count)
+        {
+            Edit("addresses as they are", _spec.WithAddresses(nodes));
+        }
+    }
 
     /// <summary>Runs a command with what may befall it: a colleague's older spec, a mishap after the plan, a kill.</summary>
     /// <param name="successor">The machine that the command line gives a name of the spec to.</param>

@@ -36,6 +36,9 @@ internal sealed partial class Referee(Site site, Story story)
     /// <summary>What an operator did that the daemon must keep out for.</summary>
     public SortedSet<string> Bans { get; } = [];
 
+    /// <summary>True while the command has --skip-catch-up, which allows it to stop several validators.</summary>
+    public bool SkipsCatchUp { get; set; }
+
     public SpecReferee Specs { get; private init; } = new(site, story);
 
     /// <summary>For runs beside this one's. Validators that either stops count for both.</summary>
@@ -104,7 +107,7 @@ internal sealed partial class Referee(Site site, Story story)
 
         if (wasUp && !machine.IsCaughtUp)
         {
-            if (_stopped.FirstOrDefault() is { } other)
+            if (!SkipsCatchUp && _stopped.FirstOrDefault() is { } other)
             {
                 story.Fault($"the validator of {name} is stopped, and that of {other} has not caught up since Slipway stopped it");
             }

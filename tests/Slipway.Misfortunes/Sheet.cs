@@ -156,6 +156,13 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
     /// <summary>Returns the spec with the first node as its endpoint, as 'slipway init' writes it.</summary>
     public Sheet WithFirstNodeAsEndpoint() => this with { Endpoint = Nodes[0].Address };
 
+    /// <summary>Returns the spec with corrected addresses. The endpoint follows its node, as it must not be a worker's address.</summary>
+    public Sheet WithAddresses(ImmutableList<Entry> corrected)
+    {
+        var owner = Nodes.FindIndex(node => node.Address == Endpoint);
+        return this with { Nodes = corrected, Endpoint = owner < 0 ? Endpoint : corrected[owner].Address };
+    }
+
     /// <summary>Returns the spec with the edits that Slipway made in its file.</summary>
     public Sheet WithEdits(ClusterSpec edited) =>
         this with

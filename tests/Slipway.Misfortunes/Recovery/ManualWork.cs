@@ -53,6 +53,9 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
                 machine.Boot(fromMenu: machine.Slots.Default.Flaw == Flaw.Hangs);
                 await site.Clock.PassAsync(TimeSpan.FromMinutes(1));
                 break;
+            case ManualStep.BootImage step:
+                FindMeantMachine(step.Node).BootMedium(Spec.Talos);
+                break;
             case ManualStep.EditSpec step:
                 Spec = Edit(step)!;
                 break;
@@ -192,7 +195,7 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
         {
             "name" => Replace(node with { Name = step.Value! }),
             "address" when step.Value is not null => Replace(node with { Address = step.Value }),
-            "address" when FindMachine(node.Name) is { Power: Power.On } own => Move(node, own.Address),
+            "address" when FindMachine(node.Name) is { Power: Power.On } own => Spec.WithAddresses(Move(node, own.Address).Nodes),
             "install" => Replace(node with { Install = step.Value ?? (machine.System ?? machine.Disks[0]).Serial }),
             "disks.ledger" => Replace(node with { Ledger = step.Value ?? FindDataDisk(node, machine).Serial }),
             // The operator takes the next release, which corrects the image.

@@ -175,6 +175,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
     {
         story.Step($"slipway {string.Join(' ', call.Words)}");
         referee.Begin(_work.ListMeantNodes(call.Words));
+        referee.SkipsCatchUp = call.Words.Contains("--skip-catch-up");
         referee.Droppable = call.Spec.Droppable;
         var outcome = await desk.RunAsync(call, site, referee, story);
         site.Settle();

@@ -233,6 +233,13 @@ internal sealed class Machine(Site site, int number, string address, string imag
         (Power, Active, ValidatorStarted, HasRegistered, HasLeftEtcd) = (Power.Off, null, null, false, false);
     }
 
+    /// <summary>Erases the system disk, and boots from a medium with this version of Talos.</summary>
+    public void BootMedium(string talos)
+    {
+        Slots = new($"ghcr.io/siderolabs/installer:{talos}");
+        Reset(wholeDisk: true);
+    }
+
     public void SwapDataDisk()
     {
         var slot = Disks.FindIndex(disk => disk.Volume is not null);

@@ -35,6 +35,9 @@ public sealed record CheckLine
     /// <inheritdoc cref="Verdict.Step"/>
     internal NextStep? Step { get; init; }
 
+    /// <summary>The fix as a step, even if it is only text.</summary>
+    internal NextStep? FixAsStep => Fix is null ? null : Step ?? Fix;
+
     /// <summary>A finding of the verdict tells its cause, so a person need not read this line.</summary>
     internal bool IsExplained { get; init; }
 

@@ -16,6 +16,9 @@ internal abstract record ManualStep
     /// <summary>Check the machine's console, and start the machine if it is off.</summary>
     public sealed record PowerOn(string Node) : ManualStep;
 
+    /// <summary>Boot the node's blank machine from an image of the spec's Talos version.</summary>
+    public sealed record BootImage(string Node) : ManualStep;
+
     /// <summary>Set a key of the spec.</summary>
     /// <param name="Node">The node whose entry has the key; null for a key of the cluster.</param>
     /// <param name="Key">The path of the key, such as <c>talos.version</c> or <c>disks.ledger</c>.</param>

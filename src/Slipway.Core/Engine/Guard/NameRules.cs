@@ -97,13 +97,7 @@ internal static class NameRules
             return null;
         }
 
-        var step =
-            known.Address == address
-                ? new NextStep("install it with", AdvisedCommand.Up).Append($", or after a wipe with 'slipway reprovision {known.Name}'")
-                : new NextStep(
-                    $"to install it as {known.Name} at this address, run",
-                    AdvisedCommand.ReplaceNode(known.Name, address, false, false)
-                );
+        var step = SuggestForKnownMachine(spec, known, address);
         return new(
             [],
             $"the machine at {address} is {known.Name} in the spec",
@@ -163,4 +157,21 @@ internal static class NameRules
     /// <summary>Boards without a UUID report only zeros or only Fs (SMBIOS, 7.2.1).</summary>
     public static string? FindUuid(string? uuid) =>
         uuid is not null && uuid.Trim('0', '-').Length > 0 && uuid.Trim('f', 'F', '-').Length > 0 ? uuid : null;
+
+    private static NextStep SuggestForKnownMachine(ClusterSpec spec, NodeSpec known, string address)
+    {
+        if (known.Address == address)
+        {
+            return new NextStep("install it with", AdvisedCommand.Up).Append($", or after a wipe with 'slipway reprovision {known.Name}'");
+        }
+
+        if (spec.Nodes.FirstOrDefault(node => node.Address == address) is { } other)
+        {
+            var edit = new ManualStep.EditSpec(known.Name, "address", Value: null);
+            return NextStep.Do(edit, $"correct the addresses of {known.Name} and {other.Name} in the spec");
+        }
+
+        var replace = AdvisedCommand.ReplaceNode(known.Name, address, switchedOff: false, needsFingerprint: false);
+        return new($"to install it as {known.Name} at this address, run", replace);
+    }
 }

@@ -140,7 +140,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             edit += $"; set endpoint to {endpoint}";
         }
 
-        return NextStep.Do(new ManualStep.SwapAddresses(Node.Name, other.Name, endpoint), $"{edit}, then run", AdvisedCommand.Up);
+        var next = Observed.Cluster.ApiReady ? AdvisedCommand.Up : AdvisedCommand.Status;
+        return NextStep.Do(new ManualStep.SwapAddresses(Node.Name, other.Name, endpoint), $"{edit}, then run", next);
     }
 
     private NextStep Replace(string condition, string? address) =>

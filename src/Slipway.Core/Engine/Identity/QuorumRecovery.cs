@@ -1,3 +1,4 @@
+using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
 using Slipway.Core.Secrets;
@@ -23,7 +24,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     public bool IsRestorePending => observed.Local.Restore?.AwaitsStart(Survivors.Select(node => node.Name)) == true;
 
     /// <summary>Returns the options: starting the control planes that are off, or a restore.</summary>
-    public NextStep Suggest() => SuggestSecrets() ?? OfferPowerOn(SuggestRestore());
+    public NextStep Suggest() => SuggestSecrets() ?? SuggestAddresses() ?? OfferPowerOn(SuggestRestore());
 
     /// <summary>Returns null unless the secrets are missing or wrong. Running nodes then look unreachable.</summary>
     public NextStep? SuggestSecrets()
@@ -58,9 +59,9 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     /// <summary>Returns the restore that fits the machines that are left, or a wait while etcd may recover by itself.</summary>
     public NextStep SuggestRestore()
     {
-        if (SuggestSecrets() is { } secrets)
+        if ((SuggestSecrets() ?? SuggestAddresses()) is { } prerequisite)
         {
-            return secrets;
+            return prerequisite;
         }
 
         if (MayHaveSlowQuorum())
@@ -90,7 +91,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         }
 
         var blank = spec.ControlPlanes.Where(node => FindMachine(node)?.IsBlank == true).ToList();
-        if (blank.Find(node => NodeCondition.FindForeignMark(spec, node, FindMachine(node)!, observed.Cluster) is null) is { } own)
+        if (blank.Find(HasOwnMachine) is { } own)
         {
             return RestoreSnapshot(NodeFixes.WithFingerprint, own.Name);
         }
@@ -117,6 +118,21 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         var names = string.Join(", ", nodes.Select(node => node.Name));
         var powerOn = NextStep.Do(new ManualStep.PowerOn(nodes[0].Name), $"check the console, the power and the network of {names}");
         return powerOn.Or(otherwise, $"; if {names} {(nodes.Count == 1 ? "is" : "are")} gone for good, ");
+    }
+
+    /// <summary>Returns null unless running nodes have swapped addresses, which would stop a restore.</summary>
+    private NextStep? SuggestAddresses()
+    {
+        var running = spec.Nodes.Where(node => FindMachine(node)?.Mode == NodeMode.Configured);
+        return NodeCondition.DecideAll(spec, running, observed).FirstOrDefault(node => node.State == NodeState.Moved)?.Advice?.Step;
+    }
+
+    /// <summary>Without Kubernetes and without an identity in the spec, only the install disk shows that a machine was replaced.</summary>
+    private bool HasOwnMachine(NodeSpec node)
+    {
+        var machine = FindMachine(node)!;
+        var lacksDisk = node.Identity.IsEmpty && machine.Disks.Count > 0 && InstallDisk.Find(node.Install, machine.Disks) is null;
+        return !lacksDisk && NodeCondition.FindForeignMark(spec, node, machine, observed.Cluster) is null;
     }
 
     private NextStep RestoreFromSurvivors()

@@ -68,7 +68,7 @@ internal static partial class DiskChecks
                 ", ",
                 subject.Seen.Disks.Select(disk => $"{NameLike(install, disk)} (serial {disk.Serial ?? "none"}, {Gigabytes(disk.Size)})")
             );
-            return Fail(wanted, disks, "set one of these disks in the spec");
+            return Fail(wanted, disks, fix: null) with { Step = SetInstallDisk(subject, "set one of these disks in the spec") };
         }
 
         if (subject.Stage == CheckStages.BlankMachine)
@@ -91,12 +91,15 @@ internal static partial class DiskChecks
 
         var system = subject.Seen.Disks.FirstOrDefault(other => other.IsSystemDisk);
         var found = system is null ? "no system disk" : $"{system.Device} (serial {system.Serial ?? "none"})";
-        var step = NextStep.Do(
-            new ManualStep.EditSpec(subject.Node.Name, "install", Value: null),
+        var step = SetInstallDisk(
+            subject,
             "Talos is installed on another disk: correct the spec. An ISO halts while a disk has Talos: to move it, erase that disk first"
         );
         return Fail(expected, found, fix: null) with { Step = step };
     }
+
+    private static NextStep SetInstallDisk(NodeSubject subject, string text) =>
+        NextStep.Do(new ManualStep.EditSpec(subject.Node.Name, "install", Value: null), text);
 
     private static IEnumerable<Verdict> JudgeArrays(NodeSubject subject) =>
         ArrayRules.Find(subject.Node, subject.Seen) is { } refusal ? [Fail(refusal.Expected, refusal.Found, refusal.Hint)] : [];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Identity;
 using Slipway.Core.Installers;
@@ -170,7 +171,15 @@ internal static class TalosChecks
                     ? $"the machine was wiped and keeps its Talos: set this node's talos.version and installer to {version} "
                         + $"until it has joined, or {BootFromImage(subject, wanted.Line)}"
                 : $"{BootFromImage(subject, "the spec's version")}, or give this node 'talos: {{version: {version}}}' under nodes";
-            return blank && version < wanted ? Fail(wanted.Line, version.ToString(), fix) : Warn(wanted.Line, version.ToString(), fix);
+            if (blank && version < wanted)
+            {
+                return Fail(wanted.Line, version.ToString(), fix: null) with
+                {
+                    Step = NextStep.Do(new ManualStep.BootImage(subject.Node.Name), fix),
+                };
+            }
+
+            return Warn(wanted.Line, version.ToString(), fix);
         }
 
         // A run installs the version of the spec; only a node that is looked at for its own sake is late with it.

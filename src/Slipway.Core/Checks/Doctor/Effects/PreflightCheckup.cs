@@ -60,7 +60,7 @@ internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, 
                 Node = first.Node,
                 Expected = first.Line.Expected,
                 Found = first.Line.Got,
-                Hint = first.Line.Fix,
+                Step = first.Line.FixAsStep,
             };
         }
     }
