@@ -83,6 +83,12 @@ internal sealed record UpgradeMark
         };
     }
 
+    /// <summary>
+    /// True for an unfinished upgrade that began on the system which the other one installed. It is the newer mark even if its revision is
+    /// lower, because an etcd restore sets the Node's revision back.
+    /// </summary>
+    public bool Follows(UpgradeMark other) => New is null && other.New == Former && other.Image != Image;
+
     /// <summary>The entry counts last, because Talos guesses it after a kexec. Up to 1.11 a version has one name for all.</summary>
     private UpgradeProgress? TellApart(BootedSystem running)
     {
@@ -174,14 +180,20 @@ internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, N
     private List<string> LostExtensions => [.. Mark.Extensions.Except(Seen.Boot!.Extensions.Select(extension => extension.Name))];
 
     /// <summary>Null when neither the Node nor the state folder has a mark that fits the machine.</summary>
-    public static LastUpgrade? Find(NodeObservation? seen, LocalObservation local) =>
-        seen is null
-            ? null
-            : (
-                from mark in local.FindMarks(seen)
-                let progress = mark.FindProgress(seen)
-                where progress is not null
-                orderby progress == UpgradeProgress.AwaitsReboot descending, mark.Revision descending
-                select new LastUpgrade(mark, progress.Value, seen)
-            ).FirstOrDefault();
+    public static LastUpgrade? Find(NodeObservation? seen, LocalObservation local)
+    {
+        if (seen is null)
+        {
+            return null;
+        }
+
+        var marks = local.FindMarks(seen).ToList();
+        var newestFirst =
+            from mark in marks
+            let progress = mark.FindProgress(seen)
+            where progress is not null
+            orderby progress == UpgradeProgress.AwaitsReboot descending, marks.Exists(mark.Follows) descending, mark.Revision descending
+            select new LastUpgrade(mark, progress.Value, seen);
+        return newestFirst.FirstOrDefault();
+    }
 }

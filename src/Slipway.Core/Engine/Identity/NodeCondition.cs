@@ -65,6 +65,9 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     /// </summary>
     public bool CanBeSpared { get; private init; }
 
+    /// <summary>For <see cref="NodeState.Stranger"/>: the other node of the spec that runs at this node's address, if any.</summary>
+    public string? Occupant { get; private init; }
+
     private bool IsInstallable { get; init; }
 
     /// <summary>The conditions of all nodes that were asked, in the order of the spec.</summary>
@@ -87,6 +90,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         }
 
         var fixes = new NodeFixes(spec, node, observed);
+        var occupant = spec.Nodes.FirstOrDefault(known => known.Name != node.Name && known.Name == machine?.Hostname);
         var condition = machine switch
         {
             null => Create(node, NodeState.Unknown, $"{node.Name} was not asked", NextStep.Run(AdvisedCommand.Status)),
@@ -103,6 +107,10 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                     { IsBlank: true } => fixes.AcceptStranger,
                     _ when HasOnlyOtherRole(node, machine) => fixes.KeepRole,
                     _ when machine.Hostname == node.Name && HasSuccessor(node, observed.Cluster) => fixes.AcceptSuccessor(node.Address),
+                    _ when occupant is not null => fixes.CorrectEntry.Or(
+                        fixes.SwapAddresses(occupant),
+                        $"; if {occupant.Name} stays there, "
+                    ),
                     _ => fixes.CorrectEntry,
                 }
             ),
@@ -124,6 +132,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var hasQuorum = observed.Cluster.Etcd is { Count: > 0 };
         return condition with
         {
+            Occupant = condition.State == NodeState.Stranger ? occupant?.Name : null,
             IsSilent = machine is { IsSilent: true },
             CanBeSpared = condition.IsMissing && machine?.Mode != NodeMode.Configured && (node.Role == NodeRole.Worker || hasQuorum),
         };

@@ -129,7 +129,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     /// <summary>Asks the operator to bring the node's machine back, in the given words.</summary>
     public NextStep PowerOn(string text) => NextStep.Do(new ManualStep.PowerOn(Node.Name), text);
 
-    private NextStep SwapAddresses(NodeSpec other)
+    /// <summary>Returns the edit that exchanges the addresses of two nodes, which keeps the spec valid.</summary>
+    public NextStep SwapAddresses(NodeSpec other)
     {
         var edit = $"set the address of {Node.Name} in the spec to {other.Address}, and that of {other.Name} to {Node.Address}";
         string? endpoint = null;
