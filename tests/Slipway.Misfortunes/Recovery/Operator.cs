@@ -66,7 +66,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         }
 
         var findings = status.Findings;
-        // Nothing can prevent this on the only survivor, so a report is all that the test demands.
+        // Slipway cannot prevent an overwritten restore if only one node survived, so the test demands only a report.
         site.WasRestoreOverwritten &= findings.All(finding => finding.Kind != FindingKind.Etcd);
         if (findings.Count == 0)
         {

@@ -28,12 +28,14 @@ public abstract class MisfortunesTests
 [Trait("Runs", "idly")]
 public sealed class OperationMisfortunesTests : MisfortunesTests
 {
-    /// <summary>
-    /// The seeds after the first 50 play the operations that succeed in none of those. A longer sweep names such a seed for each operation.
-    /// </summary>
+    /// <summary>These play the operations that succeed in none of the first 50. A longer sweep names a seed for each.</summary>
+    private const string RareOperations = "65 85 137 198";
+
+    private const string FailedBefore = "64 69 71 77 78 79 183 214 222 247 261 290 314 330 341 394 403 465 466";
+
     [Fact]
-    public Task Nothing_is_hit_that_the_plan_did_not_name_and_each_operation_does_its_work() =>
-        PlayAsync("--seeds 50 --and 65 87 151", "53 seeds, 0 failed");
+    public Task Nothing_is_hit_that_the_plan_did_not_name_and_the_advice_leads_back_to_a_healthy_cluster() =>
+        PlayAsync($"--seeds 50 --and {RareOperations} {FailedBefore}", "73 seeds, 0 failed");
 
     /// <summary>Somebody edits one node while the daemon reboots another.</summary>
     [Fact]
