@@ -58,8 +58,9 @@ public sealed class InitValidatorTests : IDisposable
 
     [Fact]
     [Trait("Needs", "git")]
-    public async Task Git_takes_no_keypair_beside_the_spec_and_one_that_it_tracks_is_named()
+    public async Task Git_ignores_the_identity_beside_the_spec_and_other_keypairs_are_reported()
     {
+        await File.WriteAllTextAsync(_folder.At("identity.json"), Keypairs.Generate().Json.Reveal(), Cancel);
         await File.WriteAllTextAsync(_folder.At("new.json"), Keypairs.Generate().Json.Reveal(), Cancel);
         await File.WriteAllTextAsync(_folder.At("old.json"), Keypairs.Generate().Json.Reveal(), Cancel);
         await File.WriteAllTextAsync(_folder.At("list.json"), "[1]", Cancel);
@@ -68,9 +69,10 @@ public sealed class InitValidatorTests : IDisposable
 
         var draft = await InitAsync(1, Whole);
 
-        Assert.Equal("list.json", (await GitAsync("ls-files", "--others", "--exclude-standard", "*.json")).Trim());
+        Assert.Equal("list.json\nnew.json", (await GitAsync("ls-files", "--others", "--exclude-standard", "*.json")).Trim());
         Assert.Matches("old.json: warning: git tracks", draft.Error);
-        Assert.DoesNotMatch("new.json: warning", draft.Error);
+        Assert.Matches("new.json: warning", draft.Error);
+        Assert.DoesNotMatch("(identity|list).json: warning", draft.Error);
 
         Task<string> GitAsync(params string[] args) => OtherProgram.RunAsync("git", ["-C", _folder.Path, .. args]);
     }
