@@ -30,13 +30,14 @@ public sealed record CheckLine
     public required string Why { get; init; }
 
     /// <summary>Suggested fix; null when nothing is to be done.</summary>
-    public string? Fix { get; init; }
+    public string? Fix
+    {
+        get => Step?.ToString();
+        init => Step = NextStep.FromText(value);
+    }
 
     /// <inheritdoc cref="Verdict.Step"/>
     internal NextStep? Step { get; init; }
-
-    /// <summary>The fix as a step, even if it is only text.</summary>
-    internal NextStep? FixAsStep => Fix is null ? null : Step ?? Fix;
 
     /// <summary>A finding of the verdict tells its cause, so a person need not read this line.</summary>
     internal bool IsExplained { get; init; }
@@ -68,7 +69,6 @@ public sealed record CheckLine
             Got = wasSeen ? verdict.Reason : null,
             Reason = wasSeen ? null : verdict.Reason,
             Why = why,
-            Fix = verdict.Fix,
             Step = verdict.Step,
         };
     }

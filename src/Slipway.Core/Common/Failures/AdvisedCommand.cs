@@ -24,8 +24,6 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand Resume { get; } = new("resume");
 
-    public static AdvisedCommand EtcdStatus { get; } = new("etcd status");
-
     public static AdvisedCommand FilterStatus { get; } = new("xdp status");
 
     /// <summary>As a shell takes them. Names of nodes and validators need no quotes.</summary>

@@ -29,6 +29,8 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
 
     public static implicit operator NextStep(string text) => new(text);
 
+    public static NextStep? FromText(string? text) => text is null ? null : new NextStep(text);
+
     public static NextStep Run(AdvisedCommand command) => new("run", command);
 
     public static NextStep SeeWhy(AdvisedCommand command) => new("see why with", command);
@@ -52,6 +54,9 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
         var choice = hasCommand ? new NextStep($"{this}{separator}{other}") : new NextStep($"{this}{separator}{other.Text}", other.Command);
         return choice with { First = this, Second = other };
     }
+
+    /// <summary>Returns null if the step is only text, for a caller that prints that text elsewhere.</summary>
+    public NextStep? UnlessOnlyText() => Options.Count > 0 ? this : null;
 
     public override string ToString() => Command is null ? Text : $"{Text} '{Command}'";
 }

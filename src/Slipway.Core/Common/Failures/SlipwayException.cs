@@ -25,7 +25,7 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
     public string? Hint
     {
         get => Step?.ToString();
-        init => Step = value is null ? null : new NextStep(value);
+        init => Step = NextStep.FromText(value);
     }
 
     /// <summary>The <see cref="Hint"/> as a value. It has no options if the hint is only text.</summary>

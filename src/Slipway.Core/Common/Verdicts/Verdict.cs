@@ -34,11 +34,11 @@ public readonly record struct Verdict(ConditionState State, string? Reason, stri
     /// <summary>Suggested fix; null when nothing is to be done.</summary>
     internal string? Fix
     {
-        get => field ?? Step?.ToString();
-        init;
+        get => Step?.ToString();
+        init => Step = NextStep.FromText(value);
     }
 
-    /// <summary>The <see cref="Fix"/> as a value; null if the fix is only text.</summary>
+    /// <summary>The <see cref="Fix"/> as a value. It has no options if the fix is only text.</summary>
     internal NextStep? Step { get; init; }
 
     /// <summary>The item judged: a link, a sysctl, a service; null when there is only one.</summary>
@@ -81,6 +81,9 @@ public readonly record struct Verdict(ConditionState State, string? Reason, stri
 
     internal static Verdict Fail(string expected, string found, string? fix, string? subject = null) =>
         PassIf(false, expected, found, fix, subject);
+
+    internal static Verdict FailWithStep(string expected, string found, NextStep step) =>
+        new(Outcome.Failed, found) { Expected = expected, Step = step };
 
     internal static Verdict PassIf(bool good, string found, string fix) => good ? Pass(found) : Fail(found, fix);
 

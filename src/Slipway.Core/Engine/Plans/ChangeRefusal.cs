@@ -15,8 +15,14 @@ public sealed record ChangeRefusal(IReadOnlyList<string> Nodes, string Message, 
     internal ChangeRefusal(IReadOnlyList<string> nodes, string message, string expected, string found, NextStep step)
         : this(nodes, message, expected, found, step.ToString()) => Step = step;
 
-    /// <summary>The <see cref="Hint"/> as a value; null if the hint is only text.</summary>
-    internal NextStep? Step { get; }
+    public string Hint
+    {
+        get => Step.ToString();
+        init => Step = value;
+    }
+
+    /// <summary>The <see cref="Hint"/> as a value. It has no options if the hint is only text.</summary>
+    internal NextStep Step { get; private init; } = Hint;
 
     /// <summary>It is about a setting that all nodes share, so no other node may get the refused value either.</summary>
     internal bool IsOfCluster { get; init; }

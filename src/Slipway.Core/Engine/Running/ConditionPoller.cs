@@ -126,7 +126,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
             Node = condition.Node ?? verdict.Node,
             Expected = condition.Description,
             Found = verdict.Reason,
-            Step = verdict.Step ?? verdict.Fix ?? SuggestStep(reason),
+            Step = verdict.Step ?? SuggestStep(reason),
         };
 
     private static NextStep SuggestStep(FailureReason reason) =>

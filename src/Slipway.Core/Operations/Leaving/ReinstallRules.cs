@@ -112,7 +112,7 @@ internal static class ReinstallRules
                 $"once wiped, the machine could not be installed: {line.Name}: expected {line.Expected}, found {line.Got}",
                 line.Expected ?? "",
                 line.Got ?? "",
-                check.Evaluate(now).FirstOrDefault(other => other.Name == line.Name)?.FixAsStep ?? line.FixAsStep ?? ""
+                check.Evaluate(now).FirstOrDefault(other => other.Name == line.Name)?.Step ?? line.Step ?? ""
             );
     }
 }

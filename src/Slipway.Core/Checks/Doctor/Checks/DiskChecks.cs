@@ -68,7 +68,7 @@ internal static partial class DiskChecks
                 ", ",
                 subject.Seen.Disks.Select(disk => $"{NameLike(install, disk)} (serial {disk.Serial ?? "none"}, {Gigabytes(disk.Size)})")
             );
-            return Fail(wanted, disks, fix: null) with { Step = SetInstallDisk(subject, "set one of these disks in the spec") };
+            return FailWithStep(wanted, disks, SetInstallDisk(subject, "set one of these disks in the spec"));
         }
 
         if (subject.Stage == CheckStages.BlankMachine)
@@ -95,7 +95,7 @@ internal static partial class DiskChecks
             subject,
             "Talos is installed on another disk: correct the spec. An ISO halts while a disk has Talos: to move it, erase that disk first"
         );
-        return Fail(expected, found, fix: null) with { Step = step };
+        return FailWithStep(expected, found, step);
     }
 
     private static NextStep SetInstallDisk(NodeSubject subject, string text) =>

@@ -173,10 +173,7 @@ internal static class TalosChecks
                 : $"{BootFromImage(subject, "the spec's version")}, or give this node 'talos: {{version: {version}}}' under nodes";
             if (blank && version < wanted)
             {
-                return Fail(wanted.Line, version.ToString(), fix: null) with
-                {
-                    Step = NextStep.Do(new ManualStep.BootImage(subject.Node.Name), fix),
-                };
+                return FailWithStep(wanted.Line, version.ToString(), NextStep.Do(new ManualStep.BootImage(subject.Node.Name), fix));
             }
 
             return Warn(wanted.Line, version.ToString(), fix);

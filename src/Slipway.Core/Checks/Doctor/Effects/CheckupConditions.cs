@@ -79,7 +79,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
             isSettled && failed.TrueForAll(pair => pair.Line.Check != NodeExaminer.SilentCheck)
                 ? Verdict.Failed(text, failed[0].Node, FailureReason.Unfit)
                 : Verdict.Waiting(text, failed[0].Node);
-        return verdict with { Step = failed[0].Line.Step };
+        return verdict with { Step = failed[0].Line.Step?.UnlessOnlyText() };
     }
 
     private static List<(string Node, CheckLine Line)> Lines(IEnumerable<NodeCheckup> checkups, CheckOutcome outcome) =>

@@ -72,7 +72,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             {
                 Step = verdict.Step,
             },
-            { } verdict => Verdict.Waiting($"{verdict.Reason}; {verdict.Fix}") with { Step = verdict.Step },
+            { } verdict => Verdict.Waiting($"{verdict.Reason}; {verdict.Fix}") with { Step = verdict.Step?.UnlessOnlyText() },
         };
     }
 
@@ -93,17 +93,14 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
         {
             // A load balancer may drop packets until it has a backend.
             return observed.Cluster.ApiReady || (silence.Kind == SilenceKind.Vacant && free.IsOnLink)
-                ? Verdict.Fail(expected, free.Cause, fix: null) with
-                {
-                    Step = free.SuggestFix(desired.Spec, observed),
-                }
+                ? Verdict.FailWithStep(expected, free.Cause, free.SuggestFix(desired.Spec, observed))
                 : Verdict.Warn(expected, free.Cause, free.Fix);
         }
 
         var owners = NodeCondition.DecideAll(desired.Spec, desired.Spec.ControlPlanes.Where(IsEndpoint), observed);
         if (observed.Cluster.ApiReady && owners.FirstOrDefault(owner => owner.IsAway) is { } missing)
         {
-            return Verdict.Fail(expected, missing.Problem!, missing.Fix);
+            return Verdict.FailWithStep(expected, missing.Problem!, missing.Advice!.Step);
         }
 
         return observed.Cluster.ApiReady

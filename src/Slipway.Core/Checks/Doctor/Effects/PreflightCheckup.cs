@@ -60,7 +60,7 @@ internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, 
                 Node = first.Node,
                 Expected = first.Line.Expected,
                 Found = first.Line.Got,
-                Step = first.Line.FixAsStep,
+                Step = first.Line.Step,
             };
         }
     }

@@ -94,7 +94,7 @@ internal sealed class HarmfulChangesCheck(
         }
 
         var first = refusals[0];
-        var steps = refusals.DistinctBy(refusal => refusal.Hint).Take(MostHints).Select(refusal => refusal.Step ?? refusal.Hint);
+        var steps = refusals.DistinctBy(refusal => refusal.Hint).Take(MostHints).Select(refusal => refusal.Step);
         throw new SlipwayException(FailureReason.Unsafe, string.Join("; ", refusals))
         {
             Node = first.Nodes.Count > 0 ? first.Nodes[0] : null,

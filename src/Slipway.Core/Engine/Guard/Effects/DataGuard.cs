@@ -57,7 +57,7 @@ internal sealed class DataGuard(
             Node = refusal.Nodes.Count > 0 ? refusal.Nodes[0] : null,
             Expected = refusal.Expected,
             Found = refusal.Found,
-            Step = (refusal.Step ?? refusal.Hint).Append($"; {state}"),
+            Step = refusal.Step.Append($"; {state}"),
         };
 
     /// <inheritdoc cref="Refuse"/>

@@ -63,7 +63,7 @@ public static class ClusterExaminer
         where line.Outcome == CheckOutcome.Fail
         select new UnmetVerification(PhaseIds.Verify, $"{line.Name} on {node.Node}: {line.Expected}", node.Node, line.Got ?? "")
         {
-            Step = line.Step,
+            Step = line.Step?.UnlessOnlyText(),
         };
 
     private static bool IsAboutCondition(CheckLine line) =>

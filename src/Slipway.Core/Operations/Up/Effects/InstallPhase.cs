@@ -132,7 +132,7 @@ internal sealed class InstallPhase(
                 Node = refusal.Nodes[0],
                 Expected = Booted,
                 Found = refusal.Found,
-                Hint = refusal.Hint,
+                Step = refusal.Step,
             };
         }
     }

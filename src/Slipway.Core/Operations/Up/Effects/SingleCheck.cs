@@ -49,7 +49,7 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
                 : new UnmetVerification(phase, condition.Description, condition.Node ?? verdict.Node, verdict.Reason ?? "not true")
                 {
                     IsUnknown = verdict.Cause == FailureReason.TimedOut,
-                    Step = verdict.Step,
+                    Step = verdict.Step?.UnlessOnlyText(),
                 };
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)

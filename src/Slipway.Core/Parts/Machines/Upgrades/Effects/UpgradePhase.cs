@@ -43,7 +43,7 @@ internal sealed class UpgradePhase(
                 Node = node.Name,
                 Expected = refusal.Expected,
                 Found = refusal.Found,
-                Step = (refusal.Step ?? refusal.Hint).Append("; no node was upgraded"),
+                Step = refusal.Step.Append("; no node was upgraded"),
             };
         }
 

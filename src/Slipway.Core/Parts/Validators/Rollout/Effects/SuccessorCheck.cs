@@ -203,7 +203,7 @@ internal sealed class SuccessorCheck(
 
         if (await holders.FindUnnamedHolderAsync(set, isWiped: false, cancellationToken) is { } unnamed)
         {
-            return (Refuse(node, unnamed.Message, unnamed.Found, unnamed.Step ?? unnamed.Hint), set, null);
+            return (Refuse(node, unnamed.Message, unnamed.Found, unnamed.Step), set, null);
         }
 
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
