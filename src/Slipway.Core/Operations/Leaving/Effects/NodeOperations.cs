@@ -71,7 +71,7 @@ public static class NodeOperations
             {
                 if (await LeavingRun.FindNodeAsync(readOnly, name, cancellationToken) is not { } found)
                 {
-                    return await RemovalRecord.ProposeRestAsync(readOnly, "node remove", names, cancellationToken)
+                    return await DepartureRecord.ProposeRestAsync(readOnly, "node remove", names, cancellationToken)
                         ?? throw Bad(
                             "NAME",
                             $"{name} is neither in the spec nor in the cluster",
@@ -113,7 +113,7 @@ public static class NodeOperations
             var edit = source.Edit(text, summary);
             var wanted = await source.Build(spec);
             var leaving = new LeavingRun([.. nodes.Select(node => new Departure(node) { IsDead = dead, IsRemoved = true })], true, edit);
-            var proposal = RemovalRecord.AddTo(
+            var proposal = DepartureRecord.AddTo(
                 await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff, cancellationToken),
                 names
             );
@@ -144,7 +144,7 @@ public static class NodeOperations
             var seen = await ObserveSuccessorAsync(readOnly.Ports.Fleet, node, old, at, cancellationToken);
             // A blank machine at the node's lease takes over the node's address.
             var final = at == node.MaintenanceAddress && seen.Mode != NodeMode.Configured ? node.Address : at;
-            var resumed = RemovalRecord.ListUnfinishedTargets(readOnly, name);
+            var resumed = DepartureRecord.ListUnfinishedTargets(readOnly, name);
             if (
                 old.Mode == NodeMode.Configured
                 && NodeIdentityCheck.Mismatches(node, old).Count == 0
@@ -153,7 +153,7 @@ public static class NodeOperations
             {
                 var rest =
                     resumed.Count > 0 && final == node.Address
-                        ? await RemovalRecord.ProposeRestAsync(readOnly, "node replace", [name], cancellationToken)
+                        ? await DepartureRecord.ProposeRestAsync(readOnly, "node replace", [name], cancellationToken)
                         : null;
                 return rest ?? KeepLiving(node, final);
             }
@@ -214,7 +214,7 @@ public static class NodeOperations
             // A node that has moved may be the only control plane, so etcd must be queried at the new address.
             var before = hasMoved ? readOnly.For(readOnly.Desired.WithNode(node with { Address = final })) : readOnly;
             var proposal = await LeavingProposals.ProposeDayZeroAsync(readOnly.For(wanted), leaving, switchedOff, cancellationToken)
-                ?? RemovalRecord.AddTo(
+                ?? DepartureRecord.AddTo(
                     await LeavingProposals.ProposeAsync(before, wanted, leaving, switchedOff, cancellationToken),
                     [name]
                 );

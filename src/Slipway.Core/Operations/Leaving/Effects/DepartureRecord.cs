@@ -12,7 +12,7 @@ namespace Slipway.Core.Leaving.Effects;
 /// Keeps the steps of a 'node remove' or 'node replace' in its run's folder. The same command can then finish them when neither the spec
 /// nor the cluster has the old machines any more.
 /// </summary>
-internal static class RemovalRecord
+internal static class DepartureRecord
 {
     private const string FileName = "removal.txt";
 
