@@ -20,7 +20,7 @@ namespace Slipway.Misfortunes.Simulation;
 
 /// <summary>The Kubernetes API and helm. Both answer only while etcd has a quorum.</summary>
 /// <param name="killed">A process that was killed sends nothing.</param>
-internal sealed class KubernetesPort(Site site, Referee referee, CancellationToken killed) : IClusterConnector, ICluster, IUrgentPods, IHelm
+internal sealed partial class KubernetesPort(Site site, Referee referee, CancellationToken killed) : IClusterConnector, ICluster, IUrgentPods
 {
     /// <summary>The exit code of the program <c>timeout</c>.</summary>
     private const int TimedOut = 124;
@@ -362,40 +362,6 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
     public Task<string> LogAsync(ClusterPod pod, string container, int lines, CancellationToken cancellationToken) => Task.FromResult("");
 
-    public Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken) =>
-        AskAsync(() => Data.Releases.LastOrDefault(), cancellationToken);
-
-    public Task<string> VersionAsync(CancellationToken cancellationToken) => Task.FromResult("v4.1.4");
-
-    public Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task UpgradeAsync(HelmTarget target, HelmUpgrade upgrade, CancellationToken cancellationToken) =>
-        DeployAsync(
-            () =>
-                new(
-                    target.Release,
-                    target.Namespace,
-                    0,
-                    "deployed",
-                    $"cilium-{upgrade.ChartVersion}",
-                    YamlValues.ReadAll("values", upgrade.Values.Reveal(), [])[0]
-                ),
-            cancellationToken
-        );
-
-    public Task RollbackAsync(HelmTarget target, int revision, CancellationToken cancellationToken) =>
-        DeployAsync(
-            () => Data.Releases.ElementAtOrDefault(revision - 1) ?? throw new SlipwayException(FailureReason.Helm, "no such revision"),
-            cancellationToken
-        );
-
-    // No move leads here. A command that does ends as a defect, which fails its seed.
-
-    public Task<string> RenderAsync(HelmRendering rendering, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-    public Task ClearPendingAsync(HelmTarget target, ReleaseObservation pending, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
     private string? FindNotReadyReason()
     {
         if (IsAway)
@@ -508,12 +474,6 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
         Data = Data with { Nodes = Data.Nodes.SetItem(name, node with { IsCordoned = isCordoned, IsCordonedBySlipway = isCordoned }) };
         return true;
     }
-
-    private Task<KubernetesData> DeployAsync(Func<ReleaseObservation> release, CancellationToken cancellationToken) =>
-        AskAsync(
-            () => Data = Data with { Releases = Data.Releases.Add(release() with { Revision = Data.Releases.Count + 1 }) },
-            cancellationToken
-        );
 
     private Task<IReadOnlyList<T>> ListAsync<T>(Func<IEnumerable<T>> list, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyList<T>>(() => [.. list()], cancellationToken);
