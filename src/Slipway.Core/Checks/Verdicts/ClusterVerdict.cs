@@ -65,7 +65,7 @@ internal sealed class ClusterVerdict
         LacksControlPlanes =
             facts.IsApiSilent && _away.Exists(IsControlPlane) && 2 * _away.Count(IsControlPlane) >= facts.Nodes.Count(IsControlPlane);
 
-        var reports = facts.Reports.Where(report => !IsUnasked(report) && !IsOfOtherNode(report)).ToList();
+        var reports = facts.Reports.Where(report => !IsUnasked(report)).ToList();
         Validators = ValidatorCondition.DecideAll(facts.Validators, reports, facts.Nodes);
         var others = FindOtherValidators(reports).ToList();
         _explainedReports = [.. Validators.SelectMany(validator => validator.Explained), .. others.SelectMany(other => other.Nodes)];
@@ -92,6 +92,8 @@ internal sealed class ClusterVerdict
     /// <summary>So many control planes are away that etcd and Kubernetes cannot answer.</summary>
     public bool LacksControlPlanes { get; }
 
+    private IEnumerable<UnmetVerification> UnexplainedProblems => _facts.Pending.Problems.Where(problem => !ExplainsNode(problem.Node));
+
     public static ClusterVerdict Decide(VerdictFacts facts) => new(facts);
 
     /// <summary>Tells whether a finding says what has become of the node, so that its errors would only repeat that.</summary>
@@ -111,12 +113,6 @@ internal sealed class ClusterVerdict
     /// <summary>Validators are asked through Kubernetes, and one without a pod of Slipway's through Cilium's agent.</summary>
     private bool IsUnasked(ValidatorReport report) =>
         _facts.IsApiSilent || (_facts.MissingNetwork is not null && report is { State: ValidatorState.Silent, Pod: null });
-
-    /// <summary>A validator without a pod of Slipway's is found by its address, so a moved one is reported under two names.</summary>
-    private bool IsOfOtherNode(ValidatorReport report) =>
-        report is { Pod: null, Identity: not null }
-        && _away.Find(away => away.Node.Name == report.Node)?.Occupant is { } occupant
-        && _facts.Reports.Any(other => other.Node == occupant && other.Identity == report.Identity);
 
     private static bool IsControlPlane(NodeCondition node) => node.Node.Role == NodeRole.ControlPlane;
 
@@ -175,13 +171,7 @@ internal sealed class ClusterVerdict
             return FindApproval(fault.AwayNode) ?? fault.Step;
         }
 
-        // The problems that are seen at such a node's address belong to another machine.
-        if (_away.Find(away => nodes.Contains(away.Node.Name) && away.State is NodeState.Moved or NodeState.Stranger) is { } misplaced)
-        {
-            return misplaced.Advice!.Step;
-        }
-
-        var problem = _facts.Pending.Problems.FirstOrDefault(problem => nodes.Contains(problem.Node) && problem.Step is not null);
+        var problem = UnexplainedProblems.FirstOrDefault(problem => nodes.Contains(problem.Node) && problem.Step is not null);
         return problem?.Step ?? fault.Step;
     }
 
@@ -266,7 +256,7 @@ internal sealed class ClusterVerdict
     private IEnumerable<ClusterFinding> FindInPlan()
     {
         var (plan, cluster) = (_facts.Pending, _facts.Cluster);
-        var problems = plan.Problems.Where(problem => !ExplainsNode(problem.Node)).ToList();
+        var problems = UnexplainedProblems.ToList();
         if (_facts.MissingNetwork is { } network)
         {
             // Without it no node is ready, and no pod of Cilium can be asked.

@@ -65,9 +65,6 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     /// </summary>
     public bool CanBeSpared { get; private init; }
 
-    /// <summary>For <see cref="NodeState.Stranger"/>: the other node of the spec that runs at this node's address, if any.</summary>
-    public string? Occupant { get; private init; }
-
     private bool IsInstallable { get; init; }
 
     /// <summary>The conditions of all nodes that were asked, in the order of the spec.</summary>
@@ -90,30 +87,12 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         }
 
         var fixes = new NodeFixes(spec, node, observed);
-        var occupant = spec.Nodes.FirstOrDefault(known => known.Name != node.Name && known.Name == machine?.Hostname);
         var condition = machine switch
         {
             null => Create(node, NodeState.Unknown, $"{node.Name} was not asked", NextStep.Run(AdvisedCommand.Status)),
             { IsBlank: true } when other is null => ForBlank(spec, node, observed, fixes),
             _ when FindNewAddress(spec, node, observed) is { } address => ForElsewhere(node, address, other, observed, fixes),
-            _ when other is not null => Create(
-                node,
-                NodeState.Stranger,
-                $"another machine answers at {node.Address}: expected {other.Mark} {other.Expected}, "
-                    + $"found {Excerpt.Clean(other.Found, 200)}",
-                machine switch
-                {
-                    { IsBlank: true } when fixes.LacksQuorum && HadCluster(observed) => fixes.RestoreEtcd,
-                    { IsBlank: true } => fixes.AcceptStranger,
-                    _ when HasOnlyOtherRole(node, machine) => fixes.KeepRole,
-                    _ when machine.Hostname == node.Name && HasSuccessor(node, observed.Cluster) => fixes.AcceptSuccessor(node.Address),
-                    _ when occupant is not null => fixes.CorrectEntry.Or(
-                        fixes.SwapAddresses(occupant),
-                        $"; if {occupant.Name} stays there, "
-                    ),
-                    _ => fixes.CorrectEntry,
-                }
-            ),
+            _ when other is not null => ForOtherMachine(machine, other, fixes),
             { Failure.IsOfOtherCluster: true } when !observed.Local.HasSecrets => Create(
                 node,
                 NodeState.Stranger,
@@ -132,7 +111,6 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var hasQuorum = observed.Cluster.Etcd is { Count: > 0 };
         return condition with
         {
-            Occupant = condition.State == NodeState.Stranger ? occupant?.Name : null,
             IsSilent = machine is { IsSilent: true },
             CanBeSpared = condition.IsMissing && machine?.Mode != NodeMode.Configured && (node.Role == NodeRole.Worker || hasQuorum),
         };
@@ -183,6 +161,23 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     {
         var advice = EtcdAdvice.ForStaleMember(node.Name);
         return Create(node, NodeState.StaleMember, advice.Cause, advice.Step) with { CanBeSpared = true };
+    }
+
+    private static NodeCondition ForOtherMachine(NodeObservation machine, IdentityMismatch mark, NodeFixes fixes)
+    {
+        var (spec, node, observed) = fixes;
+        var occupant = spec.Nodes.FirstOrDefault(known => known.Name != node.Name && known.Name == machine.Hostname);
+        var step = machine switch
+        {
+            { IsBlank: true } when fixes.LacksQuorum && HadCluster(observed) => fixes.RestoreEtcd,
+            { IsBlank: true } => fixes.AcceptStranger,
+            _ when HasOnlyOtherRole(node, machine) => fixes.KeepRole,
+            _ when machine.Hostname == node.Name && HasSuccessor(node, observed.Cluster) => fixes.AcceptSuccessor(node.Address),
+            _ when occupant is not null => fixes.CorrectEntry.Or(fixes.SwapAddresses(occupant), $"; if {occupant.Name} stays there, "),
+            _ => fixes.CorrectEntry,
+        };
+        var difference = $"expected {mark.Mark} {mark.Expected}, found {Excerpt.Clean(mark.Found, 200)}";
+        return Create(node, NodeState.Stranger, $"another machine answers at {node.Address}: {difference}", step);
     }
 
     /// <summary>Without a quorum, only the state folder, etcd's data and running nodes show that there was a cluster.</summary>

@@ -3,14 +3,12 @@ using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Guard.Effects;
-using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
-using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 
@@ -18,7 +16,7 @@ namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>A run that starts etcd again from a snapshot.</summary>
 /// <param name="Desired">
-/// The cluster without dead machines, and without the blank ones that are installed afterwards.
+/// The cluster, in which dead machines and the blank ones that are installed afterwards are left out.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desired)
@@ -47,7 +45,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
     /// <inheritdoc cref="PrepareAsync(RunContext, EtcdSnapshot, IReadOnlyCollection{string}, CancellationToken)"/>
     internal static async Task<EtcdRestore> PrepareAsync(RunContext run, RestoreRequest request, CancellationToken cancellationToken)
     {
-        ThrowIfOfOther(run.Desired, request.File);
+        RestoreRefusals.ThrowIfOfOther(run.Desired, request.File);
         LocalFacts.For(run).Observe();
         await NodeFacts.For(run).ObserveAsync(run.Wanted.ActiveNodes, ObservationDepth.Full, cancellationToken);
         var progress = RestoreProgress.For(run);
@@ -55,14 +53,14 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         var dead = request.Dead;
         var gone = run.Wanted.ActiveNodes.Where(node => dead.Contains(node.Name)).ToList();
         var seen = run.Facts.Snapshot();
-        ThrowIfAlive(gone, seen);
+        RestoreRefusals.ThrowIfAlive(gone, seen);
         var blank = run.Wanted.ActiveNodes.Except(gone).Where(node => DeparturePlanner.IsBlank(run.Facts.Nodes[node.Name])).ToList();
         var installed = run.Wanted.ActiveControlPlanes.Except([.. gone, .. blank]).Any()
             ? []
             : BlankControlPlanes.Choose(run.Wanted.Spec, request, blank, seen);
         blank.RemoveAll(installed.Contains);
         run.LeaveOut([.. gone, .. blank]);
-        ThrowIfSecretsAreRefused(run.Wanted, seen);
+        RestoreRefusals.ThrowIfSecretsAreRefused(run.Wanted, seen);
         foreach (var node in run.Wanted.ActiveControlPlanes)
         {
             DataGuard.ThrowIfRefused(
@@ -108,7 +106,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             StartNode = origin.Name,
             HadQuorum = health.HasQuorum,
         };
-        ThrowIfSplit(request, health);
+        RestoreRefusals.ThrowIfSplit(request, health);
         request = request with { Mode = RestoreModes.Decide(request, last, health) };
         var wasFinished = request.Resumes && last?.Stage == RestoreStage.Finished && !last.IsUndoneBy(health.Nodes);
         List<string> sourceWarnings = wasFinished
@@ -121,7 +119,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         else
         {
             request = await progress.InheritSnapshotAsync(request, cancellationToken);
-            ThrowIfWithoutSource(request);
+            RestoreRefusals.ThrowIfWithoutSource(request);
             sourceWarnings = [.. ListSourceWarnings(request, health, run.Desired)];
             sourceWarnings.AddRange(survivors.Select(one => last?.FindDataWarning(one.Member)).OfType<string>());
             if (gone.Exists(node => node.Role == NodeRole.ControlPlane) && RestoreOrigin.FindWarning(origin, health, seen) is { } warning)
@@ -207,39 +205,6 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         }
     }
 
-    /// <summary>With two clusters, only a file says which data the operator wants to keep.</summary>
-    private static void ThrowIfSplit(RestoreRequest request, EtcdHealth health)
-    {
-        if (health.IsSplit && request.File is null)
-        {
-            var split = EtcdAdvice.ForSplit(health.StaleMembers, request.Dead);
-            throw new SlipwayException(FailureReason.Unsafe, split.Cause) { Step = split.Step };
-        }
-    }
-
-    private static void ThrowIfWithoutSource(RestoreRequest request)
-    {
-        var fromFile = AdvisedCommand.RestoreEtcd("SNAPSHOT", request.Dead, request.Installed is [var first, ..] ? first : null);
-        if (request is { File: null, HadQuorum: true })
-        {
-            throw new SlipwayException(FailureReason.Unsafe, "etcd has a quorum, so its own data need no restore")
-            {
-                Step = new(
-                    $"to go back to older data, name their file in '{fromFile}'. To finish an interrupted restore, run",
-                    AdvisedCommand.ResumeRestore(request.Dead)
-                ),
-            };
-        }
-
-        if (request is { File: null, Unfinished: null, Survivors: [] })
-        {
-            var found = request.OldMembers is [var old, ..]
-                ? $"only data from before the last restore, which 'slipway etcd snapshot SNAPSHOT --node {old}' saves"
-                : "no database on the control planes that answer";
-            throw RestoreSource.NoData(found, fromFile);
-        }
-    }
-
     /// <summary>
     /// A dead control plane that the spec lacks. Talos' discovery keeps one for 30 minutes, also after it was removed from the cluster.
     /// </summary>
@@ -265,7 +230,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
                     var seen = await run.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
                     if (seen.Mode == NodeMode.Configured && !DataLossRules.IsCalledOtherwise(node, seen))
                     {
-                        throw NotDead(node);
+                        throw RestoreRefusals.NotDead(node);
                     }
                 }
 
@@ -275,63 +240,5 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
 
         var expected = $"one of {string.Join(", ", known.Distinct().Take(20))}";
         throw new BadInputException([Diagnostic.ForFile("--dead", $"neither the spec nor Talos knows a node '{name}'", expected, null)]);
-    }
-
-    private static SlipwayException NotDead(NodeSpec alive) =>
-        new(FailureReason.Unsafe, $"{alive.Name} is not dead: it answers at {alive.Address}")
-        {
-            Node = alive.Name,
-            Step = new($"etcd may be well with it: before you restore without --dead {alive.Name}, run", AdvisedCommand.Status),
-        };
-
-    private static void ThrowIfOfOther(DesiredState desired, EtcdSnapshot? snapshot)
-    {
-        if (snapshot?.IsOf(desired.Kubernetes.Ca) == false)
-        {
-            throw new SlipwayException(FailureReason.Unsafe, $"{snapshot.Path} is a snapshot of another cluster")
-            {
-                Expected = $"the Kubernetes CA of {desired.Spec.SecretsFile}",
-                Found = "another CA in the ConfigMap kube-root-ca.crt",
-                Step = NextStep.Do(
-                    new ManualStep.RestoreSecrets(),
-                    $"use the secrets file that belongs to this snapshot, or choose a snapshot of {desired.Spec.Name}; "
-                        + "if its CA was replaced since, use 'talosctl bootstrap --recover-from'"
-                ),
-            };
-        }
-    }
-
-    /// <summary>Keeps a former Talos CA from blank control planes, which would take any secrets.</summary>
-    private static void ThrowIfSecretsAreRefused(DesiredState desired, ObservedState observed)
-    {
-        var spec = desired.Spec;
-        var seen = desired.ActiveNodes.Select(node => observed.Nodes[node.Name]).ToList();
-        if (
-            seen.Find(ForeignSecrets.IsForeign) is { } foreign
-            && seen.Exists(DeparturePlanner.IsBlank)
-            && !seen.Exists(node => node.Mode == NodeMode.Configured)
-        )
-        {
-            throw new SlipwayException(FailureReason.Unsafe, $"{spec.SecretsFile} does not match the cluster of {foreign.Name}")
-            {
-                Node = foreign.Name,
-                Hint =
-                    "nothing was changed; after 'talosctl rotate-ca', use the secrets file with the new CA. "
-                    + $"If the node is gone for good, add --dead {foreign.Name}",
-            };
-        }
-    }
-
-    private static void ThrowIfAlive(IEnumerable<NodeSpec> gone, ObservedState observed)
-    {
-        if (gone.FirstOrDefault(Answers) is { } alive)
-        {
-            throw NotDead(alive);
-        }
-
-        // A worker that has got the address of a dead node has no part in etcd.
-        bool Answers(NodeSpec node) =>
-            observed.Nodes[node.Name] is { Mode: NodeMode.Configured } seen
-            && !(seen.MachineType == NodeIdentityCheck.TalosName(NodeRole.Worker) && DataLossRules.IsCalledOtherwise(node, seen));
     }
 }

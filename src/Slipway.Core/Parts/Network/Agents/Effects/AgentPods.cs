@@ -36,13 +36,14 @@ internal sealed class AgentPods(IPods kubernetes, IFacts latest)
             silent = error.Message;
         }
 
-        return
-        [
-            .. nodes.Select(node =>
-            {
-                var name = latest.Cluster.NodeFor(node)?.Name ?? node.Name;
-                return (node, new AgentQueries(kubernetes, pods.GetValueOrDefault(name), silent ?? Missing));
-            }),
-        ];
+        return [.. nodes.Select(node => (node, new AgentQueries(kubernetes, FindPod(node), silent ?? Missing)))];
+
+        ClusterPod? FindPod(NodeSpec node)
+        {
+            // The Node at this node's address is another node of the spec if that one has moved there.
+            var registered = latest.Cluster.NodeFor(node)?.Name ?? node.Name;
+            var isOtherNode = registered != node.Name && (pods.ContainsKey(node.Name) || latest.Nodes.ContainsKey(registered));
+            return pods.GetValueOrDefault(isOtherNode ? node.Name : registered);
+        }
     }
 }
