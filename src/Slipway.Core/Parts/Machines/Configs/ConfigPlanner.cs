@@ -164,7 +164,8 @@ public static class ConfigPlanner
             differences = ConfigDiff.Compare(live, wanted);
         }
 
-        if (differences.Count == 0 || ImplicitSettings.AreOnlyDifference(seen, live, wanted))
+        var mayBeImplicit = differences.All(difference => ImplicitSettings.MayInclude(difference.Change));
+        if (differences.Count == 0 || (mayBeImplicit && ImplicitSettings.AreOnlyDifference(seen, live, wanted)))
         {
             return FilterSettings.FindStart(config, seen) is { } start ? PlannedAction.Execute(node.Name, start) : null;
         }
