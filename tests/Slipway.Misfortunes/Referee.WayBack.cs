@@ -6,9 +6,17 @@ namespace Slipway.Misfortunes;
 /// <content>The second law: a change keeps its way back.</content>
 internal sealed partial class Referee
 {
+    /// <summary>True once all machines were reset. A new cluster has no upgrade history, and so no system to go back to.</summary>
+    public bool HasLostUpgradeHistory { get; set; }
+
     /// <summary>Before an installer runs. It may take the last system that works only with the operator's word.</summary>
     public void JudgeInstaller(Machine machine)
     {
+        if (HasLostUpgradeHistory)
+        {
+            return;
+        }
+
         var slots = machine.Slots;
         if (slots.Default != slots.Running && (slots.Default.Flaw != Flaw.Hangs || Spec is not null || !Says(machine, "boot menu")))
         {

@@ -161,7 +161,8 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
     }
 
     private bool CanStart(Machine machine) =>
-        machine.Hangs || (machine is { Power: Power.Off, IsScrapped: false } && site.At(machine.Address) is null);
+        machine.Slots.CanBoot
+        && (machine.Hangs || (machine is { Power: Power.Off, IsScrapped: false } && site.At(machine.Address) is null));
 
     /// <returns>Null if the operator finds no other value than the spec has.</returns>
     private Sheet? Edit(ManualStep.EditSpec step)
@@ -181,6 +182,8 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
                 return Spec with { KubernetesPatch = ReleaseVersion.Parse(step.Value).Patch };
             case { Key: "endpoint", Value: not null }:
                 return Spec with { Endpoint = new Uri(step.Value).Host };
+            case { Key: "previousEndpoints", Value: not null }:
+                return Spec with { PreviousEndpoints = step.Value };
             case { Key: "nodes", Value: { } name } when FindMachine(name) is { Runs: true } machine && !IsInSpec(machine):
                 return Spec with { Nodes = Spec.Nodes.Add(Entry.For(name, machine, identifies: true)) };
             default:

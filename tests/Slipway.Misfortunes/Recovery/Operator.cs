@@ -16,7 +16,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
     /// <summary>The file name of the operator's etcd backup.</summary>
     public const string Snapshot = "etcd.db";
 
-    /// <summary>Manual steps and commands count; 'slipway status' and interrupted commands do not.</summary>
+    /// <summary>Manual steps and commands count; 'slipway status' does not.</summary>
     private const int MaxSteps = 30;
 
     private const int MaxInterruptions = 2;
@@ -28,6 +28,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
 
     private AdvisedCommand _lastCommand = AdvisedCommand.Status;
     private int _interruptions;
+    private int _steps;
 
     /// <returns>The spec as the recovery left it.</returns>
     public async Task<Sheet> RecoverAsync(Sheet spec)
@@ -44,7 +45,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
             }
 
             option = await FollowAsync(option);
-            if (_taken.Count > MaxSteps)
+            if (_steps > MaxSteps)
             {
                 story.Fault($"the recovery needs more than {MaxSteps} steps");
             }
@@ -110,8 +111,8 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         }
         else
         {
-            story.Detail($"recovered in {_taken.Count} steps");
-            story.RecoverySteps = _taken.Count;
+            story.Detail($"recovered in {_steps} steps");
+            story.RecoverySteps = _steps;
         }
     }
 
@@ -128,6 +129,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         var key = CreateKey(option);
         var command = FindCommand(option);
         _taken.Add(key);
+        _steps++;
         await _work.PerformAsync(option.Manual);
         if (!ChangesCluster(command))
         {
@@ -141,7 +143,8 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         if (outcome.WasKilled)
         {
             _interruptions++;
-            _taken.Remove(key);
+            // The hints that led to this command had no chance to change the state either.
+            _taken.RemoveWhere(taken => taken.State == key.State);
             return null;
         }
 
@@ -168,7 +171,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
             _ => option.Command,
         };
 
-    private (string, ManualStep?, string?) CreateKey(NextStep option) =>
+    private (string State, ManualStep?, string?) CreateKey(NextStep option) =>
         ($"{site.DescribeState()} {_work.Spec.Text} {desk.HasSecrets}", option.Manual, FindCommand(option)?.Arguments);
 
     private async Task<Outcome> RunAsync(Call call)

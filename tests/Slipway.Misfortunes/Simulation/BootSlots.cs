@@ -42,6 +42,9 @@ internal sealed class BootSlots(string image)
 
     public BootEntry? Other { get; private set; }
 
+    /// <summary>False if both systems hang, so that the boot menu does not help.</summary>
+    public bool CanBoot => Default.Flaw != Flaw.Hangs || Other?.Flaw != Flaw.Hangs;
+
     public void Write(string installer, Flaw flaw) =>
         (Other, Default) = (Default, new($"Talos~{++_written}.efi", flaw == Flaw.WrongContent ? Running.Image : installer, flaw));
 

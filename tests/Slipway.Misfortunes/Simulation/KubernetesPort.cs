@@ -20,7 +20,10 @@ namespace Slipway.Misfortunes.Simulation;
 
 /// <summary>The Kubernetes API and helm. Both answer only while etcd has a quorum.</summary>
 /// <param name="killed">A process that was killed sends nothing.</param>
-internal sealed partial class KubernetesPort(Site site, Referee referee, CancellationToken killed) : IClusterConnector, ICluster, IUrgentPods
+internal sealed partial class KubernetesPort(Site site, Referee referee, CancellationToken killed)
+    : IClusterConnector,
+        ICluster,
+        IUrgentPods
 {
     /// <summary>The exit code of the program <c>timeout</c>.</summary>
     private const int TimedOut = 124;

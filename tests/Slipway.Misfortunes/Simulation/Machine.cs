@@ -216,7 +216,7 @@ internal sealed class Machine(Site site, int number, string address, string imag
         var boots = Boots;
         site.Clock.After(s_boot, () =>
         {
-            if (boots == Boots && (fromMenu || !Hangs))
+            if (boots == Boots && (fromMenu ? Slots.CanBoot : !Hangs))
             {
                 Power = Power.On;
                 Slots.Boot(fromMenu);

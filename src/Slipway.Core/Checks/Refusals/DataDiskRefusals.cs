@@ -47,7 +47,10 @@ internal static class DataDiskRefusals
                 $"the machine has no install disk with {InstallDisk.Describe(node.Install)}: the spec may describe another machine",
                 "the disk that Talos runs from",
                 string.Join(", ", seen.Disks.Where(disk => disk.IsSystemDisk).Select(Show)),
-                $"if the machine of {node.Name} was replaced, use the current spec; else correct nodes.install of {node.Name}"
+                NextStep.Do(
+                    new ManualStep.EditSpec(node.Name, "install", seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk)?.Serial),
+                    $"if the machine of {node.Name} was replaced, use the current spec; else correct nodes.install of {node.Name}"
+                )
             );
         }
     }

@@ -143,9 +143,9 @@ internal static class EndpointRefusals
         var previous = EndpointChanges.ListPreviousEndpoints(spec, [before]);
         var step = previous.SequenceEqual(spec.PreviousEndpoints)
             ? new NextStep($"keep {before.Issuers[0]} as the token issuer in the patches, and change the issuer in a separate run")
-            : new NextStep(
-                $"list {string.Join(", ", previous)} under previousEndpoints in the spec, or let Slipway do that with",
-                AdvisedCommand.Up
+            : NextStep.Do(
+                new ManualStep.EditSpec(Node: null, "previousEndpoints", string.Join(", ", previous)),
+                $"list {string.Join(", ", previous)} under previousEndpoints in the spec; a full 'slipway up' does that itself"
             );
         return new ChangeRefusal(
             [node.Name],

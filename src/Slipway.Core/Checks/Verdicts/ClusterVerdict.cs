@@ -3,6 +3,7 @@ using Slipway.Core.Daemon;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.MachineConfig.Diagnostics;
@@ -19,6 +20,9 @@ internal sealed record VerdictFacts(string Cluster)
 
     /// <summary>There is a cluster, and its Kubernetes API does not answer.</summary>
     public bool IsApiSilent { get; init; }
+
+    /// <summary>No control plane lists the members of etcd, and at least one reports that there is no leader.</summary>
+    public bool HasLostQuorum { get; init; }
 
     /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
     public bool HasOtherKubernetesCa { get; init; }
@@ -62,8 +66,8 @@ internal sealed class ClusterVerdict
         // On day 0 the blank machines are the plan, and no fault.
         var runs = facts.Nodes.Any(node => node.State == NodeState.Running);
         _away = [.. facts.Nodes.Where(node => node.IsAway || node.IsMissing || (runs && node.State == NodeState.New))];
-        LacksControlPlanes =
-            facts.IsApiSilent && _away.Exists(IsControlPlane) && 2 * _away.Count(IsControlPlane) >= facts.Nodes.Count(IsControlPlane);
+        var missing = _away.Count(IsControlPlane);
+        LacksControlPlanes = facts.IsApiSilent && missing > 0 && (facts.HasLostQuorum || 2 * missing >= facts.Nodes.Count(IsControlPlane));
 
         var reports = facts.Reports.Where(report => !IsUnasked(report)).ToList();
         Validators = ValidatorCondition.DecideAll(facts.Validators, reports, facts.Nodes);
@@ -79,6 +83,7 @@ internal sealed class ClusterVerdict
             .. FindInDaemon(),
             .. FindInPlan(),
         ];
+        all = all.Select(AvoidFailedImage);
         // No other advice can be followed without the cluster's secrets.
         Findings = [.. all.OrderByDescending(finding => finding.Step?.Manual is ManualStep.RestoreSecrets).ThenBy(finding => finding.Kind)];
     }
@@ -173,6 +178,19 @@ internal sealed class ClusterVerdict
 
         var problem = UnexplainedProblems.FirstOrDefault(problem => nodes.Contains(problem.Node) && problem.Step is not null);
         return problem?.Step ?? fault.Step;
+    }
+
+    /// <summary>Whatever 'up' is suggested for, it would also repeat a failed upgrade, which can overwrite the working system.</summary>
+    private ClusterFinding AvoidFailedImage(ClusterFinding finding)
+    {
+        var failed = _facts.Pending.Actions.FirstOrDefault(action => action.HasFailedBefore);
+        if (failed is null || finding.Step?.Options is not [var step] || step.Command != AdvisedCommand.Up)
+        {
+            return finding;
+        }
+
+        var correctsImage = step.Manual == ImageFixes.SetInstaller(failed.Target);
+        return correctsImage ? finding : finding with { Step = ImageFixes.CorrectFirst(failed.Target, finding.Step) };
     }
 
     /// <summary>Where the daemon has planned a node's install, approving it is the way.</summary>

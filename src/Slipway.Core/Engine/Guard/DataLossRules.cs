@@ -50,20 +50,29 @@ internal static class DataLossRules
             : null;
 
         ChangeRefusal Refuse(string message, IdentityMismatch mark) =>
-            new(
-                [node.Name],
-                message,
-                $"{mark.Mark} {mark.Expected}",
-                mark.Found,
-                "the spec may be out of date: compare its names and addresses with 'kubectl get nodes -o wide'"
-                    // A machine of the same name has replaced the node, and 'node remove' would wipe it.
-                    + (
-                        IsCalledOtherwise(node, seen)
-                            ? $". If the machine of {node.Name} is gone for good, delete {node.Name} in the spec; 'slipway node remove "
-                                + $"{node.Name}' then leaves {seen.Hostname} alone"
-                            : ""
-                    )
-            );
+            new([node.Name], message, $"{mark.Mark} {mark.Expected}", mark.Found, SuggestForOtherMachine(spec, node, seen));
+    }
+
+    private static NextStep SuggestForOtherMachine(ClusterSpec spec, NodeSpec node, NodeObservation seen)
+    {
+        const string Compare = "the spec may be out of date: compare its names and addresses with 'kubectl get nodes -o wide'";
+        var step = new NextStep($"{Compare}, and check", AdvisedCommand.Status);
+        if (!IsCalledOtherwise(node, seen))
+        {
+            // A machine of the same name has replaced the node, and 'node remove' would wipe it.
+            return step;
+        }
+
+        if (spec.Nodes.All(known => known.Name != seen.Hostname) && NodeIdentityCheck.Mismatches(node, seen).Count == 0)
+        {
+            var rename = new ManualStep.EditSpec(node.Name, "name", seen.Hostname);
+            step = NextStep.Do(rename, $"if {node.Name} was renamed in the spec, set its name back to {seen.Hostname}").After(Compare);
+        }
+
+        return step.Append(
+            $". If the machine of {node.Name} is gone for good, delete {node.Name} in the spec; "
+                + $"'slipway node remove {node.Name}' then leaves {seen.Hostname} alone"
+        );
     }
 
     /// <summary>A machine that has replaced the node has its name and address. Without an identity, only the install disk tells.</summary>
@@ -112,17 +121,23 @@ internal static class DataLossRules
         IEnumerable<EtcdMember> members,
         IReadOnlyDictionary<string, NodeObservation> nodes,
         NextStep? fix = null
-    ) =>
-        members
+    )
+    {
+        var unknown = members
             .Where(member => !spec.ControlPlanes.Any(node => IsOn(member, node, nodes.GetValueOrDefault(node.Name))))
-            .Select(member => member.Hostname.Length > 0 ? member.Hostname : member.Id)
-            .ToList()
-            is [_, ..] unknown
-            ? OldSpec(
-                $"etcd has members that the spec lacks: {string.Join(", ", unknown)}",
-                fix ?? "Only if they shall leave the cluster, remove them first: 'slipway plan' names the commands"
-            )
-            : null;
+            .ToList();
+        if (unknown.Count == 0)
+        {
+            return null;
+        }
+
+        var names = unknown.ConvertAll(member => member.Hostname.Length > 0 ? member.Hostname : member.Id);
+        var remove = Leftovers.SuggestRemoval(spec, unknown[0]);
+        return OldSpec(
+            $"etcd has members that the spec lacks: {string.Join(", ", names)}",
+            fix ?? remove with { Text = $"Only if {names[0]} is to leave the cluster, {remove.Text}" }
+        );
+    }
 
     /// <summary>Without a quorum nobody lists the members, so other signs of a larger cluster count.</summary>
     /// <param name="discovered">Hostnames of the control planes that Talos' cluster discovery knows.</param>

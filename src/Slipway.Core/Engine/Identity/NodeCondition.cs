@@ -150,6 +150,16 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         bool IsRegistered(string name) => cluster.Nodes?.Any(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) == true;
     }
 
+    /// <summary>Finds the other node of the spec at whose address this node's machine runs.</summary>
+    public static NodeSpec? FindSwapped(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
+        spec.Nodes.FirstOrDefault(other =>
+            other.Name != node.Name
+            && other.Address != node.Address
+            && observed.Nodes.GetValueOrDefault(other.Name)?.Machine is { Mode: NodeMode.Configured } machine
+            && node.Name.Equals(machine.Hostname, StringComparison.OrdinalIgnoreCase)
+            && NodeIdentityCheck.Mismatches(node, machine).Count == 0
+        );
+
     /// <summary>The UUID of the machine that Kubernetes last saw as this node.</summary>
     public static string? FindFormerUuid(NodeSpec node, ClusterObservation cluster) =>
         NameRules.FindUuid(cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name)?.SystemUuid);
@@ -186,7 +196,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         && (
             observed.Local.Bootstrap is not null
             || observed.Cluster.EtcdNodes?.Any(answer => answer.HasData == true) == true
-            || observed.Nodes.Values.Any(seen => seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running })
+            || observed.Nodes.Values.Any(seen => seen.Machine is { Mode: NodeMode.Configured, Stage: NodeStage.Running })
         );
 
     private static NodeCondition ForBlank(ClusterSpec spec, NodeSpec node, ObservedState observed, NodeFixes fixes)
@@ -240,7 +250,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         {
             (true, _) => fixes.AfterTimeout(hasCluster),
             (_, true) => WithLease(fixes.BringBack($"check the console and the network of {node.Name}")),
-            _ => WithLease(fixes.PowerOn($"check the console and the network of {node.Name}, and its address in the spec")),
+            _ => WithLease(fixes.SuggestWithoutHistory()),
         };
         return Create(
             node,
@@ -283,7 +293,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     /// <summary>Finds the node at the address of another node, or as a Ready Node at an address that the spec lacks.</summary>
     private static string? FindNewAddress(ClusterSpec spec, NodeSpec node, ObservedState observed)
     {
-        if (spec.Nodes.FirstOrDefault(other => other.Name != node.Name && HasMachine(other)) is { } swapped)
+        if (FindSwapped(spec, node, observed) is { } swapped)
         {
             return swapped.Address;
         }
@@ -299,11 +309,5 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                 IpText.TryParse(text, out var now) && now.AddressFamily == former.AddressFamily
             )
             : null;
-
-        bool HasMachine(NodeSpec other) =>
-            other.Address != node.Address
-            && observed.Nodes.GetValueOrDefault(other.Name)?.Machine is { Mode: NodeMode.Configured } machine
-            && node.Name.Equals(machine.Hostname, StringComparison.OrdinalIgnoreCase)
-            && NodeIdentityCheck.Mismatches(node, machine).Count == 0;
     }
 }

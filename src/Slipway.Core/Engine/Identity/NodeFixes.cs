@@ -36,9 +36,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             var condition = $"if {Node.Name} is gone for good";
             if (LacksQuorum)
             {
-                var recovery = new QuorumRecovery(Spec, Observed);
-                var restore = recovery.SuggestRestore();
-                return recovery.SuggestSecrets() ?? restore with { Text = $"{condition}, {restore.Text}" };
+                return new QuorumRecovery(Spec, Observed).SuggestRestore($"{condition}, ");
             }
 
             var replace = Replace(condition, "ADDRESS");
@@ -64,13 +62,14 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     /// <summary>Returns the step that installs a new node in a running cluster.</summary>
     public NextStep Install(bool isConfirmed)
     {
-        if (IsControlPlane && Leftovers.FindMemberStep(Spec, Observed.Cluster) is { } leftover)
+        if (IsControlPlane && Leftovers.FindDeadMemberStep(Spec, Observed.Cluster) is { } leftover)
         {
             return leftover.After("etcd accepts a new member only while all its members run");
         }
 
         // A full run would stop at another unconfirmed machine, or at a control plane that cannot reboot before there is a third.
-        var hasUnconfirmed = BlankMachineCheck.Find(Spec, Spec.Nodes, Observed).Any(machine => machine.Node.Name != Node.Name);
+        var pinned = Spec.Nodes.Where(other => other.Role == NodeRole.ControlPlane || other.MaintenanceFingerprint is not null);
+        var hasUnconfirmed = BlankMachineCheck.Find(Spec, pinned, Observed).Any(machine => machine.Node.Name != Node.Name);
         var isThird = IsControlPlane && Observed.Cluster.Etcd is { Count: 2 };
         var up = hasUnconfirmed || isThird ? AdvisedCommand.UpNode(Node.Name) : AdvisedCommand.Up;
         return isConfirmed ? NextStep.Run(up) : new(WithFingerprint, up.Trusting(Node.Name));
@@ -102,6 +101,21 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
         // Without a quorum, Kubernetes will never report the node as lost.
         var step = hasCluster && (LacksQuorum || IsUnlisted) ? BringBack(check) : PowerOn(check);
         return step.Append($"; {Slow}");
+    }
+
+    /// <summary>Returns the options for an unreachable node if nothing shows whether its cluster has ever run.</summary>
+    public NextStep SuggestWithoutHistory()
+    {
+        var check = PowerOn($"check the console and the network of {Node.Name}, and its address in the spec");
+        if (!IsControlPlane)
+        {
+            return check;
+        }
+
+        var recover = Observed.Local.HasSecrets
+            ? new QuorumRecovery(Spec, Observed).SuggestRestore($"and {Node.Name} is gone for good, ")
+            : NextStep.Do(new ManualStep.RestoreSecrets(), $"copy {Spec.SecretsFile} from a backup");
+        return check.Or(recover, "; if the cluster has run before, ");
     }
 
     public AdvisedCommand Follow(string address) =>

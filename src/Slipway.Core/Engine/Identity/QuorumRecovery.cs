@@ -24,26 +24,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     public bool IsRestorePending => observed.Local.Restore?.AwaitsStart(Survivors.Select(node => node.Name)) == true;
 
     /// <summary>Returns the options: starting the control planes that are off, or a restore.</summary>
-    public NextStep Suggest() => SuggestSecrets() ?? SuggestAddresses() ?? OfferPowerOn(SuggestRestore());
-
-    /// <summary>Returns null unless the secrets are missing or wrong. Running nodes then look unreachable.</summary>
-    public NextStep? SuggestSecrets()
-    {
-        var machines = spec.Nodes.Select(FindMachine).ToList();
-        if (machines.Exists(machine => machine?.Mode == NodeMode.Configured))
-        {
-            return null;
-        }
-
-        if (!observed.Local.HasSecrets)
-        {
-            return MissingSecrets.Step;
-        }
-
-        return machines.Exists(ForeignSecrets.IsForeign)
-            ? NextStep.Do(new ManualStep.RestoreSecrets(), $"use the cluster's secrets file: no node accepts {spec.SecretsFile}")
-            : null;
-    }
+    public NextStep Suggest() => FindPrerequisite() ?? OfferPowerOn(ChooseRestore());
 
     /// <summary>Puts the option of starting the control planes that are off before another step.</summary>
     public NextStep OfferPowerOn(NextStep otherwise) => OfferPowerOn(Silent.FindAll(MayBeStarted), otherwise);
@@ -56,14 +37,38 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         return OfferPowerOn([.. spec.Nodes.Where(node => missing.Contains(node.Name) && FindMachine(node)!.IsSilent)], resume);
     }
 
-    /// <summary>Returns the restore that fits the machines that are left, or a wait while etcd may recover by itself.</summary>
-    public NextStep SuggestRestore()
+    /// <summary>Returns the restore, or the step that has to come before it.</summary>
+    /// <param name="introduction">Words that precede the restore, with a trailing space.</param>
+    public NextStep SuggestRestore(string introduction = "")
     {
-        if ((SuggestSecrets() ?? SuggestAddresses()) is { } prerequisite)
+        if (FindPrerequisite() is { } prerequisite)
         {
             return prerequisite;
         }
 
+        var restore = ChooseRestore();
+        return restore with { Text = introduction + restore.Text };
+    }
+
+    /// <param name="blank">A blank control plane that the restore installs.</param>
+    public NextStep RestoreSnapshot(string text, string? blank = null) =>
+        new(text, AdvisedCommand.RestoreEtcd("SNAPSHOT", Unreachable, blank));
+
+    private static NextStep OfferPowerOn(List<NodeSpec> nodes, NextStep otherwise)
+    {
+        if (nodes.Count == 0)
+        {
+            return otherwise;
+        }
+
+        var names = string.Join(", ", nodes.Select(node => node.Name));
+        var powerOn = NextStep.Do(new ManualStep.PowerOn(nodes[0].Name), $"check the console, the power and the network of {names}");
+        return powerOn.Or(otherwise, $"; if {names} {(nodes.Count == 1 ? "is" : "are")} gone for good, ");
+    }
+
+    /// <summary>Returns the restore that fits the machines that are left, or a wait while etcd may recover by itself.</summary>
+    private NextStep ChooseRestore()
+    {
         if (MayHaveSlowQuorum())
         {
             return NextStep.Do(new ManualStep.Wait(), "check again in a minute: a control plane is slow, so etcd may have a quorum");
@@ -104,27 +109,39 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         );
     }
 
-    /// <param name="blank">A blank control plane that the restore installs.</param>
-    public NextStep RestoreSnapshot(string text, string? blank = null) =>
-        new(text, AdvisedCommand.RestoreEtcd("SNAPSHOT", Unreachable, blank));
+    private NextStep? FindPrerequisite() => SuggestSecrets() ?? SuggestAddresses();
 
-    private static NextStep OfferPowerOn(List<NodeSpec> nodes, NextStep otherwise)
+    /// <summary>Returns null unless the secrets are missing or wrong. Running nodes then look unreachable.</summary>
+    private NextStep? SuggestSecrets()
     {
-        if (nodes.Count == 0)
+        var machines = spec.Nodes.Select(FindMachine).ToList();
+        if (machines.Exists(machine => machine?.Mode == NodeMode.Configured))
         {
-            return otherwise;
+            return null;
         }
 
-        var names = string.Join(", ", nodes.Select(node => node.Name));
-        var powerOn = NextStep.Do(new ManualStep.PowerOn(nodes[0].Name), $"check the console, the power and the network of {names}");
-        return powerOn.Or(otherwise, $"; if {names} {(nodes.Count == 1 ? "is" : "are")} gone for good, ");
+        if (!observed.Local.HasSecrets)
+        {
+            return MissingSecrets.Step;
+        }
+
+        return machines.Exists(ForeignSecrets.IsForeign)
+            ? NextStep.Do(new ManualStep.RestoreSecrets(), $"use the cluster's secrets file: no node accepts {spec.SecretsFile}")
+            : null;
     }
 
-    /// <summary>Returns null unless running nodes have swapped addresses, which would stop a restore.</summary>
+    /// <summary>Returns null unless a node runs at the address of another one, which would stop a restore.</summary>
     private NextStep? SuggestAddresses()
     {
-        var running = spec.Nodes.Where(node => FindMachine(node)?.Mode == NodeMode.Configured);
-        return NodeCondition.DecideAll(spec, running, observed).FirstOrDefault(node => node.State == NodeState.Moved)?.Advice?.Step;
+        foreach (var node in spec.Nodes.Where(node => FindMachine(node)?.Hostname != node.Name))
+        {
+            if (NodeCondition.FindSwapped(spec, node, observed) is { } other)
+            {
+                return new NodeFixes(spec, node, observed).SwapAddresses(other);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Without Kubernetes and without an identity in the spec, only the install disk shows that a machine was replaced.</summary>

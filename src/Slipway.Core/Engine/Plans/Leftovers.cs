@@ -36,9 +36,28 @@ public static class Leftovers
     }
 
     /// <summary>Returns the step for an etcd member that the spec lacks, which blocks work on control planes; null if none.</summary>
-    internal static NextStep? FindMemberStep(ClusterSpec spec, ClusterObservation seen)
+    internal static NextStep? FindMemberStep(ClusterSpec spec, ClusterObservation seen) => FindStep(spec, seen, seen.Etcd ?? []);
+
+    /// <summary>Like <see cref="FindMemberStep"/>, but only for a member whose Node is not Ready.</summary>
+    internal static NextStep? FindDeadMemberStep(ClusterSpec spec, ClusterObservation seen)
     {
-        var leftover = Describe(spec, seen).FirstOrDefault(found => seen.Etcd?.Any(member => member.Hostname == found.Name) == true);
+        var ready = (seen.Nodes ?? []).Where(node => node.Ready).Select(node => node.Name);
+        return FindStep(spec, seen, [.. (seen.Etcd ?? []).ExceptBy(ready, member => member.Hostname)]);
+    }
+
+    /// <summary>
+    /// True if the member has the node's address but another name, and the node has no etcd data. Talos replaces only a member of the same
+    /// name, and etcd accepts no second member at one address (Talos: services/etcd.go, addMember).
+    /// </summary>
+    internal static bool BlocksJoin(EtcdMember member, NodeSpec node, ClusterObservation seen) =>
+        member.IsOn(node)
+        && member.Hostname.Length > 0
+        && !member.Hostname.Equals(node.Name, StringComparison.OrdinalIgnoreCase)
+        && seen.EtcdNodes?.Any(answer => answer.Node == node.Name && answer.HasData == false) == true;
+
+    private static NextStep? FindStep(ClusterSpec spec, ClusterObservation seen, IReadOnlyList<EtcdMember> members)
+    {
+        var leftover = Describe(spec, seen).FirstOrDefault(found => members.Any(member => member.Hostname == found.Name));
         return leftover?.Step.After(leftover.Cause);
     }
 
@@ -58,7 +77,7 @@ public static class Leftovers
         return remove.Append($" (it {state}, and that command wipes its machine: first check that the spec is the current one)");
     }
 
-    private static NextStep SuggestRemoval(ClusterSpec spec, EtcdMember member) =>
+    internal static NextStep SuggestRemoval(ClusterSpec spec, EtcdMember member) =>
         member.Hostname.Length > 0
             ? new("remove it with", AdvisedCommand.RemoveNode(ShellText.Quote(member.Hostname)))
             : new($"remove it with 'talosctl -n {spec.ControlPlanes.First().Address} etcd remove-member {member.Id}'");
@@ -88,7 +107,7 @@ public static class Leftovers
 
     /// <summary>Members of etcd on machines that the spec does not have.</summary>
     public static IEnumerable<EtcdMember> Members(ClusterSpec spec, ClusterObservation seen) =>
-        (seen.Etcd ?? []).Where(member => !spec.ControlPlanes.Any(member.IsOn));
+        (seen.Etcd ?? []).Where(member => !spec.ControlPlanes.Any(node => member.IsOn(node) && !BlocksJoin(member, node, seen)));
 }
 
 /// <summary>A node or an etcd member that the spec does not have.</summary>

@@ -32,6 +32,12 @@ internal static class ImageFixes
                 + "boot menu. Then run the same command to continue"
         );
 
+    /// <summary>Puts the correction of a failed image before a step that would install it again.</summary>
+    public static NextStep CorrectFirst(string node, NextStep step) =>
+        NextStep
+            .Do(SetInstaller(node), $"the last upgrade of {node} failed: if the image was the cause, first correct it in the spec")
+            .Append($"; after that: {step}");
+
     /// <summary>For a node that runs its previous system again.</summary>
     public static NextStep KeepRunning(NodeSpec node, ReleaseVersion? running, ReleaseVersion wanted)
     {

@@ -22,7 +22,9 @@ public static class DepartureRefusals
         // A Node that no spec names may be all that is left of it, while another machine has its address.
         var isLeftover = DeparturePlanner.HasLostAddress(departure, observed) && spec.Nodes.All(known => known.Name != node.Name);
         var isDead = departure.IsDead || isLeftover;
-        return (isLeftover ? null : DataLossRules.FindOtherMachine(spec, node, seen))
+        // Nothing is sent to a blank machine that has taken the address of a dead node.
+        var ignoresMachine = isLeftover || (departure is { IsDead: true, Returns: false } && DeparturePlanner.IsBlank(seen));
+        return (ignoresMachine ? null : DataLossRules.FindOtherMachine(spec, node, seen))
             ?? FindEtcdConflict(node, spec, observed)
             ?? (departure.IsDead && EtcdBootstrap.IsYetToCome(spec, observed) ? BeforeBootstrap(node, spec, observed) : null)
             ?? (departure is { IsDead: true, Returns: false } && !isLeftover && seen is { Mode: NodeMode.Configured } ? Alive(node) : null)
@@ -255,7 +257,7 @@ public static class DepartureRefusals
         // Without a quorum, an unreachable control plane may be an old member that must stay off.
         var bringBack = observed.Cluster.Etcd is { Count: > 0 }
             ? NextStep.Do(powerOn, $"start {names}").Or(removeAll)
-            : new QuorumRecovery(wanted, observed).Suggest();
+            : new NextStep("first bring back etcd: see how with", AdvisedCommand.Status);
         var mayBeSlow = away.Exists(name =>
             observed.Nodes[name].Failure?.IsLate == true
             && observed.Cluster.Nodes?.Any(known => known.Name == name && known.IsKubeletSilent) != true

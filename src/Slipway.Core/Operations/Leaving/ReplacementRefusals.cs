@@ -47,6 +47,28 @@ internal static class ReplacementRefusals
                 : null;
     }
 
+    /// <summary>Refuses an address that another node has in the spec, which would make the spec invalid.</summary>
+    internal static ChangeRefusal? FindTakenAddress(ClusterSpec spec, NodeSpec node, string address, ObservedState observed)
+    {
+        var owner = spec.Nodes.FirstOrDefault(other => other.Name != node.Name && other.Address == address && other.Port == node.Port);
+        if (owner is null)
+        {
+            return null;
+        }
+
+        var swap = new NodeFixes(spec, node, observed).SwapAddresses(owner);
+        return new(
+            [node.Name],
+            $"{address} is the address of {owner.Name} in the spec",
+            "an address that no other node has",
+            address,
+            swap with
+            {
+                Text = $"if {owner.Name} no longer has it, {swap.Text}",
+            }
+        );
+    }
+
     private static NextStep SuggestFix(NodeSpec node, string address, NodeObservation seen)
     {
         if (seen.Mode == NodeMode.Configured)

@@ -29,14 +29,21 @@ internal static class RollbackTarget
             // The former config goes to the machine that the plan saw, also where the spec names none.
             .Select(node => node with { Identity = node.Identity with { Uuid = node.Identity.Uuid ?? seen.Nodes[node.Name].Uuid } })
             .ToList();
+        var configs = now.Configs.ToDictionary();
+        foreach (var node in nodes)
+        {
+            configs[node.Name] = Config(node, seen.Nodes[node.Name].Config!, former, now.Spec.Nodes);
+        }
+
         return now with
         {
+            LeftOut = [.. now.Spec.Nodes.ExceptBy(nodes.Select(node => node.Name), node => node.Name)],
             Spec = now.Spec with
             {
-                Nodes = nodes,
+                Nodes = [.. now.Spec.Nodes.Select(node => nodes.Find(running => running.Name == node.Name) ?? node)],
                 Cilium = now.Spec.Cilium with { Version = former.Release?.Version ?? now.Spec.Cilium.Version },
             },
-            Configs = nodes.ToDictionary(node => node.Name, node => Config(node, seen.Nodes[node.Name].Config!, former, now.Spec.Nodes)),
+            Configs = configs,
             CiliumValues = former.Release?.Values ?? now.CiliumValues,
             FormerValidators = former.Validators ?? [],
             Policies = AuditedPolicies.KeepSwitch(former.Policies ?? now.Policies, seen.Cluster),

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -188,15 +189,26 @@ internal sealed class NodeDrain(
                 Node = node.Name,
                 Expected = $"{node.Name} is ready again",
                 Found = reason,
-                Hint = latest.Cluster.NodeFor(node) is { Ready: true }
-                    ? "the same change may break Cilium's agent on the next node; 'slipway doctor network' shows why it fails. If Cilium "
-                        + "needs another version or other values, first run 'slipway up' with a spec that reboots no node: for an "
-                        + "upgrade, give each node the talos.version that it runs now"
-                    : "check its console: the same change may break the next node. If it is down for another reason, "
-                        + $"'kubectl uncordon {latest.Cluster.NodeFor(node)?.Name}' lets the run continue without it",
+                Step = SuggestAfterEarlierRun(node),
             },
             cancellationToken
         );
+
+    private NextStep SuggestAfterEarlierRun(NodeSpec node)
+    {
+        var registered = latest.Cluster.NodeFor(node);
+        if (registered is { Ready: true })
+        {
+            return "the same change may break Cilium's agent on the next node; 'slipway doctor network' shows why it fails. If Cilium "
+                + "needs another version or other values, first run 'slipway up' with a spec that reboots no node: for an "
+                + "upgrade, give each node the talos.version that it runs now";
+        }
+
+        var text =
+            "check its console: the same change may break the next node. If it is down for another reason, "
+            + $"'kubectl uncordon {registered?.Name}' lets the run continue without it";
+        return NodeCondition.Decide(desired, node, latest.Snapshot()).Advice?.Step.After(text) ?? text;
+    }
 
     /// <summary>
     /// Finds the node's name in Kubernetes, and gives a kubelet that has just started the time to register. A node that Kubernetes does

@@ -171,7 +171,9 @@ public static class NodeOperations
                 );
             }
 
-            DataGuard.ThrowIfRefused(NameRules.FindKnownMachine(readOnly.Desired.Spec, seen, at, except: node), "nothing was changed");
+            var conflict = NameRules.FindKnownMachine(readOnly.Desired.Spec, seen, at, except: node)
+                ?? ReplacementRefusals.FindTakenAddress(readOnly.Desired.Spec, node, final, readOnly.Facts.Snapshot());
+            DataGuard.ThrowIfRefused(conflict, "nothing was changed");
             var hasMoved = seen.Mode == NodeMode.Configured && DataLossRules.FindOtherMachine(readOnly.Desired.Spec, node, seen) is null;
             var keys = NodeDraft
                 .ForMachine(readOnly.Desired.Spec, node, at, seen)

@@ -93,6 +93,9 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.MissingNetwork"/>
     internal Advice? MissingNetwork { get; init; }
 
+    /// <inheritdoc cref="VerdictFacts.HasLostQuorum"/>
+    internal bool HasLostQuorum { get; init; }
+
     /// <inheritdoc cref="VerdictFacts.HasOtherKubernetesCa"/>
     internal bool HasOtherKubernetesCa { get; init; }
 
@@ -113,6 +116,7 @@ public sealed record ClusterStatus
                 select node.Name,
             ],
             IsApiSilent = Bootstrapped && !ApiReady,
+            HasLostQuorum = HasLostQuorum,
             UpgradeFindings = UpgradeFindings,
             MissingNetwork = MissingNetwork,
             HasOtherKubernetesCa = HasOtherKubernetesCa,
@@ -235,6 +239,8 @@ public sealed record ClusterStatus
                 .. conditions.Values.Where(one => !hasForeignSecrets || !ForeignSecrets.IsForeign(observed.Nodes[one.Node.Name])),
             ],
             WantedValidators = desired.Spec.Validators,
+            HasLostQuorum =
+                observed.Cluster is { Etcd: null, EtcdNodes: { } answers } && answers.Any(answer => answer.Status is { LeaderId: null }),
             UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
             MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster),
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),

@@ -17,10 +17,7 @@ internal static class ImplicitSettings
 
     /// <summary>True for a change of the links or the hostname. Any other change makes the costly full comparison unnecessary.</summary>
     public static bool MayInclude(ConfigChange change) =>
-        NetworkChanges.Touches(change)
-        || change.Document == "HostnameConfig"
-        || ConfigPaths.IsBelow(change.Path, "machine.network")
-        || ConfigPaths.IsBelow(change.Path, "machine.features");
+        NetworkChanges.Touches(change) || change.Document == "HostnameConfig" || ConfigPaths.IsBelow(change.Path, "machine.network");
 
     /// <summary>True if the wanted config differs from the live one only by naming settings that are already in effect.</summary>
     public static bool AreOnlyDifference(NodeObservation seen, string live, string wanted)

@@ -26,6 +26,11 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
     {
         await nodes.ObserveEtcdAsync(cancellationToken);
         var voting = (latest.Cluster.Etcd ?? []).Where(member => !member.IsLearner).ToList();
+        if (FindBlockedJoin(voting) is { } blocked)
+        {
+            return blocked;
+        }
+
         var missing = desired.ActiveControlPlanes.Where(node => !voting.Exists(member => member.IsOn(node))).ToList();
         if (missing.Count == 0)
         {
@@ -79,6 +84,20 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
             away.Name,
             seen?.Failure?.Reason
         );
+    }
+
+    private Verdict? FindBlockedJoin(List<EtcdMember> members)
+    {
+        foreach (var node in desired.ActiveControlPlanes)
+        {
+            if (members.Find(member => Leftovers.BlocksJoin(member, node, latest.Cluster)) is { } old)
+            {
+                var cause = $"{node.Name} cannot join etcd, because the previous member {old.Hostname} has its address";
+                return Verdict.Failed(cause, node.Name, FailureReason.Unsafe) with { Step = Leftovers.SuggestRemoval(desired.Spec, old) };
+            }
+        }
+
+        return null;
     }
 
     private string NoMember()
