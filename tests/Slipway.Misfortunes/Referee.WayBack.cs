@@ -6,13 +6,13 @@ namespace Slipway.Misfortunes;
 /// <content>The second law: a change keeps its way back.</content>
 internal sealed partial class Referee
 {
-    /// <summary>True once all machines were reset. A new cluster has no upgrade history, and so no system to go back to.</summary>
-    public bool HasLostUpgradeHistory { get; set; }
+    /// <summary>Machines that were reset with their whole cluster, so that nothing may record their last upgrade.</summary>
+    public HashSet<Machine> WithoutUpgradeHistory { get; } = [];
 
     /// <summary>Before an installer runs. It may take the last system that works only with the operator's word.</summary>
     public void JudgeInstaller(Machine machine)
     {
-        if (HasLostUpgradeHistory)
+        if (WithoutUpgradeHistory.Remove(machine))
         {
             return;
         }

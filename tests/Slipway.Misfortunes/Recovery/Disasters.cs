@@ -75,11 +75,11 @@ internal sealed class Disasters(Desk desk, Site site, Referee referee, Story sto
     private void ResetAll()
     {
         story.Step("all machines are reset");
-        referee.HasLostUpgradeHistory = true;
         var wholeDisk = random.OneIn(2);
         foreach (var machine in site.Machines.Where(machine => machine.Runs))
         {
             referee.Excuse(machine);
+            referee.WithoutUpgradeHistory.Add(machine);
             machine.Reset(wholeDisk);
         }
     }

@@ -193,7 +193,8 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
 
     private Sheet EditNode(Entry node, ManualStep.EditSpec step)
     {
-        var machine = FindMeantMachine(node.Name);
+        var meant = FindMeantMachine(node.Name);
+        var machine = meant.IsScrapped ? site.At(node.Address) ?? meant : meant;
         return step.Key switch
         {
             "name" => Replace(node with { Name = step.Value! }),

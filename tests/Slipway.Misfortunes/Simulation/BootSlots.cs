@@ -45,8 +45,17 @@ internal sealed class BootSlots(string image)
     /// <summary>False if both systems hang, so that the boot menu does not help.</summary>
     public bool CanBoot => Default.Flaw != Flaw.Hangs || Other?.Flaw != Flaw.Hangs;
 
-    public void Write(string installer, Flaw flaw) =>
-        (Other, Default) = (Default, new($"Talos~{++_written}.efi", flaw == Flaw.WrongContent ? Running.Image : installer, flaw));
+    public void Write(string installer, Flaw flaw)
+    {
+        if (flaw == Flaw.WrongContent && installer.Split(':')[1] == Running.Talos)
+        {
+            // The machine was installed with this release, so there is no older content that the image could have.
+            flaw = Flaw.None;
+        }
+
+        Other = Default;
+        Default = new($"Talos~{++_written}.efi", flaw == Flaw.WrongContent ? Running.Image : installer, flaw);
+    }
 
     public void Revert() => (Default, Other) = (Other!, Default);
 

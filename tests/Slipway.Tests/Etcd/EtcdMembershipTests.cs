@@ -143,6 +143,16 @@ public sealed class EtcdMembershipTests
     }
 
     [Fact]
+    public void An_undone_restore_is_still_detected_after_the_next_one_was_interrupted_before_its_wipe()
+    {
+        var undone = new RestoreRecord(RestoreStage.Finished, default, "cp1", "etcd.db", "") { PreviousMembers = ["a2"] };
+        var interrupted = undone with { Stage = RestoreStage.Wiping, Earlier = undone };
+
+        Assert.True(interrupted.IsUndoneBy([Runs(2, "a2", s_old)]));
+        Assert.True(interrupted.IsOldMember(Runs(2, "a2", s_old)));
+    }
+
+    [Fact]
     public void A_split_blocks_repairs_and_the_removal_of_a_current_node()
     {
         var observed = Sample.Converged(Sample.Desired());

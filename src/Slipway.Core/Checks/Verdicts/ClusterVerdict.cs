@@ -22,7 +22,7 @@ internal sealed record VerdictFacts(string Cluster)
     public bool IsApiSilent { get; init; }
 
     /// <summary>No control plane lists the members of etcd, and at least one reports that there is no leader.</summary>
-    public bool HasLostQuorum { get; init; }
+    public bool HasLeaderlessEtcd { get; init; }
 
     /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
     public bool HasOtherKubernetesCa { get; init; }
@@ -67,7 +67,8 @@ internal sealed class ClusterVerdict
         var runs = facts.Nodes.Any(node => node.State == NodeState.Running);
         _away = [.. facts.Nodes.Where(node => node.IsAway || node.IsMissing || (runs && node.State == NodeState.New))];
         var missing = _away.Count(IsControlPlane);
-        LacksControlPlanes = facts.IsApiSilent && missing > 0 && (facts.HasLostQuorum || 2 * missing >= facts.Nodes.Count(IsControlPlane));
+        LacksControlPlanes =
+            facts.IsApiSilent && missing > 0 && (facts.HasLeaderlessEtcd || 2 * missing >= facts.Nodes.Count(IsControlPlane));
 
         var reports = facts.Reports.Where(report => !IsUnasked(report)).ToList();
         Validators = ValidatorCondition.DecideAll(facts.Validators, reports, facts.Nodes);
@@ -83,9 +84,7 @@ internal sealed class ClusterVerdict
             .. FindInDaemon(),
             .. FindInPlan(),
         ];
-        all = all.Select(AvoidFailedImage);
-        // No other advice can be followed without the cluster's secrets.
-        Findings = [.. all.OrderByDescending(finding => finding.Step?.Manual is ManualStep.RestoreSecrets).ThenBy(finding => finding.Kind)];
+        Findings = [.. Sort(all.Select(AvoidFailedImage))];
     }
 
     /// <summary>Worst first; empty when all that was asked for is well.</summary>
@@ -126,6 +125,13 @@ internal sealed class ClusterVerdict
     private static string Names(IReadOnlyCollection<string> nodes) => ShortList.Names(nodes, MostNames);
 
     private static string Describe(UnknownPart part) => $"{part}" == part.Reason ? part.Reason : $"could not check {part}";
+
+    /// <summary>No advice can be followed without the secrets, and a wrong address in the spec stops the repair of other nodes.</summary>
+    private IEnumerable<ClusterFinding> Sort(IEnumerable<ClusterFinding> findings) =>
+        findings
+            .OrderByDescending(finding => finding.Step?.Manual is ManualStep.RestoreSecrets)
+            .ThenBy(finding => finding.Kind)
+            .ThenByDescending(finding => _away.Exists(away => away.Node.Name == finding.Subject && away.State == NodeState.Moved));
 
     private ClusterFinding Describe(ValidatorCondition validator)
     {
@@ -184,7 +190,7 @@ internal sealed class ClusterVerdict
     private ClusterFinding AvoidFailedImage(ClusterFinding finding)
     {
         var failed = _facts.Pending.Actions.FirstOrDefault(action => action.HasFailedBefore);
-        if (failed is null || finding.Step?.Options is not [var step] || step.Command != AdvisedCommand.Up)
+        if (failed is null || finding.Step?.Options is not [{ Command.IsFullUp: true } step])
         {
             return finding;
         }

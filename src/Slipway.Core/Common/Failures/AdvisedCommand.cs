@@ -29,6 +29,9 @@ internal sealed record AdvisedCommand
     /// <summary>As a shell takes them. Names of nodes and validators need no quotes.</summary>
     public string Arguments { get; }
 
+    /// <summary>True for an 'up' that is not limited to some nodes.</summary>
+    public bool IsFullUp => Arguments.Split(' ') is ["up", .. var options] && !options.Contains("--node");
+
     public static AdvisedCommand Doctor(string? node) => new("doctor", Option("--node", node), "--brief");
 
     public static AdvisedCommand UpNode(string node) => new("up", Option("--node", node));

@@ -40,19 +40,21 @@ internal sealed record RestoreRecord(RestoreStage Stage, DateTimeOffset Started,
     [JsonIgnore]
     public bool HasExpired { get; init; }
 
+    /// <summary>The restore that etcd's data comes from: the earlier one, until this one has deleted the previous data.</summary>
+    private RestoreRecord? InEffect => Stage == RestoreStage.Wiping ? Earlier : this;
+
     /// <summary>Returns true if the node's member ID shows that it has the data from before this restore.</summary>
-    public bool IsOldMember(EtcdNode? node) =>
-        Stage != RestoreStage.Wiping && node?.Status is { } status && PreviousMembers.Contains(status.MemberId);
+    public bool IsOldMember(EtcdNode? node) => node?.Status is { } status && InEffect?.PreviousMembers.Contains(status.MemberId) == true;
 
     /// <summary>Returns a warning about a node that this restore left out, unless it is part of a quorum.</summary>
     public string? FindDataWarning(EtcdNode? node) =>
-        Stage != RestoreStage.Wiping && node is { IsUp: false } && Dead.Contains(node.Node)
+        node is { IsUp: false } && InEffect?.Dead.Contains(node.Node) == true
             ? $"the last restore left out {node.Node}: unless it was reinstalled since, it has the data from before that restore"
             : null;
 
     /// <summary>Returns true if any node lists a member of a cluster that this restore replaced.</summary>
     public bool IsUndoneBy(IEnumerable<EtcdNode> nodes) =>
-        Stage != RestoreStage.Wiping && nodes.SelectMany(node => node.Members ?? []).Any(member => PreviousMembers.Contains(member.Id));
+        nodes.SelectMany(node => node.Members ?? []).Any(member => InEffect?.PreviousMembers.Contains(member.Id) == true);
 
     /// <summary>For an etcd without a quorum: returns true if the restore has yet to start it from the snapshot.</summary>
     /// <param name="survivors">The control planes that have etcd data.</param>

@@ -63,7 +63,7 @@ internal static class DataLossRules
             return step;
         }
 
-        if (spec.Nodes.All(known => known.Name != seen.Hostname) && NodeIdentityCheck.Mismatches(node, seen).Count == 0)
+        if (spec.Nodes.All(known => known.Name != seen.Hostname) && HasHardwareOf(node, seen))
         {
             var rename = new ManualStep.EditSpec(node.Name, "name", seen.Hostname);
             step = NextStep.Do(rename, $"if {node.Name} was renamed in the spec, set its name back to {seen.Hostname}").After(Compare);
@@ -74,6 +74,12 @@ internal static class DataLossRules
                 + $"'slipway node remove {node.Name}' then leaves {seen.Hostname} alone"
         );
     }
+
+    /// <summary>True only if the spec names hardware that the machine has. A device path is the same on many machines.</summary>
+    private static bool HasHardwareOf(NodeSpec node, NodeObservation seen) =>
+        node.Identity.IsEmpty
+            ? (node.Install.Serial ?? node.Install.Wwid) is not null && InstallDisk.Find(node.Install, seen.Disks) is not null
+            : NodeIdentityCheck.Mismatches(node, seen).Count == 0;
 
     /// <summary>A machine that has replaced the node has its name and address. Without an identity, only the install disk tells.</summary>
     private static IdentityMismatch? FindMissingDisk(NodeSpec node, NodeObservation seen) =>
@@ -89,6 +95,10 @@ internal static class DataLossRules
     /// <summary>Whether a running machine says that it is another node. Addresses are reused, and a spec needs no identity.</summary>
     public static bool IsCalledOtherwise(NodeSpec node, NodeObservation? seen) =>
         seen is { Mode: NodeMode.Configured, Hostname: { } hostname } && !node.Name.Equals(hostname, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>True if a worker of another name runs at the node's address. Such a machine has no part in etcd.</summary>
+    public static bool IsOtherWorker(NodeSpec node, NodeObservation seen) =>
+        seen.MachineType == NodeIdentityCheck.TalosName(NodeRole.Worker) && IsCalledOtherwise(node, seen);
 
     /// <summary>The other node of the spec whose identity the machine has.</summary>
     public static NodeSpec? FindOwner(ClusterSpec spec, NodeSpec node, NodeObservation seen) =>
@@ -135,7 +145,7 @@ internal static class DataLossRules
         var remove = Leftovers.SuggestRemoval(spec, unknown[0]);
         return OldSpec(
             $"etcd has members that the spec lacks: {string.Join(", ", names)}",
-            fix ?? remove with { Text = $"Only if {names[0]} is to leave the cluster, {remove.Text}" }
+            fix ?? remove with { Text = $"Only if {names[0]} is to leave the cluster and lose its data, {remove.Text}" }
         );
     }
 

@@ -112,10 +112,20 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             return check;
         }
 
-        var recover = Observed.Local.HasSecrets
-            ? new QuorumRecovery(Spec, Observed).SuggestRestore($"and {Node.Name} is gone for good, ")
-            : NextStep.Do(new ManualStep.RestoreSecrets(), $"copy {Spec.SecretsFile} from a backup");
-        return check.Or(recover, "; if the cluster has run before, ");
+        if (!Observed.Local.HasSecrets)
+        {
+            var copy = NextStep.Do(new ManualStep.RestoreSecrets(), $"copy {Spec.SecretsFile} from a backup");
+            return check.Or(copy, "; if the cluster has run before, ");
+        }
+
+        if (Spec.ControlPlanes.Count() == 1)
+        {
+            var replace = Replace($"if {Node.Name} is gone for good", "ADDRESS");
+            return check.Or(replace).Append("; 'slipway etcd restore SNAPSHOT' then loads the data of a cluster that has run before");
+        }
+
+        var recovery = new QuorumRecovery(Spec, Observed);
+        return check.Or(recovery.SuggestRestore("if the cluster has run before, and all unreachable control planes are gone for good, "));
     }
 
     public AdvisedCommand Follow(string address) =>

@@ -1,6 +1,7 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
+using Slipway.Core.Guard;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 
@@ -18,13 +19,17 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
 
     /// <summary>Includes workers, because a restore waits for every node that is not named with --dead.</summary>
     public IReadOnlyList<string> Unreachable =>
-        [.. spec.Nodes.Where(node => FindMachine(node) is { Mode: NodeMode.Unreachable, IsBlank: false }).Select(node => node.Name)];
+        [
+            .. spec
+                .Nodes.Where(node => FindMachine(node) is { Mode: NodeMode.Unreachable, IsBlank: false } || IsDisplaced(node))
+                .Select(node => node.Name),
+        ];
 
     /// <summary>True if an interrupted restore has yet to start etcd.</summary>
     public bool IsRestorePending => observed.Local.Restore?.AwaitsStart(Survivors.Select(node => node.Name)) == true;
 
     /// <summary>Returns the options: starting the control planes that are off, or a restore.</summary>
-    public NextStep Suggest() => FindPrerequisite() ?? OfferPowerOn(ChooseRestore());
+    public NextStep Suggest() => FindPrerequisite() ?? OfferAddressEdit(OfferPowerOn(ChooseRestore()));
 
     /// <summary>Puts the option of starting the control planes that are off before another step.</summary>
     public NextStep OfferPowerOn(NextStep otherwise) => OfferPowerOn(Silent.FindAll(MayBeStarted), otherwise);
@@ -47,7 +52,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         }
 
         var restore = ChooseRestore();
-        return restore with { Text = introduction + restore.Text };
+        return OfferAddressEdit(restore with { Text = introduction + restore.Text });
     }
 
     /// <param name="blank">A blank control plane that the restore installs.</param>
@@ -108,6 +113,23 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
             AdvisedCommand.ReplaceNode(replaced.Name, address, switchedOff: false, needsFingerprint: true)
         );
     }
+
+    private NextStep OfferAddressEdit(NextStep otherwise)
+    {
+        if (spec.Nodes.FirstOrDefault(IsDisplaced) is not { } node)
+        {
+            return otherwise;
+        }
+
+        var edit = new ManualStep.EditSpec(node.Name, "address", Value: null);
+        return NextStep.Do(edit, $"if {node.Name} runs at another address, correct the spec").Or(otherwise, "; otherwise ");
+    }
+
+    /// <summary>True if a worker of another name has taken the node's address.</summary>
+    private bool IsDisplaced(NodeSpec node) =>
+        FindMachine(node) is { } machine
+        && DataLossRules.IsOtherWorker(node, machine)
+        && NodeCondition.FindForeignMark(spec, node, machine, observed.Cluster) is not null;
 
     private NextStep? FindPrerequisite() => SuggestSecrets() ?? SuggestAddresses();
 

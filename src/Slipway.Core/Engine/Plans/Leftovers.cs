@@ -41,7 +41,12 @@ public static class Leftovers
     /// <summary>Like <see cref="FindMemberStep"/>, but only for a member whose Node is not Ready.</summary>
     internal static NextStep? FindDeadMemberStep(ClusterSpec spec, ClusterObservation seen)
     {
-        var ready = (seen.Nodes ?? []).Where(node => node.Ready).Select(node => node.Name);
+        if (seen.Nodes is null)
+        {
+            return null;
+        }
+
+        var ready = seen.Nodes.Where(node => node.Ready).Select(node => node.Name);
         return FindStep(spec, seen, [.. (seen.Etcd ?? []).ExceptBy(ready, member => member.Hostname)]);
     }
 
@@ -49,7 +54,7 @@ public static class Leftovers
     /// True if the member has the node's address but another name, and the node has no etcd data. Talos replaces only a member of the same
     /// name, and etcd accepts no second member at one address (Talos: services/etcd.go, addMember).
     /// </summary>
-    internal static bool BlocksJoin(EtcdMember member, NodeSpec node, ClusterObservation seen) =>
+    private static bool BlocksJoin(EtcdMember member, NodeSpec node, ClusterObservation seen) =>
         member.IsOn(node)
         && member.Hostname.Length > 0
         && !member.Hostname.Equals(node.Name, StringComparison.OrdinalIgnoreCase)

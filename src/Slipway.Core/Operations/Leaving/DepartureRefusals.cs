@@ -22,8 +22,7 @@ public static class DepartureRefusals
         // A Node that no spec names may be all that is left of it, while another machine has its address.
         var isLeftover = DeparturePlanner.HasLostAddress(departure, observed) && spec.Nodes.All(known => known.Name != node.Name);
         var isDead = departure.IsDead || isLeftover;
-        // Nothing is sent to a blank machine that has taken the address of a dead node.
-        var ignoresMachine = isLeftover || (departure is { IsDead: true, Returns: false } && DeparturePlanner.IsBlank(seen));
+        var ignoresMachine = isLeftover || HasBlankMachineInItsPlace(departure, observed);
         return (ignoresMachine ? null : DataLossRules.FindOtherMachine(spec, node, seen))
             ?? FindEtcdConflict(node, spec, observed)
             ?? (departure.IsDead && EtcdBootstrap.IsYetToCome(spec, observed) ? BeforeBootstrap(node, spec, observed) : null)
@@ -56,6 +55,13 @@ public static class DepartureRefusals
                 )
                 : null
         );
+
+    /// <summary>Removing a dead node sends nothing to a blank machine at its address. Kubernetes must agree that the node is gone.</summary>
+    private static bool HasBlankMachineInItsPlace(Departure departure, ObservedState observed) =>
+        departure is { IsDead: true, Returns: false }
+        && DeparturePlanner.IsBlank(observed.Nodes.GetValueOrDefault(departure.Node.Name))
+        && observed.Cluster.Nodes is not null
+        && DeparturePlanner.FindNode(departure, observed) is null or { IsLost: true };
 
     private static bool Destroys(Departure departure, ObservedState observed) =>
         DeparturePlanner.Runs(departure, observed) || DeparturePlanner.FindMember(departure, observed) is not null;
@@ -188,7 +194,9 @@ public static class DepartureRefusals
             );
         }
 
-        return QuorumRule.FindForRemoval(spec.ControlPlanes, observed, node, departure.IsDead) is { } problem
+        // The member of a wiped machine is down already, so two wiped control planes do not have to wait for each other.
+        var isDown = departure.IsDead || DeparturePlanner.IsBlank(observed.Nodes.GetValueOrDefault(node.Name));
+        return QuorumRule.FindForRemoval(spec.ControlPlanes, observed, node, isDown) is { } problem
             ? new ChangeRefusal(
                 [node.Name],
                 $"etcd could lose its quorum: {problem}",

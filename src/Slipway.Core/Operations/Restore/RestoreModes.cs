@@ -23,7 +23,7 @@ internal static class RestoreModes
 
     private static RestoreMode DecideWithQuorum(RestoreRequest request, RestoreRecord? last, EtcdHealth health)
     {
-        if (request.File is null && last?.Stage == RestoreStage.Wiping)
+        if (request.File is null && last?.Stage == RestoreStage.Wiping && !last.IsUndoneBy(health.Nodes))
         {
             var again = AdvisedCommand.RestoreEtcd("SNAPSHOT", request.Dead, blank: null);
             throw new SlipwayException(FailureReason.Unsafe, "etcd has a quorum, but the interrupted restore did not load its snapshot")

@@ -1,6 +1,5 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Guard;
-using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -90,10 +89,8 @@ internal static class RestoreRefusals
             throw NotDead(alive);
         }
 
-        // A worker that has got the address of a dead node has no part in etcd.
         bool Answers(NodeSpec node) =>
-            observed.Nodes[node.Name] is { Mode: NodeMode.Configured } seen
-            && !(seen.MachineType == NodeIdentityCheck.TalosName(NodeRole.Worker) && DataLossRules.IsCalledOtherwise(node, seen));
+            observed.Nodes[node.Name] is { Mode: NodeMode.Configured } seen && !DataLossRules.IsOtherWorker(node, seen);
     }
 
     public static SlipwayException NotDead(NodeSpec alive) =>

@@ -114,7 +114,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             .. owner is null ? (string[])[] : [$"cannot be undone: the change of Cilium, because {owner.Name} manages it now"],
         ];
         PhaseDefinition[] votes = now.Spec.Validators.Any(validator => validator.VoteAccount is not null)
-            ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.For)]
+            ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.ForRollback)]
             : [];
         return new Rollback(
             desired,

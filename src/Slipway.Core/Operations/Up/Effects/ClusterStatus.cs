@@ -93,8 +93,8 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.MissingNetwork"/>
     internal Advice? MissingNetwork { get; init; }
 
-    /// <inheritdoc cref="VerdictFacts.HasLostQuorum"/>
-    internal bool HasLostQuorum { get; init; }
+    /// <inheritdoc cref="VerdictFacts.HasLeaderlessEtcd"/>
+    internal bool HasLeaderlessEtcd { get; init; }
 
     /// <inheritdoc cref="VerdictFacts.HasOtherKubernetesCa"/>
     internal bool HasOtherKubernetesCa { get; init; }
@@ -116,14 +116,14 @@ public sealed record ClusterStatus
                 select node.Name,
             ],
             IsApiSilent = Bootstrapped && !ApiReady,
-            HasLostQuorum = HasLostQuorum,
+            HasLeaderlessEtcd = HasLeaderlessEtcd,
             UpgradeFindings = UpgradeFindings,
             MissingNetwork = MissingNetwork,
             HasOtherKubernetesCa = HasOtherKubernetesCa,
             Validators = WantedValidators,
             Reports = Validators,
             Pending = Pending with { Actions = [.. Pending.Actions.Where(action => action.Phase != PhaseIds.Access), .. FileRenewals] },
-            Approvals = Daemon?.Requests ?? [],
+            Approvals = [.. (Daemon?.Requests ?? []).Where(IsOpen)],
             Failures = Daemon?.Stopped ?? [],
             UnwellFilters = [.. Protection.Where(node => node.IsFilterUnwell).Select(node => node.Node)],
         };
@@ -239,7 +239,7 @@ public sealed record ClusterStatus
                 .. conditions.Values.Where(one => !hasForeignSecrets || !ForeignSecrets.IsForeign(observed.Nodes[one.Node.Name])),
             ],
             WantedValidators = desired.Spec.Validators,
-            HasLostQuorum =
+            HasLeaderlessEtcd =
                 observed.Cluster is { Etcd: null, EtcdNodes: { } answers } && answers.Any(answer => answer.Status is { LeaderId: null }),
             UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
             MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster),
@@ -296,6 +296,9 @@ public sealed record ClusterStatus
             ],
         };
     }
+
+    /// <summary>A daemon that has stopped leaves its requests behind, even after the node was installed or removed.</summary>
+    private bool IsOpen(ReinstallRequest request) => Conditions.Any(one => one.Node.Name == request.Node && one.State != NodeState.Running);
 
     private static UnmetVerification DescribeMissing(NodeCondition condition) =>
         new(PhaseIds.Nodes, $"{condition.Node.Name} is running", condition.Node.Name, condition.Problem!)

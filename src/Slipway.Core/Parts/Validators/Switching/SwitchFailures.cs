@@ -65,7 +65,7 @@ internal static class SwitchFailures
     /// <summary>Adds where the identity is now.</summary>
     public static SlipwayException WithOutcome(SlipwayException error, string validator, string? holder)
     {
-        var step = error.Step ?? NextStep.Retry("mend the cause, and run the same command again");
+        var step = error.Step?.UnlessOnlyText() ?? NextStep.Retry(error.Hint ?? "mend the cause, and run the same command again");
         return new(error.Reason, error.Message, error)
         {
             Kind = error.Kind,

@@ -26,7 +26,7 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
     {
         await nodes.ObserveEtcdAsync(cancellationToken);
         var voting = (latest.Cluster.Etcd ?? []).Where(member => !member.IsLearner).ToList();
-        if (FindBlockedJoin(voting) is { } blocked)
+        if (FindBlockedJoin() is { } blocked)
         {
             return blocked;
         }
@@ -86,11 +86,12 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         );
     }
 
-    private Verdict? FindBlockedJoin(List<EtcdMember> members)
+    private Verdict? FindBlockedJoin()
     {
+        var leftovers = Leftovers.Members(desired.Spec, latest.Cluster).ToList();
         foreach (var node in desired.ActiveControlPlanes)
         {
-            if (members.Find(member => Leftovers.BlocksJoin(member, node, latest.Cluster)) is { } old)
+            if (leftovers.Find(member => member.IsOn(node)) is { } old)
             {
                 var cause = $"{node.Name} cannot join etcd, because the previous member {old.Hostname} has its address";
                 return Verdict.Failed(cause, node.Name, FailureReason.Unsafe) with { Step = Leftovers.SuggestRemoval(desired.Spec, old) };

@@ -14,25 +14,39 @@ internal sealed class VoteConditions(
     PairAccess pairs,
     Func<IReadOnlyList<NodeSpec>, CancellationToken, Task<IReadOnlyList<ValidatorReport>>> survey,
     RunLog log,
-    RunClock clock
+    RunClock clock,
+    bool failsAnyway
 ) : Phase
 {
     /// <summary>This outlasts a switch beside the run, and kubelet's first restart of a container.</summary>
     private static readonly TimeSpan s_longestSilence = TimeSpan.FromSeconds(15);
 
-    public static VoteConditions For(RunContext run) =>
-        new(run.Wanted, PairAccess.For(run), (nodes, token) => ValidatorSurvey.AskAsync(run, nodes, token), run.Log, run.Clock);
+    /// <summary>An 'up' that has left out a node fails anyway, so it does not wait for votes.</summary>
+    public static VoteConditions For(RunContext run) => Create(run, failsAnyway: run.Wanted.LeftOut.Count > 0);
 
-    /// <summary>The daemon and a run for some nodes change no validator. A run that has left out a node fails anyway.</summary>
+    /// <summary>A rollback succeeds without the nodes that were down when it was planned.</summary>
+    public static VoteConditions ForRollback(RunContext run) => Create(run, failsAnyway: run.Skipped is not null);
+
+    /// <summary>The daemon and a run for some nodes change no validator.</summary>
     public override Verification Verify() =>
         new(
             [
                 .. from validator in desired.Spec.Validators
-                where validator.VoteAccount is not null && clock.Options.Supervisor is null && desired is { Scope: null, LeftOut.Count: 0 }
+                where validator.VoteAccount is not null && clock.Options.Supervisor is null && desired.Scope is null && !failsAnyway
                 let silence = new Streak(s_longestSilence)
                 select new Condition($"{validator.Name} votes", null, token => JudgeAsync(validator, silence, token)),
             ],
             clock.Options.ReadyTimeout
+        );
+
+    private static VoteConditions Create(RunContext run, bool failsAnyway) =>
+        new(
+            run.Wanted,
+            PairAccess.For(run),
+            (nodes, token) => ValidatorSurvey.AskAsync(run, nodes, token),
+            run.Log,
+            run.Clock,
+            failsAnyway
         );
 
     private async Task<Verdict> JudgeAsync(ValidatorSpec validator, Streak silence, CancellationToken cancellationToken)
