@@ -79,6 +79,20 @@ public sealed class ClusterVerdictTests
         Assert.DoesNotContain(RawError, printed + page, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_image_must_be_corrected_before_up_only_if_the_pending_upgrade_has_failed_before(bool hasFailed)
+    {
+        var upgrade = PlannedAction.Execute("w1", "upgrade Talos") with { HasFailedBefore = hasFailed };
+
+        var verdict = ClusterVerdict.Decide(new VerdictFacts("sample") { Pending = new([upgrade], []) });
+
+        var step = Assert.Single(verdict.Findings).Step!;
+        Assert.Equal(hasFailed ? new ManualStep.EditSpec("w1", "talos.installer", null) : null, step.Options[0].Manual);
+        Assert.Contains("'slipway up'", step.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_page_sets_the_command_apart_and_keeps_a_good_spare_green()
     {

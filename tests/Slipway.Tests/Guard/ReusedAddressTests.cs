@@ -149,6 +149,29 @@ public sealed class ReusedAddressTests
         Assert.Empty(Leftovers.Find(s_desired.Spec, cluster));
     }
 
+    [Fact]
+    public void A_dead_node_is_removed_although_another_blank_machine_has_its_address() =>
+        Assert.Null(RemoveDeadWorkerWithReusedAddress(isReady: false));
+
+    [Fact]
+    public void A_Ready_node_is_not_removed_as_dead_although_another_blank_machine_has_its_address()
+    {
+        var refusal = RemoveDeadWorkerWithReusedAddress(isReady: true);
+
+        Assert.StartsWith("Kubernetes says that the node is Ready", refusal?.Message, StringComparison.Ordinal);
+    }
+
+    private static ChangeRefusal? RemoveDeadWorkerWithReusedAddress(bool isReady)
+    {
+        var node = s_desired.Spec.Workers.First();
+        var seen = Sample.Converged(s_desired);
+        var nodes = seen.Nodes.ToDictionary();
+        nodes[node.Name] = Sample.Maintenance(node) with { Uuid = "another" };
+        var cluster = seen.Cluster with { Nodes = [new(node.Name, isReady, null, "v1.34.1", [node.Address])] };
+        var departure = new Departure(node) { IsDead = true, IsRemoved = true };
+        return DepartureRefusals.Find(departure, s_desired.Spec, s_desired.Spec, seen with { Nodes = nodes, Cluster = cluster });
+    }
+
     /// <param name="owner">The node of the spec that has the address of the Node 'old'.</param>
     private static LeavingPlan RemoveLeftover(
         string owner,

@@ -1,8 +1,11 @@
+using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Reboots.Effects;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.Tests.Planning;
@@ -12,6 +15,8 @@ namespace Slipway.Tests.Guard;
 
 public sealed class SwappedDiskTests : FourWorkers
 {
+    private const string UnapprovedLoss = "(serial NEW) would lose data that the approved plan does not show";
+
     private NodeSpec Node => World.Desired.Spec.Nodes.First(node => node.Name == "w1");
 
     [Theory]
@@ -28,7 +33,7 @@ public sealed class SwappedDiskTests : FourWorkers
     public async Task A_reboot_into_a_staged_config_lists_the_disk()
     {
         SetLedger(running: "OLD", wanted: "NEW", spec: "NEW");
-        W1.Staged = CreateConfig("NEW");
+        W1.Staged = CreateConfig(Node, "NEW");
 
         Assert.Equal(["NEW"], await ListFormattedAsync(RebootOperation.Create([Node])));
     }
@@ -60,8 +65,60 @@ public sealed class SwappedDiskTests : FourWorkers
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => reboots is null ? UpAsync() : RunAsync(reboots));
 
-        Assert.Contains("(serial NEW) would lose data that the approved plan does not show", error.Message, StringComparison.Ordinal);
+        Assert.Contains(UnapprovedLoss, error.Message, StringComparison.Ordinal);
         Assert.Same(config, W1.Config);
+        Assert.Empty(Rebooted);
+    }
+
+    [Fact]
+    public async Task A_disk_that_was_swapped_after_the_config_was_staged_stops_the_reboot()
+    {
+        SetLedger(running: "NEW", wanted: "NEW", spec: "NEW");
+        SetContent("u-ledger");
+        // Removing an environment variable requires a reboot.
+        W1.Config = new(W1.Config!.Reveal().Replace("machine:\n", "machine:\n    env: {A: b}\n", StringComparison.Ordinal));
+        W1.OnStaged = () => SetContent("");
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Contains(UnapprovedLoss, error.Message, StringComparison.Ordinal);
+        Assert.Empty(Rebooted);
+    }
+
+    [Fact]
+    public async Task A_disk_that_was_swapped_after_the_approval_stops_the_reboot_that_drops_a_kept_network()
+    {
+        SetLedger(running: "NEW", wanted: "NEW", spec: "NEW");
+        SetContent("u-ledger");
+        W1.NetworkKey = "# Written by Slipway before a wipe; 'slipway up' deletes it.\n# holds 192.0.2.5/24 on eth0";
+        World.Approved = (await ClusterStatus.GatherAsync(Look, Cancel)).Pending;
+        SetContent("");
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Contains(UnapprovedLoss, error.Message, StringComparison.Ordinal);
+        Assert.NotNull(W1.NetworkKey);
+        Assert.Empty(Rebooted);
+    }
+
+    [Fact]
+    public async Task A_disk_that_was_swapped_after_the_approval_stops_an_etcd_restore()
+    {
+        var cp1 = World.Nodes["cp1"];
+        var systemDisk = Disk("Scp1", "META, STATE") with { IsSystemDisk = true };
+        cp1.Config = CreateConfig(cp1.Spec, "NEW");
+        cp1.Disks = [systemDisk, Disk("NEW", "u-ledger")];
+        var path = Path.Combine(World.Folder.Path, "etcd.db");
+        await SnapshotFile.SaveAsync(cp1, path, replace: false, Cancel);
+        var snapshot = await SnapshotFile.CheckAsync(path, Cancel);
+        var restore = await EtcdRestore.PrepareAsync(Look, snapshot, [], Cancel);
+        cp1.Disks = [systemDisk, Disk("NEW", "")];
+        using var journal = FileJournal.Start(World.Folder, World.Time);
+        var runner = new Runner(World.Context(journal), restore.Phases);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => runner.RunAsync(Cancel));
+
+        Assert.Contains(UnapprovedLoss, error.Message, StringComparison.Ordinal);
         Assert.Empty(Rebooted);
     }
 
@@ -94,18 +151,18 @@ public sealed class SwappedDiskTests : FourWorkers
         World.Desired = World.Desired with
         {
             Spec = World.Desired.Spec with { Nodes = [.. nodes] },
-            Configs = new Dictionary<string, Sensitive>(World.Desired.Configs) { ["w1"] = CreateConfig(wanted) },
+            Configs = new Dictionary<string, Sensitive>(World.Desired.Configs) { ["w1"] = CreateConfig(Node, wanted) },
         };
-        W1.Config = CreateConfig(running);
+        W1.Config = CreateConfig(Node, running);
         SetContent("");
     }
 
     private void SetContent(string content) =>
         W1.Disks = [Disk("Sw1", "META, STATE") with { IsSystemDisk = true }, Disk("NEW", content), Disk("SPARE", "")];
 
-    private Sensitive CreateConfig(string serial) =>
+    private static Sensitive CreateConfig(NodeSpec node, string serial) =>
         new(
-            $"{Sample.Config(Node)}---\napiVersion: v1alpha1\nkind: UserVolumeConfig\nname: ledger\n"
+            $"{Sample.Config(node)}---\napiVersion: v1alpha1\nkind: UserVolumeConfig\nname: ledger\n"
                 + $"provisioning:\n  diskSelector:\n    match: disk.serial == \"{serial}\" && !system_disk\n"
         );
 

@@ -2,6 +2,7 @@ using Slipway.Core.Etcd;
 using Slipway.Core.Fit;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Rollbacks;
 
 namespace Slipway.Tests.Planning;
 
@@ -31,5 +32,18 @@ public sealed class SkippedNodeTests
         Assert.Equal(["cp1", "w1"], desired.ActiveNodes.Select(node => node.Name));
         Assert.Null(RemovedControlPlanes.Find(desired, s_observed));
         Assert.Empty(Leftovers.Find(desired.Spec, s_observed.Cluster));
+    }
+
+    [Fact]
+    public void A_rollback_skips_a_node_that_is_down_and_does_not_suggest_removing_it()
+    {
+        var nodes = Sample.Converged(s_desired).Nodes.ToDictionary();
+        nodes["w1"] = new() { Name = "w1", Mode = NodeMode.Unreachable };
+
+        var target = RollbackTarget.Create(s_desired, s_observed with { Nodes = nodes }, new FormerState());
+
+        Assert.Empty(Leftovers.Find(target.Spec, s_observed.Cluster));
+        Assert.Contains(target.Spec.Nodes, node => node.Name == "w1");
+        Assert.Equal("w1", Assert.Single(target.LeftOut).Name);
     }
 }

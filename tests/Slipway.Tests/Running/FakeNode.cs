@@ -36,6 +36,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     /// <summary>Saved, and in force from the next boot on.</summary>
     public Sensitive? Staged { get; set; }
 
+    public Action? OnStaged { get; set; }
+
     public int Applies { get; private set; }
 
     /// <summary>Of every config that was sent, those on trial too.</summary>
@@ -170,6 +172,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         if (request.Mode == ApplyMode.Staged)
         {
             Staged = request.Config;
+            OnStaged?.Invoke();
             return Task.FromResult(new ApplyOutcome(false, [], new Sensitive("")));
         }
 
@@ -457,6 +460,15 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public IAsyncEnumerable<NodeEvent> EventsAsync(int past, CancellationToken cancellationToken) => Events.ToAsyncEnumerable();
 
+    /// <summary>The network config that is stored in META.</summary>
+    public string? NetworkKey { get; set; }
+
+    public Task SetNetworkKeyAsync(string? value, CancellationToken cancellationToken)
+    {
+        NetworkKey = value;
+        return Task.CompletedTask;
+    }
+
     public int Resets { get; private set; }
 
     public Task ResetAsync(CancellationToken cancellationToken)
@@ -583,6 +595,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return seen with
         {
             Links = Links,
+            NetworkKey = NetworkKey,
             Uuid = Uuid,
             Hostname = Hostname ?? seen.Hostname,
             Fingerprint = Config is null ? Fingerprint : null,
