@@ -2,7 +2,6 @@ using System.Globalization;
 using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
-using Slipway.Core.Ports;
 
 namespace Slipway.Misfortunes.Simulation;
 

@@ -132,6 +132,11 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                 node.Name,
                 name
             ),
+            { Mode: NodeMode.Maintenance } when node.Identity.IsEmpty && LacksInstallDisk() && FindDiskOwner() is { } owner => new(
+                "install disk of",
+                node.Name,
+                owner.Name
+            ),
             { Mode: NodeMode.Maintenance } when node.Identity.IsEmpty && !isConfirmed => FindFormerUuid(node, cluster) is { } uuid
             && !uuid.Equals(machine.Uuid, StringComparison.OrdinalIgnoreCase)
                 ? new("UUID", uuid, machine.Uuid ?? "nothing")
@@ -146,6 +151,11 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
         bool LacksInstallDisk() =>
             node.Install.Disk is null && machine.Disks.Count > 0 && InstallDisk.Find(node.Install, machine.Disks) is null;
+
+        NodeSpec? FindDiskOwner() =>
+            spec.Nodes.FirstOrDefault(other =>
+                other.Install.Serial is { } serial && machine.Disks.Any(disk => disk.Serial == serial) && other.Name != node.Name
+            );
 
         bool IsRegistered(string name) => cluster.Nodes?.Any(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) == true;
     }
