@@ -56,6 +56,11 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
             case ManualStep.BootImage step:
                 FindMeantMachine(step.Node).BootMedium(Spec.Talos);
                 break;
+            case ManualStep.EditSpec { Key: "address" } step:
+                Spec = Edit(step)!;
+                // A machine that was chosen by its address may now belong to another node.
+                _replacements.Clear();
+                break;
             case ManualStep.EditSpec step:
                 Spec = Edit(step)!;
                 break;

@@ -158,7 +158,7 @@ public sealed class ReusedAddressTests
     {
         var refusal = RemoveDeadWorkerWithReusedAddress(isReady: true);
 
-        Assert.StartsWith("Kubernetes says that the node is Ready", refusal?.Message, StringComparison.Ordinal);
+        Assert.StartsWith("another machine answers", refusal?.Message, StringComparison.Ordinal);
     }
 
     private static ChangeRefusal? RemoveDeadWorkerWithReusedAddress(bool isReady)

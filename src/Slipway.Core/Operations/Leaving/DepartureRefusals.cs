@@ -56,7 +56,7 @@ public static class DepartureRefusals
                 : null
         );
 
-    /// <summary>Removing a dead node sends nothing to a blank machine at its address. Kubernetes must agree that the node is gone.</summary>
+    /// <summary>Removing a dead node sends nothing to a blank machine at its address. Kubernetes must have lost the node.</summary>
     private static bool HasBlankMachineInItsPlace(Departure departure, ObservedState observed) =>
         departure is { IsDead: true, Returns: false }
         && DeparturePlanner.IsBlank(observed.Nodes.GetValueOrDefault(departure.Node.Name))
