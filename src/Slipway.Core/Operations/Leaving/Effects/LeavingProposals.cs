@@ -36,9 +36,9 @@ internal static class LeavingProposals
         }
 
         var unconfirmed = plan.MustBeOff.Count > 0 && !switchedOff ? NotSwitchedOff(plan.MustBeOff) : null;
-        if (leaving.Edit is not null && FindNeededRestore(before.Desired.Spec, after, leaving.Departures[0]) is { } restore)
+        if (leaving.Edit is not null && FindMissingCluster(before.Desired.Spec, after, leaving.Departures[0]) is { } failure)
         {
-            return leaving.ProposeEditThenFail(restore) with { Desired = wanted, Unconfirmed = unconfirmed };
+            return leaving.ProposeEditThenFail(failure) with { Desired = wanted, Unconfirmed = unconfirmed };
         }
 
         var shown = leaving.Complete(plan.Plan);
@@ -66,22 +66,24 @@ internal static class LeavingProposals
         };
     }
 
-    /// <summary>
-    /// Finds a replacement that has no etcd to join. A restore needs the new machine in the spec if no other control plane is left, or if
-    /// the machine occupies the node's address.
-    /// </summary>
-    private static SlipwayException? FindNeededRestore(ClusterSpec before, RunContext after, Departure departure)
+    /// <summary>Finds a replacement that has no etcd to join, and whose machine must be in the spec before etcd can start.</summary>
+    private static SlipwayException? FindMissingCluster(ClusterSpec before, RunContext after, Departure departure)
     {
         var node = departure.Node;
         var observed = after.Facts.Snapshot();
-        var isReplacement = departure.Returns && node.Role == NodeRole.ControlPlane && observed.Nodes[node.Name].IsBlank;
+        var isReplacement = departure.Returns && observed.Nodes[node.Name].IsBlank;
         if (!isReplacement || observed.Cluster.Etcd is { Count: > 0 })
         {
             return null;
         }
 
         var hasSurvivor = before.ControlPlanes.Any(other => observed.Nodes.GetValueOrDefault(other.Name)?.Mode == NodeMode.Configured);
-        if (hasSurvivor && before.NodesWith(node.Address).Count == 0)
+        var occupiesAddress = before.NodesWith(node.Address).Count > 0;
+        var isControlPlane = node.Role == NodeRole.ControlPlane;
+        // A restore skips blank workers, but the first run of a cluster stops at any machine that differs from the spec.
+        var blocksRestore = isControlPlane && (!hasSurvivor || occupiesAddress);
+        var blocksFirstRun = occupiesAddress && !hasSurvivor && observed is { Local.Bootstrap: null, Cluster.ApiReady: false };
+        if (!blocksRestore && !blocksFirstRun)
         {
             return null;
         }
@@ -91,7 +93,9 @@ internal static class LeavingProposals
             Node = node.Name,
             Expected = "etcd with a quorum",
             Found = observed.Cluster.Gaps.Etcd ?? "no members",
-            Step = new NodeFixes(after.Desired.Spec, node, observed).RestoreEtcd,
+            Step = isControlPlane
+                ? new NodeFixes(after.Desired.Spec, node, observed).RestoreEtcd
+                : new("see the next step with", AdvisedCommand.Status),
         };
     }
 
