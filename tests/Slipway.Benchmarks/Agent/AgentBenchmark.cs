@@ -8,18 +8,20 @@ namespace Slipway.Benchmarks.Agent;
 /// </summary>
 internal static class AgentBenchmark
 {
-    public static Command Command()
-    {
-        var agent = new Option<string>("--agent")
+    public static Option<string> CreateAgentOption() =>
+        new("--agent")
         {
-            Description = "what 'dotnet publish src/Slipway.Agent' left",
+            Description = "the output of 'dotnet publish src/Slipway.Agent'",
             DefaultValueFactory = _ => "artifacts/agent/xdp-agent",
         };
-        var program = new Option<string>("--object")
-        {
-            Description = "what bpf/build.sh left",
-            DefaultValueFactory = _ => "artifacts/bpf/solana_xdp.bpf.o",
-        };
+
+    public static Option<string> CreateObjectOption() =>
+        new("--object") { Description = "the output of bpf/build.sh", DefaultValueFactory = _ => "artifacts/bpf/solana_xdp.bpf.o" };
+
+    public static Command Command()
+    {
+        var agent = CreateAgentOption();
+        var program = CreateObjectOption();
         var rounds = new Option<int>("--rounds") { Description = "starts of each kind, in turn", DefaultValueFactory = _ => 15 };
         var command = new Command("agent", "from exec to a guarded interface, memory and size of the published agent; as root")
         {

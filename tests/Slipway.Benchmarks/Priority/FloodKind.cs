@@ -17,9 +17,9 @@ internal sealed record FloodKind(string Key, string Name, int Sources)
         new("one", "one source", 1),
         new("quic", "QUIC of 16 M sources", Countless) { Port = Packets.Transactions, Payload = Frames.Tagged(ShortHeader, 132) },
         new("fragments", "fragments of 16 M sources", Countless) { IsFragments = true },
-        new("staked-1", "1 forged staked address", 1) { IsStaked = true },
-        new("staked-10", "10 forged staked addresses", 10) { IsStaked = true },
-        new("staked-1000", "1,000 forged staked addresses", 1000) { IsStaked = true },
+        new("staked-1", "1 spoofed staked address", 1) { IsStaked = true },
+        new("staked-10", "10 spoofed staked addresses", 10) { IsStaked = true },
+        new("staked-1000", "1,000 spoofed staked addresses", 1000) { IsStaked = true },
     ];
 
     public ushort Port { get; private init; } = Packets.Gossip;

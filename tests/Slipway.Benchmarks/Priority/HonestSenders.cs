@@ -1,5 +1,4 @@
 using System.Net;
-using Slipway.Agent.Stake;
 using Slipway.Benchmarks.Xdp;
 
 namespace Slipway.Benchmarks.Priority;
@@ -13,11 +12,11 @@ internal enum Sender
     /// <summary>The smallest stakeholder, which sends fast.</summary>
     Fast,
 
-    /// <summary>Like <see cref="ByStake"/>, but the flood forges their addresses.</summary>
-    Owner,
+    /// <summary>Like <see cref="ByStake"/>, but the flood spoofs their addresses.</summary>
+    Spoofed,
 
-    /// <summary>A stranger that was heard before the flood.</summary>
-    Stranger,
+    /// <summary>An unknown sender that was already sending before the flood.</summary>
+    Unknown,
 
     Flood,
 }
@@ -25,7 +24,7 @@ internal enum Sender
 /// <summary>1,100 stakeholders, of which the largest has 3.6 %, and the others that send inside a flood.</summary>
 internal static class HonestSenders
 {
-    /// <summary>Packets a second of them all: TURNS of priority.bpf.c.</summary>
+    /// <summary>Packets a second of them all: HONEST_PER_SECOND of priority.bpf.c.</summary>
     public const int PerSecond = ByStakePerSecond + FastPerSecond + StrangerPerSecond;
 
     /// <summary>Floods forge the addresses from this one on.</summary>
@@ -39,36 +38,33 @@ internal static class HonestSenders
     /// <summary>No flood forges every eleventh stakeholder.</summary>
     private const int Spared = 11;
 
-    /// <summary>Strangers have limits only while the node itself is in the table.</summary>
-    public static StakeTable Stakes { get; } =
-        StakeTable.Empty with
-        {
-            Stakes = StakeTable.Sorted([
-                .. Enumerable.Range(0, Stakeholders).Select(rank => StakedAddress.Create(AddressOf(rank), LamportsOf(rank))),
-                StakedAddress.Create(FilterUnderTest.Stakeholder, LamportsOf(Stakeholders)),
-                StakedAddress.Create(FilterUnderTest.Node, lamports: 0),
-            ]),
-            IsCurrent = true,
-        };
+    /// <summary>Creates the agent's stake list. It includes the node itself, because the guard does not arm otherwise.</summary>
+    public static string CreateStakeList()
+    {
+        var entries = Enumerable
+            .Range(0, Stakeholders)
+            .Select(rank => $"\"{AddressOf(rank)}\": {LamportsOf(rank)}")
+            .Append($"\"{FilterUnderTest.Stakeholder}\": {LamportsOf(Stakeholders)}")
+            .Append($"\"{FilterUnderTest.Node}\": 0");
+        return $"{{{string.Join(", ", entries)}}}";
+    }
 
-    /// <summary>The honest packets of one second, in a random order that is the same in each run.</summary>
-    public static (IPAddress Address, Sender Sender)[] Turns(FloodKind flood)
+    /// <summary>Lists the honest packets of one second.</summary>
+    public static List<(IPAddress Address, Sender Sender)> ListPackets(FloodKind flood)
     {
         var allStake = Enumerable.Range(0, Stakeholders).Sum(rank => (double)LamportsOf(rank));
-        List<(IPAddress, Sender)> turns = [];
+        List<(IPAddress, Sender)> packets = [];
         var upTo = 0.0;
         for (var rank = 0; rank < Stakeholders; rank++)
         {
             upTo += ByStakePerSecond * (LamportsOf(rank) / allStake);
-            var sender = flood.IsStaked && ForgedAs(rank) < flood.Sources ? Sender.Owner : Sender.ByStake;
-            turns.AddRange(Enumerable.Repeat((AddressOf(rank), sender), (int)Math.Round(upTo) - turns.Count));
+            var sender = flood.IsStaked && ForgedAs(rank) < flood.Sources ? Sender.Spoofed : Sender.ByStake;
+            packets.AddRange(Enumerable.Repeat((AddressOf(rank), sender), (int)Math.Round(upTo) - packets.Count));
         }
 
-        turns.AddRange(Enumerable.Repeat((FilterUnderTest.Stakeholder, Sender.Fast), FastPerSecond));
-        turns.AddRange(Enumerable.Repeat((IPAddress.Parse("12.0.0.1"), Sender.Stranger), StrangerPerSecond));
-        var shuffled = turns.ToArray();
-        new Random(1).Shuffle(shuffled);
-        return shuffled;
+        packets.AddRange(Enumerable.Repeat((FilterUnderTest.Stakeholder, Sender.Fast), FastPerSecond));
+        packets.AddRange(Enumerable.Repeat((IPAddress.Parse("12.0.0.1"), Sender.Unknown), StrangerPerSecond));
+        return packets;
     }
 
     private static ulong LamportsOf(int rank) => (ulong)(7e16 / (rank + 5));

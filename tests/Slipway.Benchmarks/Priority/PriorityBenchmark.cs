@@ -1,88 +1,89 @@
 using System.CommandLine;
+using Slipway.Benchmarks.Agent;
 using Slipway.Benchmarks.Measuring;
 using Slipway.Benchmarks.Xdp;
 using Slipway.Kernel.Tests.Machine;
 
 namespace Slipway.Benchmarks.Priority;
 
-/// <summary>Measures what honest senders lose in a flood of one queue, and how long their packets wait.</summary>
-internal static class PriorityBenchmark
+/// <summary>
+/// Measures the filter's policy: whose packets a node of limited capacity loses in a flood. <see cref="XdpBenchmark"/> measures the CPU
+/// cost.
+/// </summary>
+internal sealed class PriorityBenchmark(string agentPath, string objectPath, FloodLoad load)
 {
-    private const int CalmPerSecond = 50_000;
-
-    /// <summary>The flood is this many times what the unprotected node takes, which then loses half.</summary>
-    private const double Overload = 2;
-
-    /// <summary>A flood that the node bears is this share of what it takes.</summary>
-    private const double Bearable = 0.6;
-
-    /// <summary>The ring's CPU also makes the packets. Near all that it can make, any filter's loss is that of the benchmark.</summary>
-    private const double ShareOfIdeal = 2.0 / 3;
-
-    private static readonly (Protection Protection, string Name)[] s_rows =
-    [
-        (Protection.None, "no filter"),
-        (Protection.Nft, "nft, limit per source"),
-        (Protection.Guard, "guard"),
-        (Protection.Ideal, "ideal filter"),
-        (Protection.Enforce, "enforce"),
-        (Protection.Quarantine, "guard with quarantine"),
-    ];
-
-    private static readonly (Protection Protection, string Name)[] s_bearableRows =
-    [
-        (Protection.None, "no filter"),
-        (Protection.Guard, "guard"),
-    ];
-
     public static Command Command()
     {
-        var ring = new Option<int>("--ring") { Description = "packets that the queue's ring holds", DefaultValueFactory = _ => 4096 };
-        var rounds = new Option<int>("--rounds") { Description = "for each row", DefaultValueFactory = _ => 3 };
-        var start = new Option<double>("--start")
+        var agent = AgentBenchmark.CreateAgentOption();
+        var program = AgentBenchmark.CreateObjectOption();
+        var capacity = CreateOption("--capacity", "packets per second that the node can handle", 125_000);
+        var rate = CreateOption("--rate", "packets per second that arrive during a flood", 250_000);
+        var start = CreateOption("--start", "seconds in which the agent's feedback settles", 20.0);
+        var seconds = CreateOption("--seconds", "seconds that are measured after that", 10.0);
+        var filters = CreateOption("--filter", "only this filter; may be repeated", Enum.GetValues<Protection>());
+        var floodKeys = FloodKind.All.Select(flood => flood.Key).ToArray();
+        var floods = CreateOption("--flood", "only this flood; may be repeated", floodKeys).AcceptOnlyFromAmong(floodKeys);
+        var command = new Command("priority", "packet loss of honest senders in a flood, with the published agent; as root")
         {
-            Description = "seconds of each round that do not count",
-            DefaultValueFactory = _ => 2.5,
-        };
-        var seconds = new Option<double>("--seconds") { Description = "of each round that count", DefaultValueFactory = _ => 1.5 };
-        var floods = new Option<string[]>("--flood") { Description = "only this flood; may be repeated" };
-        floods.AcceptOnlyFromAmong([.. FloodKind.All.Select(flood => flood.Key)]);
-        var command = new Command("priority", "loss and delay of staked and unstaked senders in a flood; as root")
-        {
-            ring,
-            rounds,
+            agent,
+            program,
+            capacity,
+            rate,
             start,
             seconds,
+            filters,
             floods,
         };
         command.SetAction(parsed =>
-            Run(
-                new(parsed.GetValue(ring), parsed.GetValue(start), parsed.GetValue(seconds)),
-                parsed.GetValue(rounds),
-                parsed.GetValue(floods) ?? []
-            )
-        );
+        {
+            var load = new FloodLoad(parsed.GetValue(capacity), parsed.GetValue(rate), parsed.GetValue(start), parsed.GetValue(seconds));
+            var benchmark = new PriorityBenchmark(
+                Path.GetFullPath(parsed.GetValue(agent)!),
+                Path.GetFullPath(parsed.GetValue(program)!),
+                load
+            );
+            benchmark.Run(FloodKind.All.Where(flood => parsed.GetValue(floods)!.Contains(flood.Key)), parsed.GetValue(filters)!);
+        });
         return command;
     }
 
-    private static void Run(Round round, int rounds, string[] floods)
+    private static Option<T> CreateOption<T>(string name, string description, T defaultValue) =>
+        new(name) { Description = description, DefaultValueFactory = _ => defaultValue };
+
+    private static string FormatPercent(double? loss) => loss is { } share ? Figures.Text(100 * share, "0.0") : "";
+
+    private void Run(IEnumerable<FloodKind> floods, Protection[] protections)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(round.Ring, 2 * PacketGenerator.Batch);
-        ArgumentOutOfRangeException.ThrowIfLessThan(rounds, 1);
-        ArgumentOutOfRangeException.ThrowIfNegative(round.Uncounted);
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(round.Counted);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(load.Capacity, "--capacity");
+        ArgumentOutOfRangeException.ThrowIfLessThan(load.Rate, HonestSenders.PerSecond, "--rate");
+        ArgumentOutOfRangeException.ThrowIfLessThan(load.SettleSeconds, FloodLoad.FirstSeconds, "--start");
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(load.MeasuredSeconds, "--seconds");
         Root.Require();
-        Console.Out.WriteLine($"{Machine.This()}; a ring of {round.Ring} packets");
+        Console.Out.WriteLine(Machine.This());
+        Console.Out.WriteLine($"Packet loss in percent, when {load.Rate} packets per second arrive and the node handles {load.Capacity}.");
+        Console.Out.WriteLine("This measures the filter's policy. The benchmark 'xdp' measures its CPU cost.");
         var work = Directory.CreateTempSubdirectory("slipway-priority-");
         try
         {
-            var (filter, senders) = (FilterUnderTest.Build(work.FullName), Tool.CompileBpf("Priority/priority.bpf.c", work.FullName));
-            foreach (var flood in FloodKind.All.Where(flood => floods.Length == 0 || floods.Contains(flood.Key)))
+            var senders = Tool.CompileBpf("Priority/priority.bpf.c", work.FullName);
+            foreach (var flood in floods)
             {
-                using var programs = new BpfObject(senders);
-                using var node = new ProtectedNode(filter, programs, flood);
-                using var queue = new FloodedQueue(node.Wire, programs, flood);
-                Measure(flood.Name, node, queue, round, rounds);
+                var table = new Table(
+                    flood.Name,
+                    $"staked, first {FloodLoad.FirstSeconds} s",
+                    "staked",
+                    "fast",
+                    "spoofed",
+                    "unknown",
+                    "flood"
+                );
+                foreach (var protection in protections)
+                {
+                    table.Add([protection.ToString(), .. Measure(senders, flood, protection).Select(FormatPercent)]);
+                }
+
+                Console.Out.WriteLine();
+                table.Write(Console.Out);
             }
         }
         finally
@@ -91,54 +92,19 @@ internal static class PriorityBenchmark
         }
     }
 
-    private static void Measure(string flood, ProtectedNode node, FloodedQueue queue, Round round, int rounds)
+    /// <summary>Floods a new node, and returns the losses in the order of the table's columns.</summary>
+    private double?[] Measure(string senders, FloodKind flood, Protection protection)
     {
-        var brief = round with { Uncounted = 0, Counted = 0.5 };
-        // The filter has heard the stranger before the flood. A newcomer would share the fate of forged sources.
-        node.Flood(Protection.Enforce, queue, HonestSenders.PerSecond, brief, new Tallies());
-        var unprotected = FindCapacity(Protection.None, trials: 9);
-        Compare(s_rows, Math.Min(Overload * unprotected, ShareOfIdeal * FindCapacity(Protection.Ideal, trials: 5)));
-        Compare(s_bearableRows, Bearable * unprotected);
-
-        void Compare((Protection Protection, string Name)[] rows, double strength)
-        {
-            var (perSecond, tallies) = ((int)strength / 1000 * 1000, rows.Select(_ => new Tallies()).ToList());
-            foreach (var (row, of) in Enumerable.Repeat(rows.Zip(tallies), rounds).SelectMany(turn => turn))
-            {
-                node.Flood(row.Protection, queue, perSecond, round, of);
-            }
-
-            Write($"{flood}, {Figures.Text(perSecond, "N0")}/s", rows.Select(row => row.Name).Zip(tallies));
-        }
-
-        // Raises the flood until it settles. These rounds also fill the table of connections, which costs more when full.
-        double FindCapacity(Protection protection, int trials)
-        {
-            List<int> strengths = [10 * CalmPerSecond];
-            while (strengths.Count <= trials)
-            {
-                var tallies = new Tallies();
-                node.Flood(protection, queue, strengths[^1], brief, tallies);
-                strengths.Add(Math.Max(CalmPerSecond, (int)(Overload * strengths[^1] * (1 - tallies[Sender.Fast].Loss)) / 1000 * 1000));
-            }
-
-            return strengths.TakeLast(3).Max() / Overload;
-        }
-    }
-
-    private static void Write(string heading, IEnumerable<(string Name, Tallies Of)> rows)
-    {
-        var table = new Table(heading, "by stake: lost %", "median round", "P99 ms", "fast", "owners", "stranger", "flood");
-        foreach (var (name, of) in rows)
-        {
-            var byStake = of[Sender.ByStake];
-            var others = Enum.GetValues<Sender>().Skip(1).Select(sender => Percent(of[sender].Loss));
-            table.Add([name, Percent(byStake.Loss), Percent(byStake.MedianLoss), Figures.Text(byStake.P99Milliseconds, "0.00"), .. others]);
-        }
-
-        Console.Out.WriteLine();
-        table.Write(Console.Out);
-
-        static string Percent(double loss) => double.IsNaN(loss) ? "" : Figures.Text(100 * loss, "0.00");
+        using var programs = new BpfObject(senders);
+        using var node = new ProtectedNode(agentPath, objectPath, flood);
+        node.Start(protection, programs);
+        var hasFeedback = protection is not (Protection.None or Protection.Nft or Protection.Ideal);
+        using var run = new FloodRun(node.Wire, programs, flood, hasFeedback ? load : load with { SettleSeconds = FloodLoad.FirstSeconds });
+        run.Run();
+        return
+        [
+            run.GetLoss(Phase.FirstSeconds, Sender.ByStake),
+            .. Enum.GetValues<Sender>().Select(sender => run.GetLoss(Phase.Settled, sender)),
+        ];
     }
 }

@@ -1,140 +1,153 @@
-using Slipway.Agent.Configuration;
-using Slipway.Agent.Filtering;
-using Slipway.Agent.Guarding;
+using System.Diagnostics;
+using Slipway.Agent;
 using Slipway.Benchmarks.Xdp;
 using Slipway.Core.Layouts;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Xdp;
 using Slipway.Xdp.Interop;
-using Slipway.Xdp.Loading;
-using Slipway.Xdp.Maps;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Status;
-using Libc = Slipway.Kernel.Tests.Machine.Libc;
 
 namespace Slipway.Benchmarks.Priority;
 
 internal enum Protection
 {
     None,
+
+    /// <summary>An nftables rule with the filter's default rate limit for each source.</summary>
     Nft,
+
+    /// <summary>A filter that knows which packets belong to the flood.</summary>
+    Ideal,
     Guard,
     Enforce,
+
+    /// <summary>Mode guard with the quarantine.</summary>
     Quarantine,
-    Ideal,
 }
 
-/// <summary>This node tracks connections, as every Kubernetes node does, and guards its ports by the agent's defaults.</summary>
-internal sealed class ProtectedNode : IDisposable
+/// <summary>A network namespace whose flooded port is protected by the published agent with its default limits, or by a baseline.</summary>
+internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKind flood) : IDisposable
 {
     private const uint DriverMode = 4; // XDP_FLAGS_DRV_MODE
 
-    private static readonly QuarantineConfig s_lane = new() { Cpus = [0], PacketsPerSecond = NodeQuarantine.PacketsPerSecond };
-
-    private readonly ushort _port;
-    private readonly PortRole _role;
-    private readonly XdpFilter _filter;
-    private readonly FileDescriptor _link;
-    private readonly FileDescriptor _ideal;
-    private FileDescriptor _attached;
-
-    public ProtectedNode(string filterObject, BpfObject programs, FloodKind flood)
-    {
-        (_port, _role) = (flood.Port, flood.Port == Packets.Gossip ? PortRole.Gossip : PortRole.TpuQuic);
-        Wire.Node.Ip("route", "add", "default", "via", $"{FilterUnderTest.Stakeholder}");
-        Nft("add table ip node");
-        Nft("add chain ip node in { type filter hook input priority filter; ct state established,related accept; }");
-        Nft("add chain ip node early { type filter hook prerouting priority raw; }");
-        Nft("add set ip node sources { type ipv4_addr; size 65536; flags dynamic; timeout 10s; }");
-        _filter = XdpFilter.Load(FilterObject.FromFile(filterObject), [ProgramVariant.Frags], FilterSizes.Default);
-        _filter.SetPorts(new PortRoles { Udp = new Dictionary<ushort, PortRole> { [_port] = _role } });
-        _filter.SetPeers(new PlannedPeers([], HonestSenders.Stakes.Stakes).ForTable());
-        (_attached, _ideal) = (_filter.Program(ProgramVariant.Frags), programs.Program("ideal"));
-        var nic = (uint)Wire.Nic.Index;
-        _link = Wire.Node.Inside(() =>
-        {
-            CheckAttached(Bpf.TryLinkXdp(_attached, nic, DriverMode, out var link));
-            return link!;
-        });
-    }
+    private readonly Bpffs _bpffs = new();
+    private readonly string _folder = Directory.CreateTempSubdirectory("slipway-priority-").FullName;
+    private FileDescriptor? _xdpLink;
+    private FileDescriptor? _tcxLink;
+    private Process? _agent;
 
     public VethPair Wire { get; } = new();
 
-    /// <summary>Floods the node for one round. The agent's own guard watches the ring meanwhile, from the other CPU.</summary>
-    public void Flood(Protection protection, FloodedQueue queue, int perSecond, Round round, Tallies tallies)
-    {
-        var mode = protection switch
-        {
-            Protection.Guard or Protection.Quarantine => FilterMode.Guard,
-            Protection.Enforce => FilterMode.Enforce,
-            // A veth takes XDP frames only while it has a program. One that is off returns at once.
-            _ => FilterMode.Off,
-        };
-        var limits = Protect(protection);
-        Arming.None.ApplyTo(_filter, mode);
-        queue.TakeMissed();
-        using var end = new ManualResetEventSlim();
-        var agent = new Thread(Watch);
-        agent.Start();
-        queue.Flood(perSecond, round, tallies);
-        end.Set();
-        agent.Join();
+    private PortRole Role => flood.Port == Packets.Gossip ? PortRole.Gossip : PortRole.TpuQuic;
 
-        void Watch()
-        {
-            Libc.StayOn(0);
-            var guard = new FloodGuard(_ => { }, TimeProvider.System);
-            for (var reading = 0; mode != FilterMode.Off && !end.IsSet; reading++, end.Wait(FloodGuard.Interval))
-            {
-                guard.Update(mode, queue.TakeMissed() is > 0 and var missed ? new LossStatus { NicMissed = missed } : null, obstacle: null);
-                guard.Arming.ApplyTo(_filter, mode);
-                if (reading % (int)(TimeSpan.FromSeconds(1) / FloodGuard.Interval) == 0)
-                {
-                    guard.Count(KernelDataplane.ReadCounters(_filter), limits);
-                }
-            }
-        }
-    }
-
-    private IReadOnlyList<LimitStatus> Protect(Protection protection)
+    /// <param name="programs">priority.bpf.c, loaded.</param>
+    public void Start(Protection protection, BpfObject programs)
     {
-        var config = AgentConfig.Default with
-        {
-            OwnAddresses = [FilterUnderTest.Node],
-            Quarantine = protection == Protection.Quarantine ? s_lane : null,
-        };
-        var plan = FilterPlan.Create(config, HonestSenders.Stakes, []);
-        _filter.SetPolicy(PlannedPolicy.Create(plan, config));
-        var program = protection == Protection.Ideal ? _ideal : _filter.Program(ProgramVariant.Frags);
-        CheckAttached(Bpf.TryLinkReplace(_link, program, _attached));
-        _attached = program;
-        Nft("flush chain ip node early");
+        Wire.Node.Ip("route", "add", "default", "via", $"{FilterUnderTest.Stakeholder}");
         if (protection == Protection.Nft)
         {
-            var limit = plan.Limits.Single(limit => limit.Role == _role && limit.Group == PeerGroup.Unknown);
-            Nft(
-                $"add rule ip node early ip saddr != {FilterUnderTest.Stakeholder} udp dport {_port} update @sources "
-                    + $"{{ ip saddr limit rate over {limit.SourceRate}/second burst {limit.SourceBurst} packets }} drop"
-            );
+            AddRateLimitRule();
         }
 
-        return plan.Limits;
+        if (flood.IsFragments)
+        {
+            using var unfragment = programs.Program("unfragment");
+            Attach(nic => Bpf.TryLinkTcx(unfragment, nic, out _tcxLink));
+        }
+
+        if (protection is Protection.Guard or Protection.Enforce or Protection.Quarantine)
+        {
+            StartAgent(protection);
+            return;
+        }
+
+        // A veth accepts XDP frames only while it has a program.
+        using var program = programs.Program(protection == Protection.Ideal ? "ideal" : "pass");
+        Attach(nic => Bpf.TryLinkXdp(program, nic, DriverMode, out _xdpLink));
     }
 
     public void Dispose()
     {
-        _link.Dispose();
-        _ideal.Dispose();
-        _filter.Dispose();
+        _agent?.Kill();
+        _agent?.WaitForExit();
+        _agent?.Dispose();
+        _xdpLink?.Dispose();
+        _tcxLink?.Dispose();
+        _bpffs.Dispose();
         Wire.Dispose();
+        Directory.Delete(_folder, recursive: true);
     }
 
-    private static void CheckAttached(int errno)
+    /// <param name="createLink">Gets the index of the node's interface, and returns an error number.</param>
+    private void Attach(Func<uint, int> createLink)
     {
+        var errno = Wire.Node.Inside(() => createLink((uint)VethPair.NicHere().Index));
         if (errno != 0)
         {
             throw new InvalidOperationException($"attaching to {VethPair.NodeLink}: {Errno.Describe(errno)}");
         }
     }
 
-    private void Nft(string command) => Tool.RunIn(Wire.Node, "nft", "nftables", command);
+    private void StartAgent(Protection protection)
+    {
+        string[] options = ["--config", WriteConfig(protection), "--object", objectPath, "--pins", _bpffs.Path, "--state", _folder];
+        var start = new ProcessStartInfo("nsenter", [$"--net={Wire.Node.Path}", "--", agentPath, "run", .. options])
+        {
+            RedirectStandardError = true,
+        };
+        _agent = Process.Start(start)!;
+        var log = new ProcessWords(_agent);
+        if (!SpinWait.SpinUntil(() => _agent.HasExited || IsAgentReady(), TimeSpan.FromSeconds(30)) || _agent.HasExited)
+        {
+            throw new InvalidOperationException($"{agentPath} did not attach the filter; build it with image/build.sh\n{log}");
+        }
+    }
+
+    private string WriteConfig(Protection protection)
+    {
+        var stakeFile = Path.Combine(_folder, "stake-list.json");
+        File.WriteAllText(stakeFile, HonestSenders.CreateStakeList());
+        var quarantine = $$""" "quarantine": {"cpus": "0", "packetsPerSecond": {{NodeQuarantine.PacketsPerSecond}} }, """;
+        var configFile = Path.Combine(_folder, "config.json");
+        File.WriteAllText(
+            configFile,
+            $$"""
+            {
+              "mode": "{{(protection == Protection.Enforce ? "enforce" : "guard")}}",
+              {{(protection == Protection.Quarantine ? quarantine : "")}}
+              "interfaces": [{"name": "{{VethPair.NodeLink}}"}],
+              "ports": [{"ports": "{{flood.Port}}/udp", "role": "{{EnumNames.Format(Role)}}"}],
+              "stake": {"file": "{{stakeFile}}"},
+              "status": {"folder": "{{_folder}}"}
+            }
+            """
+        );
+        return configFile;
+    }
+
+    private bool IsAgentReady()
+    {
+        var file = Path.Combine(_folder, "status.json");
+        return File.Exists(file)
+            && StatusJson.ReadStatus(File.ReadAllBytes(file)) is { Stake.Stale: null, Interfaces: [{ Attach: "driver-frags" }] };
+    }
+
+    private void AddRateLimitRule()
+    {
+        var limit = LimitTable
+            .Create([], [Role])
+            .Single(entry => entry.Role == Role && entry is { Group: PeerGroup.Unknown, Scope: LimitScope.Source })
+            .Limit!;
+        Tool.RunIn(
+            Wire.Node,
+            "nft",
+            "nftables",
+            "add table ip node;",
+            "add chain ip node early { type filter hook prerouting priority raw; };",
+            "add set ip node sources { type ipv4_addr; size 65536; flags dynamic; timeout 10s; };",
+            $"add rule ip node early ip saddr != {FilterUnderTest.Stakeholder} udp dport {flood.Port}",
+            $"update @sources {{ ip saddr limit rate over {limit.PacketsPerSecond}/second burst {limit.Burst} packets }} drop"
+        );
+    }
 }

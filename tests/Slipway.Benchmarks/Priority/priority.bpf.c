@@ -1,86 +1,88 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A flood with honest senders inside it, and the socket filter that counts whose packets arrived and after how long. */
+/* Generates a flood with honest senders inside it. Each packet carries a label, by which the receiver counts it. */
 #include "../Xdp/contenders.bpf.c"
+#include <linux/pkt_cls.h>
 #include <linux/udp.h>
 
-#define NOTE_AT 8     /* in the payload, behind the tag */
-#define STEP	10000 /* nanoseconds */
-#define STEPS	16384
+#define LABEL_OFFSET	  (ETH_HLEN + sizeof(struct iphdr) + sizeof(struct udphdr) + 8)
+#define HONEST_PER_SECOND 31000
+#define PHASES		  4
 
-#define TURNS	31000
+enum sender { BY_STAKE, FAST, SPOOFED, UNKNOWN, FLOOD, SENDERS };
 
-enum sender { BY_STAKE, FAST, OWNER, STRANGER, FLOOD, SENDERS };
-
-struct note {
-	__u64 arrived; /* at the ring */
-	__u64 sender;
+struct label {
+	__u8 phase;
+	__u8 sender;
 };
 
 struct stream {
-	__u64 began;
-	__u64 interval; /* nanoseconds from one packet to the next */
-	__u64 number;	/* of the next packet */
-	__u64 counted_from; /* the time of the first packet that counts */
-	__u64 honest_every;
+	__u64 phase;
+	__u64 per_second;   /* honest packets and the flood together */
 	__u64 first_source; /* of the flood */
 	__u64 sources;
 	__u64 is_fragments;
+	__u64 sent[PHASES][SENDERS];
 	struct {
 		__be32 address;
 		__u32 sender;
-	} turns[TURNS];		      /* of the honest packets */
-	__u32 delays[SENDERS][STEPS]; /* packets by their delay; the last step holds all that is longer */
+	} honest[HONEST_PER_SECOND];
 } stream SEC(".data.stream");
+
+static __always_inline __u64 random_below(__u64 bound)
+{
+	__u64 number = bpf_get_prandom_u32() * bound >> 32;
+
+	barrier_var(number); /* keeps the caller's bounds check in a form that the verifier understands */
+	return number;
+}
 
 SEC("xdp/devmap")
 int send_mixed(struct xdp_md *ctx)
 {
 	struct iphdr *ip = (void *)(long)ctx->data + ETH_HLEN;
-	struct note *note = (void *)(ip + 1) + sizeof(struct udphdr) + NOTE_AT;
-	__u64 number = stream.number++;
+	struct label *label = (void *)(long)ctx->data + LABEL_OFFSET;
+	__u64 draw = random_below(stream.per_second);
+	__u64 phase = stream.phase;
+	__u64 sender = FLOOD;
 
-	if ((void *)(note + 1) > (void *)(long)ctx->data_end)
+	if ((void *)(label + 1) > (void *)(long)ctx->data_end)
 		return XDP_DROP;
-	note->arrived = stream.began + number * stream.interval;
-	if (number % stream.honest_every == 0) {
-		__u64 turn = number / stream.honest_every % TURNS;
-
-		asm volatile("" : "+r"(turn)); /* or the compiler leaves out the comparison, which the verifier needs */
-		if (turn >= TURNS)
-			return XDP_DROP;
-		note->sender = stream.turns[turn].sender;
-		ip->saddr = stream.turns[turn].address;
+	if (draw < HONEST_PER_SECOND) {
+		sender = stream.honest[draw].sender;
+		ip->saddr = stream.honest[draw].address;
 	} else {
-		note->sender = FLOOD;
-		ip->saddr = bpf_htonl(stream.first_source + (bpf_get_prandom_u32() * stream.sources >> 32));
+		ip->saddr = bpf_htonl(stream.first_source + random_below(stream.sources));
 		if (stream.is_fragments)
 			ip->frag_off = bpf_htons(1480 / 8);
 	}
+	barrier_var(sender);
+	if (phase >= PHASES || sender >= SENDERS)
+		return XDP_DROP;
+	*label = (struct label){.phase = phase, .sender = sender};
+	stream.sent[phase][sender]++;
 	return finish(ctx);
 }
 
-/* No filter can do better than this one, which is told what the flood is. */
+/* No filter can do better than this one, which reads the label. */
 SEC("xdp")
 int ideal(struct xdp_md *ctx)
 {
-	struct note *note = (void *)(long)ctx->data + ETH_HLEN + sizeof(struct iphdr) + sizeof(struct udphdr) + NOTE_AT;
+	struct label *label = (void *)(long)ctx->data + LABEL_OFFSET;
 
-	return (void *)(note + 1) <= (void *)(long)ctx->data_end && note->sender == FLOOD ? XDP_DROP : XDP_PASS;
+	return (void *)(label + 1) <= (void *)(long)ctx->data_end && label->sender == FLOOD ? XDP_DROP : XDP_PASS;
 }
 
-SEC("socket")
-int count(struct __sk_buff *skb)
+/* Turns the fragments that pass the filter into datagrams, so that they use the node's capacity like any other packet. */
+SEC("tc")
+int unfragment(struct __sk_buff *skb)
 {
-	__u64 now = bpf_ktime_get_ns(), step;
-	struct note note;
+	struct iphdr *ip = (void *)(long)skb->data + ETH_HLEN;
 
-	if (bpf_skb_load_bytes(skb, sizeof(struct udphdr) + NOTE_AT, &note, sizeof(note)))
-		return 0;
-	step = (now - note.arrived) / STEP;
-	asm volatile("" : "+r"(step)); /* or the comparison is made before the division, where the verifier learns nothing */
-	if (step >= STEPS)
-		step = STEPS - 1;
-	if (note.sender < SENDERS && note.arrived >= stream.counted_from)
-		__sync_fetch_and_add(&stream.delays[note.sender][step], 1);
-	return 0;
+	if ((void *)(ip + 1) <= (void *)(long)skb->data_end && skb->protocol == bpf_htons(ETH_P_IP)) {
+		__be16 offset = ip->frag_off;
+
+		ip->frag_off = 0;
+		bpf_l3_csum_replace(skb, ETH_HLEN + offsetof(struct iphdr, check), offset, 0, sizeof(offset));
+	}
+	return TC_ACT_OK;
 }

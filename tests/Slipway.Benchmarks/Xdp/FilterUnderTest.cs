@@ -1,4 +1,5 @@
 using System.Net;
+using Slipway.Agent.Configuration;
 using Slipway.Xdp;
 using Slipway.Xdp.Interop;
 using Slipway.Xdp.Loading;
@@ -69,6 +70,7 @@ internal sealed class FilterUnderTest : IDisposable
             }
         );
         _filter.HeartbeatLimit = TimeSpan.FromHours(1);
+        _filter.SampleEvery = (ulong)AgentConfig.Default.SampleOneIn;
         _filter.Beat();
         _filter.Mode = FilterMode.Enforce;
     }

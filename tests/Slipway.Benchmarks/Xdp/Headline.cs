@@ -45,6 +45,29 @@ internal static class Headline
         }
     }
 
+    /// <summary>Measures split frames. xdp-filter cannot read those, so the ratio is to its cost for the same packets in one buffer.</summary>
+    public static IReadOnlyList<XdpRow> MeasureSplit(Contenders contenders, string filterObject)
+    {
+        using var filter = new FilterUnderTest(filterObject, Stakeholders(scattered: true));
+        var empty = contenders.InTurn(contenders.Drop, frags: false, scattered: true);
+        var xdpFilter = contenders.InTurn(contenders.AllFeatures, frags: false, scattered: true);
+        var ours = contenders.InTurn(filter.Frags, frags: true, scattered: true);
+        return [MeasureLayout("nothing linear", linear: 0), MeasureLayout("42 bytes linear", linear: 42)];
+
+        XdpRow MeasureLayout(string layout, int linear)
+        {
+            var found = Stopwatches.Run([
+                new("empty", empty, Packets.FromStakeholder),
+                new("xdp-filter", xdpFilter, Packets.FromStakeholder),
+                new("empty, split", empty, Packets.FromStakeholder, linear),
+                new("ours, split", ours, Packets.FromStakeholder, linear),
+            ]);
+            var xdpFilterCost = found[1] - found[0];
+            var ourCost = found[3] - found[2];
+            return new($"3,000 scattered stakeholders: ours, {layout}", found[3], ourCost, ourCost / xdpFilterCost);
+        }
+    }
+
     /// <summary>As next_stakeholder of contenders.bpf.c makes them.</summary>
     public static IEnumerable<IPAddress> Stakeholders(bool scattered) =>
         from turn in Enumerable.Range(0, 3000)

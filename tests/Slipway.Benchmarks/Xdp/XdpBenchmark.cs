@@ -10,9 +10,21 @@ internal static class XdpBenchmark
     {
         var format = Figures.Format();
         var against = new Option<string>("--against") { Description = "another solana_xdp.bpf.o, to compare linear frames with" };
-        var command = new Command("xdp", "nanoseconds a packet of the filter, xdp-filter, nft and iptables; as root") { format, against };
+        var harden = new Option<string>("--harden")
+        {
+            Description = "the value of net.core.bpf_jit_harden during the run; Talos sets 2",
+            DefaultValueFactory = _ => JitHardening.TalosDefault,
+        }.AcceptOnlyFromAmong("0", "1", "2");
+        var command = new Command("xdp", "nanoseconds a packet of the filter, xdp-filter, nft and iptables; as root")
+        {
+            format,
+            against,
+            harden,
+        };
         command.SetAction(parsed =>
         {
+            Kernel.Tests.Machine.Root.Require();
+            using var hardening = new JitHardening(parsed.GetValue(harden)!);
             var folder = Directory.CreateTempSubdirectory("slipway-xdp-");
             try
             {
@@ -28,7 +40,6 @@ internal static class XdpBenchmark
 
     private static void Measure(string folder, bool asJson, string? against)
     {
-        Kernel.Tests.Machine.Root.Require();
         using var contenders = new Contenders(folder);
         var built = FilterUnderTest.Build(folder);
         using var filter = new FilterUnderTest(built, Headline.Stakeholders(scattered: false));
@@ -36,6 +47,7 @@ internal static class XdpBenchmark
         [
             .. Headline.Measure(contenders, built, scattered: false),
             .. Headline.Measure(contenders, built, scattered: true),
+            .. Headline.MeasureSplit(contenders, built),
             .. new InProgram(contenders, filter).Measure(),
         ];
         using var other = against is null ? null : new FilterUnderTest(against, Headline.Stakeholders(scattered: false));
@@ -43,7 +55,7 @@ internal static class XdpBenchmark
         if (!asJson)
         {
             // At once, because the rest needs more tools and may fail.
-            Console.Out.WriteLine(Machine.This());
+            Console.Out.WriteLine($"{Machine.This()}, bpf_jit_harden={JitHardening.Level}");
             Write("program alone", "/ xdp-filter", inProgram);
             if (other is not null)
             {

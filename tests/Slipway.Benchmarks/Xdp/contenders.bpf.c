@@ -24,28 +24,36 @@ SEC("xdp") int hundred(struct xdp_md *ctx)
 	return XDP_PASS;
 }
 
+static __always_inline void set_source(struct xdp_md *ctx, __be32 address)
+{
+	struct iphdr *ip = (void *)(long)ctx->data + ETH_HLEN;
+
+	if ((void *)(ip + 1) <= (void *)(long)ctx->data_end) {
+		ip->saddr = address;
+	} else {
+		__be32 bytes = address;
+
+		bpf_xdp_store_bytes(ctx, ETH_HLEN + offsetof(struct iphdr, saddr), &bytes, sizeof(bytes));
+	}
+}
+
 /* One of sixteen million sources, as a forged flood has them. */
 static __always_inline void forge(struct xdp_md *ctx)
 {
-	struct iphdr *ip = (void *)(long)ctx->data + ETH_HLEN;
-
-	if ((void *)(ip + 1) <= (void *)(long)ctx->data_end)
-		ip->saddr = bpf_htonl(0x0b000000 | (bpf_get_prandom_u32() & 0xffffff));
+	set_source(ctx, bpf_htonl(0x0b000000 | (bpf_get_prandom_u32() & 0xffffff)));
 }
 
 /* The next of the three thousand stakeholders of Headline. The square gives no address twice, and no even steps. */
-static __always_inline void next_stakeholder(struct xdp_md *ctx, int scattered)
+static __always_inline __be32 next_stakeholder(int scattered)
 {
-	struct iphdr *ip = (void *)(long)ctx->data + ETH_HLEN;
 	static __u32 turn;
 
 	turn = turn < 2999 ? turn + 1 : 0;
-	if ((void *)(ip + 1) <= (void *)(long)ctx->data_end)
-		ip->saddr = bpf_htonl(0xc6120000 | (scattered ? (2 * turn + 1) * 97 * turn & 0xffff : turn));
+	return bpf_htonl(0xc6120000 | (scattered ? (2 * turn + 1) * 97 * turn & 0xffff : turn));
 }
 
-#define take_turns(ctx) next_stakeholder(ctx, 0)
-#define scatter(ctx)	next_stakeholder(ctx, 1)
+#define take_turns(ctx) set_source(ctx, next_stakeholder(0))
+#define scatter(ctx)	set_source(ctx, next_stakeholder(1))
 
 /* Packets whose source is another each time, in front of what is measured: a call that the kernel turns into a jump. */
 #define IN_FRONT(name, section, change)                \
