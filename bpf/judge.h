@@ -6,19 +6,19 @@
 #include "rules.h"
 
 /*
- * What has been found out, in one word: the cell that counts it, and below that the class, of which the cell knows only the
- * group. With a register for each of three, the way of every packet is paved with stores to the stack; and reasons are in
- * the order of their cells, so that a verdict is a comparison.
+ * A finding packs the result of the rules into one register: the counter cell, the source's class, and the SLW_ENTRY of its role and
+ * group. Cells are ordered by reason, so a single comparison yields the verdict. Findings add up field by field.
  */
-#define FINDING(cell, class) ((cell) << 16 | (class))
-#define CELL_OF(finding)     ((finding) >> 16)
-#define CLASS_OF(finding)    ((finding)&0xffff)
-#define ROLE_OF(finding)     (CELL_OF(finding) / SLW_GROUP_MAX % SLW_ROLE_MAX)
-#define REASON_OF(finding)   (CELL_OF(finding) / SLW_CELLS_OF_REASON)
+#define FINDING(reason, entry, class) ((reason) * (SLW_CELLS_OF_REASON << 16) + (entry) * (1 << 16 | 1) + (class) * (1 << 8))
+#define CELL_OF(finding)	      ((finding) >> 16)
+#define CLASS_OF(finding)	      ((finding) >> 8 & 0xff)
+#define ENTRY_OF(finding)	      ((finding)&0x3f)
+#define ROLE_OF(finding)	      (ENTRY_OF(finding) / SLW_GROUP_MAX)
+#define REASON_OF(finding)	      (CELL_OF(finding) / SLW_CELLS_OF_REASON)
 
 static __always_inline bool is_at_least(__u32 finding, __u32 reason)
 {
-	return finding >= FINDING(SLW_CELL(reason, 0, 0), 0);
+	return finding >= FINDING(reason, 0, 0);
 }
 
 static __always_inline bool is_drop(__u32 finding)
@@ -34,7 +34,7 @@ static __always_inline __u32 group_of(__u32 class)
 /* The compiler must not take it apart again. */
 static __always_inline __u32 found(__u32 role, __u32 class, __u32 reason)
 {
-	__u32 finding = FINDING(SLW_CELL(reason, role, group_of(class)), class);
+	__u32 finding = FINDING(reason, SLW_ENTRY(role, group_of(class)), class);
 
 	asm volatile("" : "+r"(finding));
 	return finding;
@@ -43,7 +43,7 @@ static __always_inline __u32 found(__u32 role, __u32 class, __u32 reason)
 /* The same finding of a known or staked source, whose class is its group. */
 static __always_inline __u32 from_peer(__u32 finding, __u32 class)
 {
-	return finding | class * FINDING(1, 1);
+	return finding | class * FINDING(0, 1, 1);
 }
 
 /* Rule 7 for the classes that have no limits. An impossible header comes first: it is seen before any port. */

@@ -144,7 +144,7 @@ static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u
 	debt = debt_of(seen, ticks_since(seen, tick) * DRAIN_OF(own)) + cost;
 	all = READ(limits->of[SLW_GROUP_UNKNOWN].total);
 	if (likely(debt > BURST_OF(own)) && likely(own)) {
-		if (READ(slw_config.caps_strangers) || !READ(limits->soft))
+		if (!READ(limits->soft))
 			return SLW_SOURCE_LIMIT;
 		return try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), first_half(all), cost) ? WITHIN : SLW_SOURCE_LIMIT;
 	}
@@ -232,7 +232,7 @@ static __always_inline bool try_pool(struct slw_total *pool, __u64 all, __u64 ba
 	__u64 seen = READ(pool->bucket), debt;
 	__u32 tick = bpf_jiffies64();
 
-	debt = debt_of(seen, ticks_since(seen, tick) * (DRAIN_OF(all) * READ(slw_config.pool_share) / SLW_WHOLE_POOL)) + batch;
+	debt = debt_of(seen, ticks_since(seen, tick) * DRAIN_OF(all)) + batch;
 	if (debt > BURST_OF(all))
 		return false;
 	*(volatile __u64 *)&pool->bucket = debt << 32 | tick;

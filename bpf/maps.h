@@ -28,7 +28,7 @@
 #define likely(x)   __builtin_expect(!!(x), 1)
 #define unlikely(x) __builtin_expect(!!(x), 0)
 
-struct slw_config slw_config SEC(".data.config") = {.layout = SLW_LAYOUT, .pool_share = SLW_WHOLE_POOL};
+struct slw_config slw_config SEC(".data.config") = {.layout = SLW_LAYOUT};
 struct slw_ports slw_ports SEC(".data.ports");
 struct slw_totals slw_totals SEC(".data.totals");
 

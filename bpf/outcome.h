@@ -12,7 +12,7 @@ static __always_inline bool is_enforced(__u64 mode, __u32 finding)
 
 	if (unlikely(mode != SLW_MODE_ENFORCE))
 		return false;
-	if (unlikely(READ(slw_config.spares_peers)) && is_peer(CLASS_OF(finding)))
+	if (unlikely(READ(slw_config.spared) >> ENTRY_OF(finding) & 1))
 		return false;
 	if (!is_at_least(finding, SLW_REASON_LEARNT) || !allowed)
 		return true;

@@ -91,7 +91,7 @@ static __always_inline int filter_frame(struct xdp_md *ctx, void *cpumap)
 		return settle(ctx, SLW_WOULD_DROP, finding, length, XDP_PASS);
 	if (unlikely(READ(rules->quarantine_cpus)) && !(slw_load & SLW_LOAD_WITHOUT_QUARANTINE) && is_at_least(finding, SLW_SOURCE_LIMIT) &&
 	    CLASS_OF(finding) == SLW_CLASS_UNKNOWN && quarantine(ctx, rules, cpumap) == XDP_REDIRECT)
-		return settle(ctx, SLW_QUARANTINE, finding + FINDING(SLW_CELL(SLW_QUARANTINE_SOURCE - SLW_SOURCE_LIMIT, 0, 0), 0),
+		return settle(ctx, SLW_QUARANTINE, finding + FINDING(SLW_QUARANTINE_SOURCE - SLW_SOURCE_LIMIT, 0, 0),
 			      length, XDP_REDIRECT);
 	return settle(ctx, SLW_DROP, finding, length, XDP_DROP);
 }

@@ -10,7 +10,7 @@
 #include <linux/types.h>
 
 #define SLW_LAYOUT_MAGIC   0x534c5758u /* "SLWX" */
-#define SLW_LAYOUT_VERSION 8u
+#define SLW_LAYOUT_VERSION 9u
 #define SLW_LAYOUT	   (((__u64)SLW_LAYOUT_MAGIC << 32) | SLW_LAYOUT_VERSION)
 
 /* Zero passes everything: a program that nobody has configured yet is not there. */
@@ -178,9 +178,6 @@ struct slw_credits {
 #define SLW_RESERVE_NUMBERS  8192
 #define SLW_RESERVE_SERVICES 32
 
-/* slw_config.pool_share that leaves the pools of peers as the policy has them. */
-#define SLW_WHOLE_POOL 256
-
 /* --- Configuration: section .data.config, one struct, memory-mapped by the loader ----------------------------------- */
 
 #define SLW_OWN_MAX	8
@@ -220,9 +217,8 @@ struct slw_config {
 	__u64 peers_generation; /* for people and metrics; the program does not read it */
 	__u64 zero;		/* is 0 and stays 0: keeps the verifier from counting cases */
 	__u64 credit_shift; /* credit of a CPU is at most burst >> this: 3 + log2 of the CPUs, so an eighth for all of them */
-	__u32 spares_peers;   /* not 0: packets of peers pass in mode enforce too */
-	__u32 caps_strangers; /* not 0: no role is soft */
-	__u64 pool_share;     /* the pools of peers drain at this many SLW_WHOLE_POOLths of their rate */
+	__u64 spared;		/* a bit for each SLW_ENTRY whose packets pass in mode enforce too */
+	__u64 reserved;
 	struct slw_policy bank[2];
 };
 
@@ -298,8 +294,7 @@ struct slw_cell {
 #define SLW_COUNTED_DONE  0
 #define SLW_COUNTED_WOULD 1
 
-#define SLW_CELLS_OF_REASON	      (SLW_ROLE_MAX * SLW_GROUP_MAX)
-#define SLW_CELL(reason, role, group) ((reason)*SLW_CELLS_OF_REASON + SLW_ENTRY(role, group))
+#define SLW_CELLS_OF_REASON (SLW_ROLE_MAX * SLW_GROUP_MAX)
 
 struct slw_counters {
 	struct slw_cell cell[SLW_REASON_MAX][SLW_ROLE_MAX][SLW_GROUP_MAX];
@@ -371,9 +366,7 @@ SLW_AT(struct slw_config, sample, 72);
 SLW_AT(struct slw_config, last, 80);
 SLW_AT(struct slw_config, peers_generation, 88);
 SLW_AT(struct slw_config, credit_shift, 104);
-SLW_AT(struct slw_config, spares_peers, 112);
-SLW_AT(struct slw_config, caps_strangers, 116);
-SLW_AT(struct slw_config, pool_share, 120);
+SLW_AT(struct slw_config, spared, 112);
 SLW_AT(struct slw_config, bank, 128);
 SLW_AT(struct slw_policy, own6, 32);
 SLW_AT(struct slw_policy, shred_version, 160);

@@ -32,7 +32,7 @@ internal static class ProbeApplication
           rpc ADDRESS:PORT          asks a validator's RPC for its health, each time by a new connection: --count 1500 --seconds 20
           knock ADDRESS:PORT        begins TCP connections and completes none: --rate 400 (a second) --seconds 5
           send ADDRESS:PORT         sends UDP packets of one byte, and expects no answer: --rate 1000 (a second) --seconds 5
-          overflow                  loses some hundred datagrams at a socket of its own, on a free port: --first-port 0 --last-port 0
+          overflow                  loses 1,500 datagrams at a socket of its own, on a free port: --first-port 0 --last-port 0
           bpf                       measures the run time of the node's BPF programs: --seconds 5
 
         --key NUMBER must be the same on both sides: 'serve' ignores everybody else. --wait SECONDS waits until 'serve' answers.

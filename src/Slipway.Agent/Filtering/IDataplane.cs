@@ -1,5 +1,5 @@
 using Slipway.Agent.Configuration;
-using Slipway.Agent.Guarding;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Maps;
 using Slipway.Xdp.Status;
 
@@ -24,8 +24,8 @@ internal interface IDataplane : IDisposable
 
     void Beat();
 
-    /// <summary>Sets the share of the pools, and in mode guard whose packets the program drops. Never throws.</summary>
-    void Arm(Arming arming);
+    /// <summary>Scales the flooded pools by their shares. In mode guard, the program drops only in those pools. Never throws.</summary>
+    void SetFloods(IReadOnlyDictionary<PoolId, double> shares);
 
     /// <summary>Frames that found the interface's ring full; null when the interface is gone.</summary>
     ulong? MissedPackets(int index);

@@ -1,7 +1,7 @@
 using Slipway.Agent.Configuration;
-using Slipway.Agent.Guarding;
 using Slipway.Xdp;
 using Slipway.Xdp.Attaching;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Loading;
 using Slipway.Xdp.Maps;
 using Slipway.Xdp.Network;
@@ -25,7 +25,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
     private PeerTableFill? _fill;
     private FilterPlan? _inForce;
     private IReadOnlyList<ushort>? _apart;
-    private Arming _arming = Arming.None;
+    private IReadOnlyDictionary<PoolId, double> _shares = new Dictionary<PoolId, double>();
     private bool _isOff;
 
     public TableStatus? Tables =>
@@ -73,7 +73,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
             // Last: until the tables are whole a new filter passes everything.
             _inForce = plan;
-            Arm(_arming);
+            SetFloods(_shares);
         }
     }
 
@@ -119,12 +119,25 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
     public void Beat() => _node?.Filter.Beat();
 
-    public void Arm(Arming arming)
+    public void SetFloods(IReadOnlyDictionary<PoolId, double> shares)
     {
-        _arming = arming;
-        if (_node is { Filter: var filter } && _inForce is { Mode: var mode })
+        _shares = shares;
+        if (_node is not { Filter: var filter } || _inForce is not { Mode: var mode })
         {
-            arming.ApplyTo(filter, mode);
+            return;
+        }
+
+        filter.ScalePools(shares);
+        // The order of the two steps matters: the program must not enforce all pools in between.
+        if (mode == FilterMode.Guard)
+        {
+            filter.SparePools(PoolId.All.Where(pool => !shares.ContainsKey(pool)));
+            filter.Mode = shares.Count > 0 ? FilterMode.Enforce : FilterMode.Observe;
+        }
+        else
+        {
+            filter.Mode = mode;
+            filter.SparePools([]);
         }
     }
 
@@ -132,7 +145,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
     public IReadOnlyList<CounterStatus> Counters() => _node is null ? [] : ReadCounters(_node.Filter);
 
-    public static IReadOnlyList<CounterStatus> ReadCounters(XdpFilter filter) =>
+    private static IReadOnlyList<CounterStatus> ReadCounters(XdpFilter filter) =>
         [
             .. filter
                 .Counters()

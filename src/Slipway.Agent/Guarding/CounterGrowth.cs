@@ -1,4 +1,3 @@
-using Slipway.Xdp;
 using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Guarding;
@@ -22,12 +21,6 @@ internal static class CounterGrowth
                 : cell;
     }
 
-    private static int KeyFor(CounterStatus cell) =>
+    public static int KeyFor(CounterStatus cell) =>
         (int)cell.Role << 24 | (int)cell.Group << 16 | (int)cell.Verdict << 8 | (int)cell.Reason;
-}
-
-/// <summary>How fast a cell of the counters grows.</summary>
-internal sealed record CounterRate(CounterStatus Cell, double PerSecond)
-{
-    public bool IsOfPeers => Cell.Group is PeerGroup.Known or PeerGroup.Staked;
 }

@@ -18,6 +18,7 @@ internal sealed class Observation(IReadOnlyList<CounterStatus> before, TimeProvi
     private const int ReportedSenders = 20;
 
     private readonly Dictionary<Sender, long> _senders = [];
+    private readonly Dictionary<int, CounterStatus> _floodDrops = [];
     private readonly DateTimeOffset _since = time.GetUtcNow();
     private readonly long _beganAt = time.GetTimestamp();
     private TimeSpan _elapsed;
@@ -32,6 +33,16 @@ internal sealed class Observation(IReadOnlyList<CounterStatus> before, TimeProvi
             SoftnetDrops = _lost.SoftnetDrops + lost.SoftnetDrops,
             NicMissed = _lost.NicMissed + lost.NicMissed,
         };
+
+    public void AddFloodDrops(IEnumerable<CounterStatus> drops)
+    {
+        foreach (var drop in drops)
+        {
+            var key = CounterGrowth.KeyFor(drop);
+            var sum = _floodDrops.GetValueOrDefault(key);
+            _floodDrops[key] = drop with { Packets = drop.Packets + (sum?.Packets ?? 0), Bytes = drop.Bytes + (sum?.Bytes ?? 0) };
+        }
+    }
 
     public void Add(DropSample sample)
     {
@@ -65,6 +76,7 @@ internal sealed class Observation(IReadOnlyList<CounterStatus> before, TimeProvi
             SecondsWithStake = _withStake.TotalSeconds,
             Lost = _lost,
             Counters = [.. CounterGrowth.Between(before, counters)],
+            FloodDrops = [.. _floodDrops.Values],
             Samples = _samples,
             Senders =
             [

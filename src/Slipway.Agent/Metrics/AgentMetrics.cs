@@ -63,7 +63,7 @@ internal static class AgentMetrics
         text.Single(
             "slipway_xdp_pool_ratio",
             "gauge",
-            "The rate of the peers' pools over their limit.",
+            "The rate of the smallest resized pool of peers, divided by its limit.",
             (status.PoolPercent ?? 100) / 100.0
         );
         if (status.Guard is { } guard)

@@ -17,7 +17,7 @@ internal sealed partial class AgentLoop
     /// <summary>Why the stake table cannot tell today's stakeholders from strangers; null when it can.</summary>
     private string? StakeGap => _stake?.Stale ?? (_plan is { IsInStakeTable: true } ? null : "this node is not in the stake table");
 
-    /// <summary>Runs in each round, and in the modes that drop also between the rounds.</summary>
+    /// <summary>Runs in each round, and also between the rounds unless the filter is off.</summary>
     public void WatchLosses()
     {
         if (_plan is not null)
@@ -38,14 +38,45 @@ internal sealed partial class AgentLoop
             _observation?.Add(lost);
         }
 
-        _guard.Update(_plan?.Mode ?? FilterMode.Off, lost, _planned ? StakeGap : "the filter's tables could not be written");
-        dataplane.Arm(_guard.Arming);
+        UpdateGuard(lost ?? new LossStatus());
+        dataplane.SetFloods(_guard.Shares);
     }
+
+    private void UpdateGuard(LossStatus lost)
+    {
+        if (!_planned)
+        {
+            _guard.Reset("the filter's tables could not be written");
+        }
+        else if (_plan!.Mode != FilterMode.Enforce && StakeGap is { } gap)
+        {
+            _guard.Reset(gap);
+        }
+        else if (_guard.NeedsCounters(lost))
+        {
+            if (Safely(dataplane.Counters) is not { } counters)
+            {
+                _guard.Reset("the filter's counters could not be read");
+                return;
+            }
+
+            var drops = _guard.Update(_plan.Mode, lost, counters, _plan.Limits);
+            _observation?.AddFloodDrops(drops);
+        }
+    }
+
+    private List<FloodStatus> ListFloods() =>
+        [.. _guard.Shares.Select(flood => new FloodStatus { Role = flood.Key.Role, Group = flood.Key.Group, PoolPercent = ToPercent(flood.Value) })];
+
+    private int? FindPeerPoolPercent() =>
+        _guard.Shares.Where(flood => flood.Key.IsOfPeers && flood.Value != 1).Min(flood => (int?)ToPercent(flood.Value));
+
+    private static int ToPercent(double share) => (int)Math.Round(100 * share);
 
     /// <exception cref="OperationCanceledException">The agent ends.</exception>
     private async Task AwaitNextRoundAsync(CancellationToken cancellationToken)
     {
-        var step = _plan?.Mode is FilterMode.Guard or FilterMode.Enforce ? FloodGuard.Interval : s_round;
+        var step = _plan?.Mode is null or FilterMode.Off ? s_round : FloodGuard.Interval;
         await Task.Delay(step, time, cancellationToken);
         for (var waited = step; waited < s_round; waited += step)
         {
@@ -57,8 +88,8 @@ internal sealed partial class AgentLoop
     /// <summary>A filter that outlives its agent must not stay armed.</summary>
     private void Disarm()
     {
-        _guard.StandDown("the agent ends");
-        dataplane.Arm(_guard.Arming);
+        _guard.Reset("the agent ends");
+        dataplane.SetFloods(_guard.Shares);
     }
 
     /// <param name="counters">Null when they could not be read.</param>
@@ -69,7 +100,6 @@ internal sealed partial class AgentLoop
             return null;
         }
 
-        _guard.Count(counters, _plan!.Limits);
         _observation ??= new Observation(counters, time);
         return _observation.Advance(counters, hasStake: StakeGap is null && _interfaces.Any(nic => nic.Attach != "none"));
     }

@@ -122,6 +122,11 @@ internal sealed partial class AgentLoop(
         _audit?.Dispose();
         _audit = config.Audit is { } audit ? new AuditLog(audit, time) : null;
         _observation = null;
+        if (config.ModeInForce != _plan?.Mode)
+        {
+            _guard.Reset("the mode has changed");
+        }
+
         if (config.Stake != _source)
         {
             // A refresh under way belongs to the old source: it ends at its own deadline and its result is ignored.

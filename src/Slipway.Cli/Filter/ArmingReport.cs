@@ -29,6 +29,9 @@ internal sealed record ArmingReport
 
     public IReadOnlyList<DropRow> Drops { get; init; } = [];
 
+    /// <summary>The part of <see cref="Drops"/> that mode guard drops. Null from agents before 0.6.0.</summary>
+    public IReadOnlyList<DropRow>? FloodDrops { get; init; }
+
     public long Samples { get; init; }
 
     public IReadOnlyList<SenderStatus> Senders { get; init; } = [];
@@ -61,14 +64,8 @@ internal sealed record ArmingReport
                         .Select(row => new PortTraffic(row.Key.Role, row.Key.Group, Sum(row), Sum(row.Where(IsDropped))))
                         .OrderByDescending(row => row.Packets),
                 ],
-                Drops =
-                [
-                    .. cells
-                        .Where(IsDropped)
-                        .GroupBy(cell => (cell.Role, cell.Group, cell.Reason))
-                        .Select(row => new DropRow(row.Key.Role, row.Key.Group, row.Key.Reason, Sum(row)))
-                        .OrderByDescending(row => row.Packets),
-                ],
+                Drops = ListDrops(cells),
+                FloodDrops = seen.FloodDrops is null ? null : ListDrops(seen.FloodDrops),
                 Samples = seen.Samples,
                 Senders = seen.Senders,
             };
@@ -77,6 +74,15 @@ internal sealed record ArmingReport
         var findings = ArmingRules.Check(report, filter, minObserved).OrderByDescending(finding => finding.Decision).ToList();
         return report with { Findings = findings, Decision = findings is [var worst, ..] ? worst.Decision : ArmingDecision.Safe };
     }
+
+    private static List<DropRow> ListDrops(IEnumerable<CounterStatus> cells) =>
+        [
+            .. cells
+                .Where(IsDropped)
+                .GroupBy(cell => (cell.Role, cell.Group, cell.Reason))
+                .Select(row => new DropRow(row.Key.Role, row.Key.Group, row.Key.Reason, Sum(row)))
+                .OrderByDescending(row => row.Packets),
+        ];
 
     private static bool IsDropped(CounterStatus cell) => cell.Verdict != Verdict.Pass;
 

@@ -9,13 +9,13 @@ namespace Slipway.Probe.Commands;
 /// <summary>The parts of a trial of the filter's mode guard: a loss that arms it, and a stranger who exceeds a limit.</summary>
 internal static class GuardCommands
 {
-    /// <summary>The guard arms at 100 lost datagrams in a second; these take one.</summary>
-    private const int Bursts = 10,
+    /// <summary>These take three seconds, so that the loss overlaps with the load, which another pod starts.</summary>
+    private const int Bursts = 30,
         DatagramsPerBurst = 50;
 
     private const int Patience = 100;
 
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1) / Bursts;
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A socket's drops go with it, so it stays until the agent has looked several times.</summary>
     private static readonly TimeSpan s_stay = TimeSpan.FromSeconds(1);
@@ -25,7 +25,7 @@ internal static class GuardCommands
     {
         var first = args.Number("--first-port", 0, 0, ushort.MaxValue);
         var last = args.Number("--last-port", first, first, ushort.MaxValue);
-        args.End(seconds: 3, hasTarget: false);
+        args.End(seconds: 5, hasTarget: false);
         // Where the validator has all ports, it has them for IPv4 only.
         using var full = BindFreePort(IPAddress.Any, first, last)
             ?? (Socket.OSSupportsIPv6 ? BindFreePort(IPAddress.IPv6Any, first, last) : null)

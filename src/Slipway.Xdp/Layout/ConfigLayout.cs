@@ -7,7 +7,7 @@ namespace Slipway.Xdp.Layout;
 internal unsafe struct ConfigLayout
 {
     /// <summary>SLW_LAYOUT: magic and version of everything in that header.</summary>
-    public const ulong Expected = 0x534c5758_00000008;
+    public const ulong Expected = 0x534c5758_00000009;
 
     public ulong Layout;
     public ulong Mode;
@@ -22,9 +22,8 @@ internal unsafe struct ConfigLayout
     public ulong PeersGeneration;
     public ulong Zero;
     public ulong CreditShift;
-    public uint SparesPeers;
-    public uint CapsStrangers;
-    public ulong PoolShare;
+    public ulong Spared;
+    public ulong Reserved;
     public PolicyLayout Bank0;
     public PolicyLayout Bank1;
 }

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Interop;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Maps;
 
 namespace Slipway.Xdp.Loading;
@@ -25,6 +26,7 @@ public sealed class XdpFilter : IDisposable
     private readonly SourceMap _sources;
     private IReadOnlyList<int> _quarantineCpus = [];
     private uint _quarantineQueue;
+    private FilterPolicy _policy = FilterPolicy.Empty;
 
     private XdpFilter(FilterObject source, FilterSizes sizes, LoadedFilter loaded)
     {
@@ -119,6 +121,7 @@ public sealed class XdpFilter : IDisposable
         _later.ForEach(SetQuarantine);
         _beside.ForEach(SetQuarantine);
         _config.SetPolicy(policy, IsLive);
+        _policy = policy;
     }
 
     public void SetPorts(PortRoles roles) => _ports.Replace(roles);
@@ -126,13 +129,19 @@ public sealed class XdpFilter : IDisposable
     /// <summary>Gives each of these UDP ports totals of its own. All other ports share those of their role.</summary>
     internal void SetPortsApart(IReadOnlyList<ushort> ports) => _ports.SetApart(ports);
 
-    /// <summary>Says how peers are treated in mode enforce. It takes effect at once.</summary>
-    /// <param name="areSpared">All their packets pass, and those that would be dropped are counted so.</param>
-    /// <param name="poolShare">The factor of the rate of their pools.</param>
-    internal void TreatPeers(bool areSpared, double poolShare) => (_config.SparesPeers, _config.PoolShare) = (areSpared, poolShare);
+    /// <summary>Lets all packets of these pools pass in mode enforce too. They are counted as in mode observe.</summary>
+    internal void SparePools(IEnumerable<PoolId> pools) => _config.SetSpared(pools);
 
-    /// <summary>Holds each stranger to its own limit, also while its pool has room. It takes effect at once.</summary>
-    internal void CapStrangers(bool areCapped) => _config.CapsStrangers = areCapped;
+    /// <summary>Multiplies the rates of these pools by their shares, and gives all other pools the rate of the policy.</summary>
+    internal void ScalePools(IReadOnlyDictionary<PoolId, double> shares)
+    {
+        foreach (var ((role, group), limits) in _policy.Limits)
+        {
+            var pool = new PoolId(role, group);
+            var drain = Math.Ceiling(limits.Total.Drain * shares.GetValueOrDefault(pool, 1));
+            _config.SetTotal(pool, limits.Total with { Drain = (uint)Math.Min(drain, uint.MaxValue) });
+        }
+    }
 
     /// <summary>Replaces all peers at once. Takes some milliseconds, and for 100,000 peers some ten.</summary>
     /// <exception cref="XdpException">They do not fit; the table in use stays.</exception>

@@ -2,7 +2,7 @@ using System.Numerics;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Interop;
 using Slipway.Xdp.Layout;
-using Slipway.Xdp.Reference;
+using Slipway.Xdp.Limits;
 
 namespace Slipway.Xdp.Maps;
 
@@ -35,25 +35,6 @@ internal sealed unsafe class ConfigMap : IDisposable
                     ? (ulong)value
                     : throw new ArgumentOutOfRangeException(nameof(value), "the program has no guard: set Observe and Enforce in turn")
             );
-    }
-
-    public bool SparesPeers
-    {
-        get => Volatile.Read(ref Layout->SparesPeers) != 0;
-        set => Volatile.Write(ref Layout->SparesPeers, value ? 1u : 0);
-    }
-
-    public bool CapsStrangers
-    {
-        get => Volatile.Read(ref Layout->CapsStrangers) != 0;
-        set => Volatile.Write(ref Layout->CapsStrangers, value ? 1u : 0);
-    }
-
-    /// <summary>The factor of the rate of the peers' pools.</summary>
-    public double PoolShare
-    {
-        get => (double)Volatile.Read(ref Layout->PoolShare) / Buckets.WholePool;
-        set => Volatile.Write(ref Layout->PoolShare, (ulong)Math.Round(value * Buckets.WholePool));
     }
 
     public PeersWord Peers
@@ -125,6 +106,19 @@ internal sealed unsafe class ConfigMap : IDisposable
         if (wait)
         {
             GracePeriod.Pass();
+        }
+    }
+
+    public void SetSpared(IEnumerable<PoolId> pools) =>
+        Volatile.Write(ref Layout->Spared, pools.Aggregate(0UL, (bits, pool) => bits | 1UL << pool.Index));
+
+    /// <summary>Changes one pool of the active policy. A limit is a single word, so this needs no second bank.</summary>
+    public void SetTotal(PoolId pool, BucketLimit total)
+    {
+        ref var word = ref ActivePolicy->Limits[pool.Index * PolicyLayout.WordsOfGroup + 1];
+        if (word != total.Packed)
+        {
+            Volatile.Write(ref word, total.Packed);
         }
     }
 

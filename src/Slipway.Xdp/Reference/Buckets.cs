@@ -9,9 +9,8 @@ public sealed class Buckets
     /// <summary>SLW_CREDITS of bpf/solana_xdp.h.</summary>
     internal const uint Credits = 16384;
 
-    /// <summary>SLW_RESERVE_NUMBERS and SLW_WHOLE_POOL.</summary>
-    internal const int ReserveNumbers = 8192,
-        WholePool = 256;
+    /// <summary>SLW_RESERVE_NUMBERS.</summary>
+    internal const int ReserveNumbers = 8192;
 
     /// <summary>SLW_BATCH, SLW_BATCH_PEERS, SLW_RESERVE_SERVICES and SLW_HEARD_SETS of bpf/solana_xdp.h.</summary>
     private const uint Batch = 32,
@@ -61,7 +60,6 @@ public sealed class Buckets
         var lane = service.UdpPort is { } port && tables.PortsApart.Contains(port) ? service : new Service(service.Role);
         if (group == PeerGroup.Unknown)
         {
-            limits = limits with { IsSourceSoft = limits.IsSourceSoft && !tables.CapsStrangers };
             return ChargeStranger(index, tables.Hash.Near(source), lane, limits, packets * Limit.UnitsPerPacket, tick);
         }
 
@@ -93,8 +91,7 @@ public sealed class Buckets
         }
 
         var batch = Math.Max(LargestBatch(limits, debt, tables.CreditShift), cost);
-        var pool = limits.Total with { Drain = (uint)Math.Min((ulong)limits.Total.Drain * tables.PoolShare / WholePool, uint.MaxValue) };
-        if (!TryCharge((lane, group), pool, batch, tick))
+        if (!TryCharge((lane, group), limits.Total, batch, tick))
         {
             if (!TryReserve(tables.Find(source), service, limits, cost, tick))
             {

@@ -1,3 +1,5 @@
+using Slipway.Xdp.Limits;
+
 namespace Slipway.Xdp.Reference;
 
 /// <summary>
@@ -43,14 +45,8 @@ public sealed record FilterTables
     /// <summary>The agent's last sign of life is older than allowed: drops that depend on its tables are suspended.</summary>
     public bool AgentIsSilent { get; init; }
 
-    /// <summary>Packets of peers pass in mode enforce too.</summary>
-    internal bool SparesPeers { get; init; }
-
-    /// <summary>No stranger exceeds its own limit, also where that is soft.</summary>
-    internal bool CapsStrangers { get; init; }
-
-    /// <summary>The pools of peers drain at this many 256ths of their rate.</summary>
-    internal uint PoolShare { get; init; } = Buckets.WholePool;
+    /// <summary>The pools whose packets pass in mode enforce too.</summary>
+    internal IReadOnlyList<PoolId> Spared { get; init; } = [];
 
     /// <summary>By which sources share buckets; of no matter when no buckets are given.</summary>
     public SourceHash Hash { get; init; }

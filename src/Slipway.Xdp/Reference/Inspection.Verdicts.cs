@@ -1,3 +1,5 @@
+using Slipway.Xdp.Limits;
+
 namespace Slipway.Xdp.Reference;
 
 internal sealed partial class Inspection
@@ -44,10 +46,10 @@ internal sealed partial class Inspection
             return Pass(_peer.Class == PeerClass.Operator ? Reason.FromOperator : Reason.FromNode);
         }
 
-        var isPeer = _peer.Class is PeerClass.Known or PeerClass.Staked;
+        var isSpared = tables.Spared.Contains(new PoolId(_role, _peer.Group));
         var isDone =
             Is(tables.Mode == FilterMode.Enforce, null, $"drop for {reason}", $"mode {tables.Mode}", $"Enforce")
-            && (!tables.SparesPeers || Is(!isPeer, null, "source", $"{_peer.Class}", $"no peer: the guard spares those"))
+            && (tables.Spared.Count == 0 || Is(!isSpared, null, "pool", $"{_peer.Group} senders to {_role}", $"a flooded pool"))
             && (!reason.IsLearnt() || Is(!tables.AgentIsSilent, null, "agent", $"{(tables.AgentIsSilent ? "silent" : "heard")}", $"heard"));
         if (!isDone)
         {

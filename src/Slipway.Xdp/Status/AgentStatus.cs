@@ -50,7 +50,10 @@ public sealed record AgentStatus
 
     public AuditStatus? Audit { get; init; }
 
-    /// <summary>The rate of the peers' pools in percent of their limits, after the node has lost packets; otherwise null.</summary>
+    /// <summary>The current floods, in every mode. Agents before 0.6.0 report none.</summary>
+    public IReadOnlyList<FloodStatus> Floods { get; init; } = [];
+
+    /// <summary>The rate of the smallest pool of peers that a flood has resized, in percent of its limit; otherwise null.</summary>
     public int? PoolPercent { get; init; }
 
     /// <summary>

@@ -18,7 +18,7 @@ public sealed record GuardStatus
     /// <summary>Since the agent started.</summary>
     public long Arms { get; init; }
 
-    /// <summary>How often a loss has armed it against peers too.</summary>
+    /// <summary>How often it was armed against a flood that came with packet loss.</summary>
     public long ArmsByLoss { get; init; }
 
     public long StandDowns { get; init; }

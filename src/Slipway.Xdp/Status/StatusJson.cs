@@ -18,10 +18,12 @@ public static partial class StatusJson
                 Config = status.Config with { Findings = WithoutNulls(status.Config.Findings) },
                 Interfaces = WithoutNulls(status.Interfaces),
                 Counters = WithoutNulls(status.Counters),
+                Floods = WithoutNulls(status.Floods),
                 Observation = status.Observation is { } seen
                     ? seen with
                     {
                         Counters = WithoutNulls(seen.Counters),
+                        FloodDrops = seen.FloodDrops is null ? null : WithoutNulls(seen.FloodDrops),
                         Senders = WithoutNulls(seen.Senders),
                     }
                     : null,

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Recorded;
 using Slipway.Xdp;
@@ -16,7 +15,9 @@ public sealed class GuardModeTests : IDisposable
     private const string Stranger = "10.77.0.9";
     private const int SecondPort = 8030;
 
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
+    private const string SmallPools = """
+        "unknown": {"total": {"packetsPerSecond": 2000, "burst": 500}}, "known": {"total": {"packetsPerSecond": 2000, "burst": 500}}
+        """;
 
     private readonly VethPair _wire = new();
     private readonly AgentHome _home;
@@ -24,74 +25,79 @@ public sealed class GuardModeTests : IDisposable
     public GuardModeTests()
     {
         _home = new AgentHome(_wire.Node);
-        _home.Configure(
-            Wishes.Guard(
-                mode: "guard",
-                more: """, "limits": {"unknown": {"source": {"packetsPerSecond": 1, "burst": 1}}}""",
-                ports: $"{GuardedTraffic.Port}-{SecondPort}"
-            )
-        );
+        Configure("guard", """ "unknown": {"source": {"packetsPerSecond": 1, "burst": 1}, "total": {"packetsPerSecond": 200}} """);
     }
 
     [Fact]
-    public void A_flood_that_overflows_a_socket_arms_it_once_and_its_end_stands_it_down()
+    public void A_flood_that_overflows_a_socket_shrinks_its_pool_and_its_end_restores_the_pool_despite_other_loss()
     {
+        Configure("guard", SmallPools);
         using var rpc = StartRpc();
         using var agent = _home.StartUntil(IsReady);
-        using (var bearable = new UdpInbox(_wire, GuardedTraffic.Port, Stranger))
-        {
-            bearable.Send(200);
-            Assert.Equal(200, bearable.Receive(200));
-        }
+        using var peer = new SteadyStream(_wire, GuardedTraffic.Operator, GuardedTraffic.Port) { Rate = 4000, Capacity = 600 };
 
-        using var map = OpenConfig();
-        using var program = new ConfigMap(map);
-        using (var victim = _wire.Node.Inside(NewSocket))
-        using (var flooder = _wire.World.Inside(NewSocket))
-        {
-            victim.ReceiveBufferSize = 16 << 10;
-            victim.BindWhenFree(new IPEndPoint(IPAddress.Parse("10.77.0.1"), GuardedTraffic.Port));
-            flooder.Bind(new IPEndPoint(IPAddress.Parse(Stranger), 0));
-            flooder.Connect(victim.LocalEndPoint!);
-            Assert.Equal(FilterMode.Observe, program.Mode);
+        var shrunk = _home.Until(status => status.PoolPercent <= 35);
+        var during = WaitFor(seconds: 2);
 
-            // Counted in the pauses of the flood, so that a stall of the whole machine is not held against the agent.
-            var unarmed = TimeSpan.Zero;
-            // Longer than the 10 s after which a guard that only looked at losses would stand down.
-            for (var flood = TimeSpan.Zero; flood < TimeSpan.FromSeconds(13); flood += s_pause)
-            {
-                FloodAndRead(flooder, victim);
-                unarmed += program.Mode == FilterMode.Enforce ? TimeSpan.Zero : s_pause;
-            }
+        Assert.True(during.Floods is [{ Role: PortRole.Guarded, Group: PeerGroup.Known }]);
+        var passed = Count(during, Verdict.Pass) - Count(shrunk, Verdict.Pass);
+        Assert.InRange(passed / (during.WrittenAt - shrunk.WrittenAt).TotalSeconds, 100, 1000);
+        Assert.True(Count(during, Verdict.Drop) > Count(shrunk, Verdict.Drop));
 
-            Assert.InRange(unarmed, TimeSpan.Zero, TimeSpan.FromSeconds(1));
-            var during = _home.Status()!;
-            Assert.Equal((true, 1, 0), (during.Guard!.Armed, during.Guard.Arms, during.Guard.StandDowns));
-            Assert.Equal(Stranger, during.Observation!.Senders[0].Address);
-        }
+        // This rate is normal, but above the small pool and the capacity, so the socket keeps overflowing.
+        peer.Rate = 800;
+        peer.Capacity = 300;
+        var restored = _home.Until(status => status.PoolPercent is null);
+        var after = _home.Until(status => status.Guard is { Armed: false });
 
-        var after = _home.Until(status => status.Guard is { Armed: false, StandDowns: 1 });
-        using var stranger = new UdpInbox(_wire, GuardedTraffic.Port, Stranger);
-        stranger.Send(200);
-        Assert.Equal(200, stranger.Receive(200));
+        Assert.Equal(Count(restored, Verdict.Drop), Count(after, Verdict.Drop));
+        Assert.True(after.Observation!.Lost.UdpReceiveErrors > restored.Observation!.Lost.UdpReceiveErrors);
+        Assert.Equal(Count(after, Verdict.Drop), after.Observation.FloodDrops!.Where(cell => cell.Verdict == Verdict.Drop).Sum(cell => (long)cell.Packets));
+        Assert.Equal(GuardedTraffic.Operator, after.Observation.Senders[0].Address);
         Assert.Empty(after.Problems);
-        Assert.Matches(
-            @"guard: armed: \d+ UDP receive errors\nguard: stood down for peers: .*\nguard: stood down: no loss and no flood for 10 s",
-            agent.Said
-        );
+        Assert.Matches(@"guard: armed: .* from known senders .* UDP receive errors\nguard: stood down: ", agent.Said);
+    }
+
+    [Theory]
+    [InlineData("guard")]
+    [InlineData("enforce")]
+    public void Loss_without_a_flood_drops_nothing(string mode)
+    {
+        Configure(mode, SmallPools);
+        using var rpc = StartRpc();
+        using var agent = _home.StartUntil(IsReady);
+        using var full = new FullSocket(_wire.Node, SecondPort);
+        using var peer = new SteadyStream(_wire, GuardedTraffic.Operator, GuardedTraffic.Port) { Rate = 800 };
+
+        var status = WaitFor(seconds: 3);
+
+        Assert.True(status.Observation!.Lost.UdpReceiveErrors > 500);
+        Assert.True(Count(status, Verdict.Pass) > 1000);
+        Assert.Null(status.PoolPercent);
+        Assert.Empty(status.Floods);
+        Assert.All(status.Counters, cell => Assert.Equal(Verdict.Pass, cell.Verdict));
+    }
+
+    [Fact]
+    public void Mode_observe_counts_what_a_smaller_pool_would_drop_and_drops_nothing()
+    {
+        Configure("observe", SmallPools);
+        using var rpc = StartRpc();
+        using var agent = _home.StartUntil(IsReady);
+
+        // The whole pool would pass all of this.
+        using var stranger = new SteadyStream(_wire, Stranger, GuardedTraffic.Port) { Rate = 1800, Capacity = 600 };
+        var status = _home.Until(status => status.Observation?.FloodDrops is [{ Packets: > 500 }, ..]);
+
+        Assert.True(status.Floods is [{ Group: PeerGroup.Unknown, PoolPercent: < 100 }]);
+        Assert.Equal(0, Count(status, Verdict.Drop));
     }
 
     [Fact]
     public void A_flood_of_strangers_that_the_kernel_bears_arms_it_against_them_and_costs_peers_nothing()
     {
         const string Limit = """{"source": {"packetsPerSecond": 1, "burst": 1}}""";
-        _home.Configure(
-            Wishes.Guard(
-                mode: "guard",
-                more: $$""", "limits": {"unknown": {{Limit}}, "known": {{Limit}} }""",
-                ports: $"{GuardedTraffic.Port}-{SecondPort}"
-            )
-        );
+        Configure("guard", $""" "unknown": {Limit}, "known": {Limit} """);
         using var rpc = StartRpc();
         using var agent = _home.StartUntil(IsReady);
         using var peer = new UdpInbox(_wire, GuardedTraffic.Port, GuardedTraffic.Operator);
@@ -119,6 +125,7 @@ public sealed class GuardModeTests : IDisposable
     public void Without_a_stake_table_it_observes_whatever_the_node_loses()
     {
         using var agent = _home.StartUntil(status => AttachMatrixTests.Attached(status, "driver-frags"));
+        using var flood = StartFlood();
         using var full = new FullSocket(_wire.Node, SecondPort);
 
         var status = _home.Until(status => status.Observation is { Lost.UdpReceiveErrors: > 1000 });
@@ -132,6 +139,7 @@ public sealed class GuardModeTests : IDisposable
     {
         using var rpc = StartRpc();
         using var agent = _home.StartUntil(IsReady);
+        using var flood = StartFlood();
         using var sendOnly = new FullSocket(_wire.Node, SecondPort, datagrams: 1, isRead: false);
 
         var status = _home.Until(status => status.Observation is { Lost.UdpReceiveErrors: > 5 });
@@ -144,10 +152,10 @@ public sealed class GuardModeTests : IDisposable
     {
         using var rpc = StartRpc();
         using var agent = _home.StartUntil(IsReady);
+        using var flood = StartFlood();
         using var full = new FullSocket(_wire.Node, port: 5353);
-        var began = DateTimeOffset.UtcNow;
 
-        var status = _home.Until(status => status.WrittenAt > began + TimeSpan.FromSeconds(1));
+        var status = WaitFor(seconds: 1);
 
         Assert.Equal((new GuardStatus { Armed = false }, 0UL), (status.Guard, status.Observation!.Lost.UdpReceiveErrors));
     }
@@ -157,6 +165,7 @@ public sealed class GuardModeTests : IDisposable
     {
         using var rpc = StartRpc();
         using var full = new FullSocket(_wire.Node, SecondPort);
+        using var flood = StartFlood();
         using (var ended = _home.StartUntil(status => IsReady(status) && status.Guard!.Armed))
         {
             Assert.Equal(0, ended.Stop());
@@ -185,22 +194,19 @@ public sealed class GuardModeTests : IDisposable
     private static bool IsReady(AgentStatus status) =>
         AttachMatrixTests.Attached(status, "driver-frags") && status.Stake is { Stale: null };
 
-    private static Socket NewSocket() => new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+    private static long Count(AgentStatus status, Verdict verdict) =>
+        status.Counters.Where(cell => cell.Verdict == verdict).Sum(cell => (long)cell.Packets);
 
-    /// <summary>More datagrams come between two reads than the socket holds.</summary>
-    private static void FloodAndRead(Socket flooder, Socket victim)
+    private void Configure(string mode, string limits) =>
+        _home.Configure(Wishes.Guard(mode: mode, more: $$""", "limits": { {{limits}} }""", ports: $"{GuardedTraffic.Port}-{SecondPort}"));
+
+    /// <summary>Starts traffic that is abnormally high for the configured pool, but loses nothing itself.</summary>
+    private SteadyStream StartFlood() => new(_wire, "10.77.0.10", SecondPort - 1) { Rate = 1000 };
+
+    private AgentStatus WaitFor(int seconds)
     {
-        var datagram = new byte[1000];
-        for (var sent = 0; sent < 100; sent++)
-        {
-            flooder.Send(datagram);
-        }
-
-        Thread.Sleep(s_pause);
-        while (victim.Available > 0)
-        {
-            victim.Receive(datagram);
-        }
+        var end = DateTimeOffset.UtcNow.AddSeconds(seconds);
+        return _home.Until(status => status.WrittenAt > end);
     }
 
     private SolanaRpc StartRpc() => new(_wire.Node, "127.0.0.1:8899", new SolanaCluster("45.0.0"));

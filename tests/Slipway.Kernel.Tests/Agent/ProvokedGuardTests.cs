@@ -39,7 +39,7 @@ public sealed class ProvokedGuardTests
         var before = ReadStatus(home);
         Assert.Null(GuardTrial.FindObstacle(before));
 
-        var overflow = Probes.Run(wire.Node, GuardTrial.Overflow(policies).Arguments);
+        var overflowing = Task.Run(() => Probes.Run(wire.Node, GuardTrial.Overflow(policies).Arguments));
         var node = IPAddress.Parse("10.77.0.1");
         var tables = PortLimits.Read(File.ReadAllText(Path.Combine(home.StatusFolder, "tables.json")))!;
         // This quarantine is so narrow that the load needs no share for it.
@@ -48,6 +48,7 @@ public sealed class ProvokedGuardTests
         Assert.Equal(200, first.Receive(200));
         var knock = Probes.Run(wire.World, GuardTrial.Knock(policies, node).Arguments);
         var load = await loading;
+        var overflow = await overflowing;
         var ended = DateTimeOffset.UtcNow;
         home.Until(status => status.WrittenAt > ended);
 

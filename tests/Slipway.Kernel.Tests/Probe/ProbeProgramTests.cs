@@ -51,7 +51,7 @@ public sealed class ProbeProgramTests
         using var veth = new VethPair();
         veth.Node.Run("ip", "link", "set", "lo", "up");
 
-        Assert.InRange(Probes.Run(veth.Node, "overflow", "--first-port", "8000", "--last-port", "8030").Packets ?? 0, 400, 500);
+        Assert.InRange(Probes.Run(veth.Node, "overflow", "--first-port", "8000", "--last-port", "8030").Packets ?? 0, 1400, 1500);
     }
 
     [Fact]

@@ -27,8 +27,7 @@ internal sealed class KernelTables(KernelFilter filter, FilterTables tables, uin
         config.At(40) = tables.Hash.Factor;
         config.At(48) = tables.Hash.SourceMask;
         config.At(104) = (ulong)tables.CreditShift;
-        config.At(112) = (tables.SparesPeers ? 1ul : 0) | (tables.CapsStrangers ? 1ul << 32 : 0);
-        config.At(120) = tables.PoolShare;
+        config.At(112) = (ulong)tables.Spared.Sum(pool => 1L << (4 * (int)pool.Role + (int)pool.Group));
         if (tables.AgentIsSilent)
         {
             config.At(56) = filter.Tick() - 1000;

@@ -4,6 +4,7 @@ using Slipway.Kernel.Tests.Corpus;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Running;
 using Slipway.Xdp;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Reference;
 
 namespace Slipway.Kernel.Tests.Verdicts;
@@ -35,7 +36,7 @@ public sealed class RandomPacketTests(ITestOutputHelper output)
     {
         Parallel(InLimitedWorlds / Threads, Crowded with { Mode = FilterMode.Observe });
         Parallel(InLimitedWorlds / Threads, Crowded with { AgentIsSilent = true });
-        Parallel(InLimitedWorlds / Threads / 5, Crowded with { SparesPeers = true });
+        Parallel(InLimitedWorlds / Threads / 5, Crowded with { Spared = [.. PoolId.All.Where(pool => pool.Index % 3 == 0)] });
         Parallel(InLimitedWorlds / Threads, Crowded with { ShredVersion = 0, Identity = default, Prefixes = [] });
         Parallel(1000, Crowded with { Mode = FilterMode.Off });
     }
@@ -75,7 +76,7 @@ public sealed class RandomPacketTests(ITestOutputHelper output)
                 PortsApart = new HashSet<ushort> { TestNetwork.Guarded, TestNetwork.Tvu },
             }
         );
-        Parallel(InLimitedWorlds / Threads, Crowded with { Limits = limits, Mode = FilterMode.Observe, CapsStrangers = true });
+        Parallel(InLimitedWorlds / Threads, Crowded with { Limits = limits, Mode = FilterMode.Observe });
     }
 
     private void Parallel(int packets, FilterTables tables)

@@ -29,14 +29,14 @@ public sealed class GuardTrialTests
     };
 
     [Theory]
-    [InlineData(1, 5400, 600, 9000, 0, EvidenceOutcome.Proven, "600 of 6,000 from strangers were dropped")]
-    [InlineData(1, 5400, 600, 9000, 0, EvidenceOutcome.Proven, "staked senders lost 0 of 9,000 packets")]
-    [InlineData(1, 5400, 600, 9000, 5, EvidenceOutcome.Failed, "staked senders lost 5 of 9,005 packets")]
-    [InlineData(1, 5400, 600, 0, 0, EvidenceOutcome.Unknown, "not measured: no staked sender")]
-    [InlineData(1, 3, 0, 9000, 0, EvidenceOutcome.Unknown, "the filter counted 3 of strangers")]
-    [InlineData(1, 6000, 0, 9000, 0, EvidenceOutcome.Failed, "none was dropped")]
-    [InlineData(0, 2000, 0, 9000, 0, EvidenceOutcome.Failed, "the guard did not arm")]
-    [InlineData(-1, 2000, 0, 9000, 0, EvidenceOutcome.Unknown, "restarted")]
+    [InlineData(1, 16200, 1800, 9000, 0, EvidenceOutcome.Proven, "1,800 of 18,000 from strangers were dropped")]
+    [InlineData(1, 16200, 1800, 9000, 0, EvidenceOutcome.Proven, "staked senders lost 0 of 9,000 packets")]
+    [InlineData(1, 16200, 1800, 9000, 5, EvidenceOutcome.Failed, "staked senders lost 5 of 9,005 packets")]
+    [InlineData(1, 16200, 1800, 0, 0, EvidenceOutcome.Unknown, "not measured: no staked sender")]
+    [InlineData(1, 9, 0, 9000, 0, EvidenceOutcome.Unknown, "the filter counted 3 of strangers")]
+    [InlineData(1, 18000, 0, 9000, 0, EvidenceOutcome.Failed, "none was dropped")]
+    [InlineData(0, 6000, 0, 9000, 0, EvidenceOutcome.Failed, "the guard did not arm")]
+    [InlineData(-1, 6000, 0, 9000, 0, EvidenceOutcome.Unknown, "restarted")]
     public void The_growth_of_the_counters_decides(
         int arms,
         int passed,
@@ -47,7 +47,7 @@ public sealed class GuardTrialTests
         string told
     )
     {
-        var trial = new GuardTrial(Status(0, 0, 0, 0, 0), Status(arms, passed, dropped, staked, lost), Sent: 6000);
+        var trial = new GuardTrial(Status(0, 0, 0, 0, 0), Status(arms, passed, dropped, staked, lost), Sent: 18_000);
         var all = ProvenCluster.Answers;
 
         var line = CriteriaList
@@ -60,7 +60,7 @@ public sealed class GuardTrialTests
 
     [Theory]
     [InlineData(4096, "send 10.0.0.22:8001 --rate 9010 --seconds 5")]
-    [InlineData(154_064, "knock 10.0.0.22:8899 --rate 6000 --seconds 1")]
+    [InlineData(154_064, "knock 10.0.0.22:8899 --rate 6000 --seconds 3")]
     public async Task The_node_loses_datagrams_and_then_a_pod_elsewhere_loads_its_gossip_port_or_else_its_RPC(int limit, string load)
     {
         var (answer, commands) = await ProvokeAsync(s_spec, """ "guard": {"armed": false}, "stake": {"hasNode": true} """, limit: limit);

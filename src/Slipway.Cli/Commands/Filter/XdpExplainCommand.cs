@@ -4,6 +4,7 @@ using Slipway.Cli.Output;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Xdp;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Reference;
 using Slipway.Xdp.Status;
 using Spectre.Console;
@@ -57,7 +58,7 @@ internal sealed class XdpExplainCommand : XdpCommand
         try
         {
             var read = AgentTablesReader.Read(tables, report.Status?.HeartbeatStale ?? true);
-            var (judgement, steps) = new ReferenceFilter(read with { SparesPeers = report.Status?.Guard?.SparesPeers == true }).Explain(
+            var (judgement, steps) = new ReferenceFilter(read with { Spared = [.. ListSparedPools(report.Status)] }).Explain(
                 frame
             );
             return new NodeVerdict(report.Node, judgement.Verdict, judgement.Reason, judgement.Role, judgement.Class, steps, null);
@@ -69,6 +70,15 @@ internal sealed class XdpExplainCommand : XdpCommand
 
         NodeVerdict Unknown(string why) => new(report.Node, null, null, null, null, [], why);
     }
+
+    private static IEnumerable<PoolId> ListSparedPools(AgentStatus? status) =>
+        status switch
+        {
+            { Guard.Armed: true, Floods.Count: > 0 } => PoolId.All.Except(status.Floods.Select(flood => new PoolId(flood.Role, flood.Group))),
+            // Agents before 0.6.0 list no floods, and arm for all ports at once.
+            { Guard.SparesPeers: true } => PoolId.All.Where(pool => pool.IsOfPeers),
+            _ => [],
+        };
 
     private async Task<byte[]> FrameAsync(CommandContext context, CancellationToken cancellationToken)
     {

@@ -45,6 +45,11 @@ internal static class XdpReportView
         );
         console.Paragraph("  stake   ", $"fresh, and with this node, for {Duration(report.SecondsWithStake)}");
         console.Paragraph("  losses  ", report.Lost?.Describe() ?? "the node lost no packets");
+        if (report.FloodDrops is { } floodDrops)
+        {
+            console.Paragraph("  floods  ", DescribeFloodDrops(report.Mode, floodDrops));
+        }
+
         if (report.Guard is { } guard)
         {
             var state = guard switch
@@ -56,6 +61,24 @@ internal static class XdpReportView
             console.Paragraph("  guard   ", $"{state} now; times armed: {guard.Arms:N0}");
         }
     }
+
+    private static string DescribeFloodDrops(FilterMode? mode, IReadOnlyList<DropRow> drops)
+    {
+        var subject = mode == FilterMode.Observe ? "mode guard would have dropped" : "during floods, the filter dropped";
+        if (drops.Count == 0)
+        {
+            return $"{subject} no packets";
+        }
+
+        var groups = drops
+            .GroupBy(drop => drop.Group)
+            .Select(group => $"{group.Sum(drop => (double)drop.Packets):N0} packets from {FormatGroup(group.Key)} senders");
+        // Mode observe does not end the packet loss, so its pools shrink further than those of mode guard.
+        var bound = mode == FilterMode.Observe ? "up to " : "";
+        return $"{subject} {bound}{string.Join(", ", groups)}";
+    }
+
+    private static string FormatGroup(PeerGroup group) => group == PeerGroup.Special ? "other" : Choice.Format(group);
 
     private static void WriteTraffic(IAnsiConsole console, ArmingReport report)
     {
@@ -88,7 +111,7 @@ internal static class XdpReportView
         console.WriteLine($"  {"TO", -13} {"FROM", -8} {heading, 15}  WHY");
         foreach (var drop in report.Drops.Take(MostRows))
         {
-            var group = drop.Group == PeerGroup.Special ? "other" : Choice.Format(drop.Group);
+            var group = FormatGroup(drop.Group);
             console.WriteLine($"  {Choice.Format(drop.Role), -13} {group, -8} {drop.Packets, 15:N0}  {Explain(drop.Reason)}");
         }
 

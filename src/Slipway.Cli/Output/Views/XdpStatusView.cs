@@ -34,7 +34,17 @@ internal static class XdpStatusView
                 console.Paragraph("", $"{report.Node} ({report.Address}): guard {guard}");
             }
 
-            if (report.Status?.PoolPercent is { } percent)
+            foreach (var flood in report.Status?.Floods ?? [])
+            {
+                console.Paragraph(
+                    "",
+                    $"{report.Node} ({report.Address}): flood from {Choice.Format(flood.Group)} senders "
+                        + $"to {Choice.Format(flood.Role)} ports; their pool is at {flood.PoolPercent} % of its limit"
+                );
+            }
+
+            // Agents before 0.6.0 list no floods.
+            if (report.Status is { Floods.Count: 0, PoolPercent: { } percent })
             {
                 console.Paragraph(
                     "",

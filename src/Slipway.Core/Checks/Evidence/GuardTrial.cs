@@ -10,15 +10,18 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Evidence;
 
 /// <summary>
-/// A trial of the filter on one node: in mode guard a pod there loses datagrams, which arms it. A pod on another node then sends the
+/// A trial of the filter on one node: in mode guard a pod there loses datagrams. Meanwhile, a pod on another node sends the
 /// load of the <see cref="PriorityTrial"/>. Where that would be too much, it exceeds the strangers' limit for new RPC connections, the
 /// only one that is low on every node.
 /// </summary>
 /// <param name="Sent">Connections that the stranger began; 0 when it sent datagrams.</param>
 internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long Sent)
 {
-    /// <summary>Twice the strangers' default limit, for one second: each one that passes is an event of Cilium.</summary>
-    public const int Connections = 6000;
+    /// <summary>Twice the default limit of unknown senders.</summary>
+    private const int ConnectionsPerSecond = 6000;
+
+    /// <summary>Long enough for the guard to arm, but no longer: each connection that passes is an event of Cilium.</summary>
+    private const int KnockSeconds = 3;
 
     /// <summary>Of the load. The guard stays armed for 10.</summary>
     public const int Seconds = 5;
@@ -42,7 +45,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
 
     /// <summary>For a pod on another node.</summary>
     public static ProbeCommand Knock(PolicySpec policies, IPAddress node) =>
-        ProbeCommand.Knock(node, policies.Rpc.First, Connections, seconds: 1);
+        ProbeCommand.Knock(node, policies.Rpc.First, ConnectionsPerSecond, KnockSeconds);
 
     /// <summary>Why no pod of this cluster can be a stranger to the filter; null when one can.</summary>
     public static string? FindObstacle(DesiredState desired) =>
@@ -100,7 +103,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         }
 
         // The datagrams follow the limits in force, and the connections do not. With a stale stake table, strangers have a larger pool.
-        return Datagrams is null && (hasOwnLimits || Before.Stake?.Stale is not null || Sent < Connections * 0.9)
+        return Datagrams is null && (hasOwnLimits || Before.Stake?.Stale is not null || Sent < 0.9 * ConnectionsPerSecond * KnockSeconds)
             ? Verdict.Unknown($"not measured: {done}, which may be within the limit", fix: "'slipway xdp limits' shows the limits of rpc")
             : Verdict.Fail($"{done}, and none was dropped over a limit", Status);
 
@@ -113,7 +116,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         this switch
         {
             { HasRestarted: true } => Verdict.Unknown("not measured: the filter's agent restarted meanwhile", fix: "repeat it"),
-            { HasArmed: false } => Verdict.Fail("the node lost datagrams, and the guard did not arm", Status),
+            { HasArmed: false } => Verdict.Fail("the node lost datagrams under load, and the guard did not arm", Status),
             _ => null,
         };
 
@@ -138,7 +141,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
 
     private bool IsEnforced => Before.Mode == FilterMode.Enforce;
 
-    /// <summary>The load alone arms it against strangers. That shows neither that it sees a loss nor what stakeholders lose.</summary>
+    /// <summary>The load alone can arm the guard, which does not show that the agent sees packet loss.</summary>
     private bool HasArmed =>
         IsEnforced || (After.Guard?.ArmsByLoss ?? After.Guard?.Arms) > (Before.Guard?.ArmsByLoss ?? Before.Guard?.Arms);
 

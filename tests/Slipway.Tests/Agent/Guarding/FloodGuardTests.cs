@@ -1,276 +1,244 @@
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Agent.Guarding;
 using Slipway.Xdp;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Status;
 
 namespace Slipway.Tests.Agent.Guarding;
 
+/// <summary>Runs the guard against a model of the filter's pools and of a node with a fixed capacity.</summary>
 public sealed class FloodGuardTests
 {
+    private const int Limit = 200_000;
+    private const int ReadingsPerSecond = 4;
+
+    private static readonly PoolId s_staked = new(PortRole.Gossip, PeerGroup.Staked);
+    private static readonly PoolId s_unknown = new(PortRole.Gossip, PeerGroup.Unknown);
+
     private readonly FakeTimeProvider _time = new();
     private readonly List<string> _log = [];
     private readonly FloodGuard _guard;
-    private readonly Dictionary<(PeerGroup Group, Verdict Verdict), ulong> _counted = [];
-    private Reason _refusal = Reason.ClassLimit;
-    private int _readings;
+    private readonly Dictionary<PoolId, int> _sent = [];
+    private readonly Dictionary<(PoolId Pool, Verdict Verdict), double> _counters = [];
+    private FilterMode _mode = FilterMode.Guard;
+    private int? _limit = Limit;
+    private int _capacity = int.MaxValue;
+    private LossStatus _otherLoss = new();
+    private double _acceptableShare = 1;
+    private double _overflowed;
+    private double _reportedDrops;
 
-    public FloodGuardTests() => _guard = new FloodGuard(_log.Add, _time);
-
-    [Fact]
-    public void A_flood_of_peers_that_the_node_bears_does_not_arm_it()
+    public FloodGuardTests()
     {
-        Run(seconds: 3600, flood: 100_000, overloads: false);
-
-        Assert.Equal(new GuardStatus { Armed = false }, _guard.Status);
-    }
-
-    [Fact]
-    public void It_stays_armed_while_it_drops_a_flood_and_stands_down_after_it_despite_noise()
-    {
-        Run(seconds: 590, flood: 100_000, overloads: true);
-        Run(seconds: 9, flood: 5, overloads: false);
-        Assert.Equal((true, 1, 0), (_guard.Status.Armed, _guard.Status.Arms, _guard.Status.StandDowns));
-
-        Run(seconds: 1, flood: 5, overloads: false);
-
-        Assert.Equal(["guard: armed: 300 UDP receive errors", "guard: stood down: no loss and no flood for 10 s"], _log);
-    }
-
-    [Fact]
-    public void Under_a_flood_of_a_whole_day_the_trials_become_rare()
-    {
-        Run(seconds: 86_400, flood: 100_000, overloads: true);
-
-        // After 10, 20, 40, 80 and 160 minutes, and then every 320.
-        Assert.Equal((true, 8), (_guard.Status.Armed, _guard.Status.StandDowns));
-    }
-
-    [Fact]
-    public void Drops_that_the_node_could_bear_do_not_keep_it_armed_for_ever()
-    {
-        Run(seconds: 1, flood: 500, overloads: true);
-        Run(seconds: 600, flood: 500, overloads: false);
-
-        Assert.False(_guard.Status.Armed);
-    }
-
-    [Fact]
-    public void A_flood_in_pulses_soon_finds_it_armed()
-    {
-        for (var pulse = 0; pulse < 10; pulse++)
-        {
-            Run(seconds: 2, flood: 100_000, overloads: true);
-            Run(seconds: 30, flood: 0, overloads: false);
-        }
-
-        Assert.Equal(3, _guard.Status.Arms);
-    }
-
-    [Theory]
-    [InlineData(24, false)]
-    [InlineData(25, true)]
-    public void Stray_packets_to_an_unread_socket_neither_arm_it_nor_keep_it_armed(ulong perReading, bool isArmed)
-    {
-        Overflow(readings: 4);
-        Assert.Equal(isArmed, _guard.Status.Armed);
-
-        _guard.Update(FilterMode.Guard, new LossStatus { SoftnetDrops = 1 }, null);
-        Assert.True(_guard.Status.Armed);
-        Overflow(readings: 60);
-        Assert.Equal(isArmed, _guard.Status.Armed);
-
-        void Overflow(int readings)
-        {
-            for (var reading = 0; reading < readings; reading++)
-            {
-                _time.Advance(FloodGuard.Interval);
-                _guard.Update(FilterMode.Guard, new LossStatus { UdpReceiveErrors = perReading }, null);
-            }
-        }
-    }
-
-    [Fact]
-    public void An_obstacle_stands_it_down_and_keeps_it_down()
-    {
-        var lost = new LossStatus { NicMissed = 1 };
-        _guard.Update(FilterMode.Guard, lost, null);
-        _guard.Update(FilterMode.Guard, lost, "no table");
-        _guard.Update(FilterMode.Guard, lost, "no table");
-
-        Assert.Equal(["guard: armed: 1 packets missed by the NIC", "guard: stood down: no table"], _log);
-    }
-
-    [Theory]
-    [InlineData(100_000, 2_184, true)]
-    [InlineData(90_000, 41_558, true)]
-    [InlineData(80_000, 41_558, false)]
-    [InlineData(5_000, 1, false)]
-    public void Strangers_far_above_their_limits_arm_it_against_them_within_two_seconds(ulong sent, ulong limit, bool isArmed)
-    {
-        for (var reading = 0; reading < 8; reading++)
-        {
-            Read(PeerGroup.Unknown, passed: limit / 4, refused: (sent - limit) / 4, lost: null);
-        }
-
-        Assert.Equal(new Arming(isArmed, SparesPeers: isArmed, PoolShare: 1), _guard.Arming);
-    }
-
-    [Fact]
-    public void A_flood_of_strangers_does_not_keep_it_armed_against_peers_and_has_no_trials()
-    {
-        Read(PeerGroup.Unknown, passed: 500, refused: 25_000, new LossStatus { NicMissed = 1 });
-        for (var reading = 0; reading < 4 * 3600; reading++)
-        {
-            Read(PeerGroup.Unknown, passed: 500, refused: 25_000, lost: null);
-        }
-
-        Assert.Equal(["guard: armed: 1 packets missed by the NIC", "guard: stood down for peers: no loss and no flood for 10 s"], _log);
-        Assert.StartsWith("strangers sent 102000 packets a second to gossip", _guard.Status.Cause, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(FilterMode.Guard, 0.3)]
-    [InlineData(FilterMode.Guard, 2.5)]
-    [InlineData(FilterMode.Enforce, 0.3)]
-    public void The_pools_follow_what_the_node_bears_and_it_loses_less_than_a_thousandth(FilterMode mode, double bearable)
-    {
-        var shares = FloodPools(mode, sent: 5, bearable, seconds: 120)[240..];
-
-        Assert.All(shares, share => Assert.InRange(share, 0.9 * bearable, 1.03 * bearable));
-        Assert.InRange(shares.Average(share => Math.Max(share - bearable, 0) / 5), 0, 0.001);
-    }
-
-    [Fact]
-    public void A_trickle_of_junk_from_the_address_of_a_peer_does_not_keep_it_armed_against_peers()
-    {
-        _refusal = Reason.GossipTag;
-
-        Run(seconds: 1, flood: 40, overloads: true);
-        Run(seconds: 10, flood: 40, overloads: false);
-
-        Assert.Equal((true, 1), (_guard.Status.SparesPeers, _guard.Status.ArmsByLoss));
+        _guard = new FloodGuard(_log.Add, _time);
+        Read();
     }
 
     [Theory]
     [InlineData(FilterMode.Guard)]
     [InlineData(FilterMode.Enforce)]
-    public void After_a_loss_a_loud_stranger_is_held_to_its_own_limit_until_it_is_quiet(FilterMode mode)
+    [InlineData(FilterMode.Observe)]
+    public void Lasting_loss_is_no_flood_while_each_pool_gets_less_than_half_of_its_limit(FilterMode mode)
     {
-        _refusal = Reason.SourceLimit;
+        _mode = mode;
+        _sent[s_staked] = 99_000;
+        _sent[s_unknown] = 99_000;
+        _capacity = 10_000;
 
-        Assert.False(IsCappedAfter(refused: 100_000, lost: null));
-        Assert.True(IsCappedAfter(refused: 100_000, new LossStatus { NicMissed = 1 }));
-        Assert.False(IsCappedAfter(refused: 0, lost: null));
-
-        bool IsCappedAfter(ulong refused, LossStatus? lost)
-        {
-            for (var reading = 0; reading < 4 * 30; reading++)
-            {
-                Read(PeerGroup.Unknown, passed: 1000, refused, reading == 0 ? lost : null, mode);
-            }
-
-            return _guard.Arming.CapsStrangers;
-        }
-    }
-
-    [Fact]
-    public void One_short_stall_in_a_flood_that_the_node_bears_costs_peers_little()
-    {
-        FloodPools(FilterMode.Guard, sent: 2, bearable: 3, seconds: 3);
-
-        Read(PeerGroup.Staked, passed: 50_000, refused: 50_000, new LossStatus { NicMissed = 100 });
-
-        Assert.InRange(_guard.Arming.PoolShare, 1.95, 2);
-    }
-
-    [Fact]
-    public void After_one_loss_the_pools_grow_until_a_bearable_flood_passes_and_it_stands_down()
-    {
-        Read(PeerGroup.Staked, passed: 1000, refused: 0, new LossStatus { NicMissed = 1 });
-
-        FloodPools(FilterMode.Guard, sent: 1.5, bearable: 2, seconds: 45);
-
-        Assert.Equal((Arming.None, 1), (_guard.Arming, _guard.Status.Arms));
+        Assert.All(Run(seconds: 60), Assert.Empty);
     }
 
     [Theory]
-    [InlineData(FilterMode.Enforce, 0.5, PoolFeedback.Least)]
-    [InlineData(FilterMode.Enforce, 0.1, 1)]
-    [InlineData(FilterMode.Observe, 0.5, 1)]
-    public void Losses_cut_only_busy_pools_and_leave_an_eighth_and_they_are_whole_soon_after(FilterMode mode, double sent, double least)
+    [InlineData(24, false)]
+    [InlineData(25, true)]
+    public void High_traffic_of_peers_is_a_flood_only_with_more_than_stray_losses(ulong lostPerReading, bool isArmed)
     {
-        Assert.Equal(least, FloodPools(mode, sent, bearable: 0, seconds: 60).Min());
-        Assert.Equal(1, FloodPools(mode, sent: 0.1, bearable: 1, seconds: 12)[^1]);
-        Assert.Equal(1, FloodPools(mode, sent: 5, bearable: 5, seconds: 60).Max());
+        _sent[s_staked] = 5 * Limit;
+        _otherLoss = new LossStatus { SoftnetDrops = lostPerReading };
+
+        Run(seconds: 10);
+
+        Assert.Equal(isArmed, _guard.Status.Armed);
     }
 
-    /// <summary>Peers flood a node. Both rates are multiples of the pool's limit.</summary>
-    /// <returns>The pools' share after each reading.</returns>
-    private List<double> FloodPools(FilterMode mode, double sent, double bearable, int seconds)
+    [Fact]
+    public void A_flood_affects_only_its_own_pool()
     {
-        const int pool = 50_000;
-        List<double> shares = [];
-        for (var reading = 0; reading < 4 * seconds; reading++)
-        {
-            var passed = Math.Min(sent, _guard.Arming.PoolShare);
-            var arrived = _guard.Status.Armed || mode == FilterMode.Enforce ? passed : sent;
-            var lost = arrived > bearable ? new LossStatus { NicMissed = 1 + (ulong)(pool * (arrived - bearable)) } : null;
-            Read(PeerGroup.Staked, (ulong)(pool * passed), (ulong)(pool * (sent - passed)), lost, mode);
-            shares.Add(_guard.Arming.PoolShare);
-        }
+        _sent[s_staked] = 2 * Limit;
+        _sent[s_unknown] = 20_000;
+        _sent[s_staked with { Role = PortRole.Tvu }] = 45_000;
+        _capacity = 100_000;
 
-        return shares;
+        Assert.Equal([s_staked], Run(seconds: 30).SelectMany(shares => shares.Keys).Distinct());
+        Assert.True(_guard.Status is { Armed: true, SparesPeers: false, Arms: 1, ArmsByLoss: 1 });
     }
 
-    /// <param name="flood">Packets a second of peers that an armed filter drops.</param>
-    /// <param name="overloads">Whether the node loses packets while the filter is not armed.</param>
-    private void Run(int seconds, ulong flood, bool overloads)
+    [Theory]
+    [InlineData(FilterMode.Guard, PeerGroup.Staked, 0.3)]
+    [InlineData(FilterMode.Guard, PeerGroup.Staked, 2.5)]
+    [InlineData(FilterMode.Guard, PeerGroup.Unknown, 0.3)]
+    [InlineData(FilterMode.Enforce, PeerGroup.Known, 0.3)]
+    public void A_flooded_pool_follows_the_capacity_and_the_node_loses_less_than_a_thousandth(FilterMode mode, PeerGroup group, double capacity)
     {
-        for (var second = 0; second < seconds; second++)
-        {
-            _time.Advance(TimeSpan.FromSeconds(1));
-            Add(PeerGroup.Staked, _guard.Status.Armed ? Verdict.Drop : Verdict.WouldDrop, flood);
-            _guard.Update(FilterMode.Guard, overloads && !_guard.Status.Armed ? new LossStatus { UdpReceiveErrors = 300 } : null, null);
-            Count();
-        }
+        var pool = s_staked with { Group = group };
+        _mode = mode;
+        _sent[pool] = 5 * Limit;
+        _capacity = (int)(capacity * Limit);
+        Run(seconds: 5);
+        _overflowed = 0;
+
+        Assert.All(Run(seconds: 900), shares => Assert.InRange(shares[pool], 0.89 * capacity, 1.02 * capacity));
+        Assert.InRange(_overflowed / (900.0 * _capacity), 0, 0.001);
     }
 
-    /// <summary>One reading of the agent, which reads the counters at every fourth.</summary>
-    private void Read(PeerGroup group, ulong passed, ulong refused, LossStatus? lost, FilterMode mode = FilterMode.Guard)
+    [Theory]
+    [InlineData(PeerGroup.Staked)]
+    [InlineData(PeerGroup.Unknown)]
+    public void Neither_its_own_drops_nor_lasting_loss_keep_a_pool_small_after_the_flood(PeerGroup group)
+    {
+        var pool = s_staked with { Group = group };
+        _sent[pool] = 5 * Limit;
+        _otherLoss = new LossStatus { UdpReceiveErrors = 100 };
+        Assert.Equal(Flood.MinShare, Run(seconds: 60)[^1][pool]);
+
+        // The small pool rejects most of this.
+        _sent[pool] = 90_000;
+
+        Assert.Equal(1, Run(seconds: 1)[^1][pool]);
+        Assert.Empty(Run(seconds: 11)[^1]);
+        Assert.True(_guard.Status is { Armed: false, Arms: 1, StandDowns: 1 });
+    }
+
+    [Fact]
+    public void A_single_stall_costs_busy_peers_little_and_is_forgotten_after_ten_minutes()
+    {
+        _sent[s_staked] = 2 * Limit;
+        Run(seconds: 3);
+        _otherLoss = new LossStatus { UdpReceiveErrors = 100 };
+        Read();
+        _otherLoss = new LossStatus();
+
+        Assert.All(Run(seconds: 599), shares => Assert.InRange(shares[s_staked], 1.99, 2.2));
+        Assert.Empty(Run(seconds: 1)[^1]);
+    }
+
+    [Theory]
+    [InlineData(FilterMode.Enforce, PeerGroup.Staked, 1)]
+    [InlineData(FilterMode.Guard, PeerGroup.Unknown, 1)]
+    [InlineData(FilterMode.Guard, PeerGroup.Staked, Flood.MaxShare)]
+    public void Only_peers_in_mode_guard_get_more_than_the_limit(FilterMode mode, PeerGroup group, double share)
+    {
+        _mode = mode;
+        _sent[s_staked with { Group = group }] = 20 * Limit;
+        _capacity = Limit / 2;
+        Run(seconds: 5);
+        _capacity = int.MaxValue;
+
+        Assert.Equal(share, Assert.Single(Run(seconds: 120)[^1]).Value);
+    }
+
+    [Fact]
+    public void Packets_that_the_NIC_missed_count_as_sent()
+    {
+        _sent[s_staked] = 60_000;
+        _otherLoss = new LossStatus { NicMissed = 15_000 };
+
+        Run(seconds: 2);
+        _guard.Reset("no table");
+
+        Assert.Equal(
+            [
+                "guard: armed: 120000 packets per second from staked senders to gossip ports, with 15000 packets missed by the NIC",
+                "guard: stood down: no table",
+            ],
+            _log
+        );
+    }
+
+    [Theory]
+    [InlineData(100_000, false)]
+    [InlineData(110_000, true)]
+    public void Without_a_pool_the_rate_of_the_protocol_is_normal(int sent, bool isArmed)
+    {
+        _limit = null;
+        _sent[s_staked] = sent;
+        _capacity = 10_000;
+
+        Run(seconds: 3);
+
+        Assert.Equal(isArmed, _guard.Status.Armed);
+    }
+
+    [Theory]
+    [InlineData(PeerGroup.Unknown, 90_000, 0.45, true)]
+    [InlineData(PeerGroup.Unknown, 90_000, 0.55, false)]
+    [InlineData(PeerGroup.Unknown, 5_000, 0, false)]
+    [InlineData(PeerGroup.Special, 90_000, 0, true)]
+    [InlineData(PeerGroup.Staked, 90_000, 0, false)]
+    public void Mostly_rejected_traffic_is_a_flood_without_loss_unless_peers_send_it(PeerGroup group, int sent, double acceptable, bool isArmed)
+    {
+        _sent[s_staked with { Group = group }] = sent;
+        _acceptableShare = acceptable;
+
+        Run(seconds: 2);
+        Assert.Equal(isArmed, _guard.Status.SparesPeers);
+
+        Run(seconds: 700);
+        Assert.Equal(isArmed, _guard.Status.Armed);
+        Assert.True(_guard.Status is { StandDowns: 0, ArmsByLoss: 0 });
+    }
+
+    [Fact]
+    public void Mode_observe_predicts_no_drops_without_a_flood_and_at_least_the_excess_during_one()
+    {
+        _mode = FilterMode.Observe;
+        _sent[s_staked] = 300_000;
+        Run(seconds: 10);
+        Assert.Equal(0, _reportedDrops);
+
+        _capacity = 100_000;
+        Run(seconds: 10);
+
+        Assert.InRange(_reportedDrops / 10, 300_000 - _capacity, 300_000 - Flood.MinShare * Limit);
+        Assert.Equal(new GuardStatus { Armed = false }, _guard.Status);
+    }
+
+    /// <returns>The flooded pools after each reading.</returns>
+    private List<IReadOnlyDictionary<PoolId, double>> Run(int seconds) => [.. Enumerable.Range(0, seconds * ReadingsPerSecond).Select(_ => Read())];
+
+    private IReadOnlyDictionary<PoolId, double> Read()
     {
         _time.Advance(FloodGuard.Interval);
-        Add(group, Verdict.Pass, passed);
-        Add(group, _guard.Status.Armed || mode == FilterMode.Enforce ? Verdict.Drop : Verdict.WouldDrop, refused);
-        _guard.Update(mode, lost, null);
-        if (_readings++ % 4 == 0)
+        var overflow = Math.Max(_sent.Keys.Sum(Filter) - _capacity, 0) / ReadingsPerSecond;
+        _overflowed += overflow;
+        var lost = _otherLoss with { UdpReceiveErrors = _otherLoss.UdpReceiveErrors + (ulong)overflow };
+        if (_guard.NeedsCounters(lost))
         {
-            Count();
+            var counters = _counters.Select(cell => new CounterStatus
+            {
+                Role = cell.Key.Pool.Role,
+                Group = cell.Key.Pool.Group,
+                Verdict = cell.Key.Verdict,
+                Reason = cell.Key.Verdict == Verdict.Pass ? Reason.Accepted : Reason.ClassLimit,
+                Packets = (ulong)cell.Value,
+                Bytes = 0,
+            });
+            var limits = _sent.Keys.Select(pool => new LimitStatus { Role = pool.Role, Group = pool.Group, TotalRate = _limit });
+            _reportedDrops += _guard.Update(_mode, lost, [.. counters], [.. limits]).Sum(cell => (double)cell.Packets);
         }
+
+        return _guard.Shares;
     }
 
-    private void Add(PeerGroup group, Verdict verdict, ulong packets) =>
-        _counted[(group, verdict)] = _counted.GetValueOrDefault((group, verdict)) + packets;
+    /// <summary>Counts one interval of a pool's traffic, and returns the rate that gets past the filter.</summary>
+    private double Filter(PoolId pool)
+    {
+        var accepted = Math.Min(_sent[pool] * _acceptableShare, _limit * _guard.Shares.GetValueOrDefault(pool, 1) ?? int.MaxValue);
+        var isEnforced = _mode == FilterMode.Enforce || (_mode == FilterMode.Guard && _guard.Shares.ContainsKey(pool));
+        Count(Verdict.Pass, accepted);
+        Count(isEnforced ? Verdict.Drop : Verdict.WouldDrop, _sent[pool] - accepted);
+        return isEnforced ? accepted : _sent[pool];
 
-    private void Count() =>
-        _guard.Count(
-            [
-                .. _counted.Select(cell => new CounterStatus
-                {
-                    Role = PortRole.Gossip,
-                    Group = cell.Key.Group,
-                    Verdict = cell.Key.Verdict,
-                    Reason = cell.Key.Verdict == Verdict.Pass ? Reason.Accepted : _refusal,
-                    Packets = cell.Value,
-                    Bytes = 0,
-                }),
-            ],
-            [
-                new LimitStatus
-                {
-                    Role = PortRole.Gossip,
-                    Group = PeerGroup.Staked,
-                    TotalRate = 200_000,
-                },
-            ]
-        );
+        void Count(Verdict verdict, double rate) => _counters[(pool, verdict)] = _counters.GetValueOrDefault((pool, verdict)) + rate / ReadingsPerSecond;
+    }
 }

@@ -272,7 +272,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
         kernel.Interfaces = [Link(up: true)];
         Configure("\"mode\": \"guard\"", $"\"file\": \"{list}\"");
         await RoundAsync();
-        kernel.Missed++;
+        Flood();
         await RoundAsync();
         Assert.Equal((false, "cannot arm, and only observes: there is no stake table yet"), (kernel.Armed, loop.Status!.DescribeGuard()));
 
@@ -281,16 +281,16 @@ public sealed class AgentLoopTests : IAsyncDisposable
         time.Advance(TimeSpan.FromSeconds(10));
         await RoundAsync();
         Assert.False(kernel.Armed);
-        kernel.Missed++;
+        Flood();
         loop.WatchLosses();
         Assert.True(kernel.Armed);
 
         time.Advance(TimeSpan.FromDays(2));
-        kernel.Missed++;
+        Flood();
         await RoundAsync();
         Assert.False(kernel.Armed);
         Assert.Contains("guard: stood down: the stake list is more than 2 days old", log);
-        Assert.Equal((FilterMode.Guard, 3UL), (loop.Status!.Mode, loop.Status.Observation!.Lost.NicMissed));
+        Assert.Equal((FilterMode.Guard, 300UL), (loop.Status!.Mode, loop.Status.Observation!.Lost.NicMissed));
         Assert.Empty(loop.Status.Problems);
     }
 
@@ -304,11 +304,20 @@ public sealed class AgentLoopTests : IAsyncDisposable
         kernel.Interfaces = [Link(up: true)];
         Configure("\"mode\": \"guard\"", $"\"file\": \"{list}\"");
         await RoundAsync();
-        kernel.Missed++;
+        Flood();
         await RoundAsync();
 
         Assert.Equal((false, "this node is not in the stake table"), (kernel.Armed, loop.Status!.Stake!.Stale));
         Assert.Equal([8000, 8001, 8002], kernel.PortsApart.Select(port => (int)port));
+    }
+
+    private void Flood()
+    {
+        kernel.Missed += 100;
+        kernel.Cells =
+        [
+            new CounterStatus { Role = PortRole.Gossip, Group = PeerGroup.Staked, Verdict = Verdict.Pass, Reason = Reason.Accepted, Packets = kernel.Missed * 100_000, Bytes = 0 },
+        ];
     }
 
     private static InterfaceStatus Link(bool up) =>

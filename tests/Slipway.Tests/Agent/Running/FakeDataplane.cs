@@ -1,7 +1,7 @@
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Filtering;
-using Slipway.Agent.Guarding;
 using Slipway.Xdp.Failures;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Maps;
 using Slipway.Xdp.Status;
 
@@ -48,7 +48,7 @@ internal sealed class FakeDataplane : IDataplane
 
     public void Beat() => Beats++;
 
-    public void Arm(Arming arming) => Armed = arming.IsArmed;
+    public void SetFloods(IReadOnlyDictionary<PoolId, double> shares) => Armed = shares.Count > 0;
 
     public ulong? MissedPackets(int index) => Missed;
 

@@ -124,6 +124,20 @@ public sealed class ArmingReportTests
         );
     }
 
+    [Theory]
+    [InlineData(0, "floods  mode guard would have dropped no packets")]
+    [InlineData(400, "floods  mode guard would have dropped up to 400 packets from unknown senders")]
+    public void Only_the_drops_during_floods_are_predicted_for_mode_guard(ulong duringFloods, string line)
+    {
+        var drop = Cell(PortRole.Gossip, PeerGroup.Unknown, Reason.ClassLimit, 900);
+        var filter = Observed([drop]);
+        var seen = filter.Status!.Observation! with { FloodDrops = duringFloods > 0 ? [drop with { Packets = duringFloods }] : [] };
+
+        var report = ArmingReport.Create(filter with { Status = filter.Status with { Observation = seen } }, s_day);
+
+        Assert.Contains(line, Print(report), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Not_seen_is_never_safe()
     {

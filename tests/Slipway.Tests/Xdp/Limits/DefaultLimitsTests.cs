@@ -1,6 +1,7 @@
 using System.Net;
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Filtering;
+using Slipway.Agent.Guarding;
 using Slipway.Agent.Stake;
 using Slipway.Xdp;
 using Slipway.Xdp.Limits;
@@ -92,7 +93,7 @@ public sealed class DefaultLimitsTests
     [InlineData(PortRole.Guarded, Stakeholders - 1, 50)]
     public void Forged_stakeholders_take_nothing_from_one_whose_rate_follows_its_stake(PortRole role, int honest, int perSecond)
     {
-        var node = new Node(role, PeerGroup.Staked, Stakeholders, poolShare: 32);
+        var node = new Node(role, PeerGroup.Staked, Stakeholders, poolShare: Flood.MinShare);
 
         var found = node.Send(seconds: 3, (400_000, number => 1 + number % 1000), (perSecond, _ => honest));
 
@@ -180,14 +181,13 @@ public sealed class DefaultLimitsTests
         private uint _tick = 1_000_000;
 
         /// <param name="stakeholders">So many senders have stake; the first has 3.6 % of 1,100.</param>
-        public Node(PortRole role, PeerGroup group, int stakeholders = 0, uint poolShare = Buckets.WholePool)
+        public Node(PortRole role, PeerGroup group, int stakeholders = 0, double poolShare = 1)
         {
             var stakes = Enumerable
                 .Range(0, stakeholders)
                 .Select(rank => StakedAddress.Create(new IPAddress((uint)rank), (ulong)(7e16 / (rank + 5))));
             _tables = s_tables with
             {
-                PoolShare = poolShare,
                 Peers = new PlannedPeers([], [.. stakes])
                     .ForTable()
                     .Index()
@@ -199,7 +199,7 @@ public sealed class DefaultLimitsTests
             Limit = PlannedLimits
                 .Create(new LimitsConfig(), [], isOurs: true, isCurrent: true)
                 .Single(limit => limit.Role == role && limit.Group == group);
-            _limits = AgentTablesReader.ReadLimits([Limit], Hz)[(role, group)];
+            _limits = AgentTablesReader.ReadLimits([Limit with { TotalRate = (int?)(Limit.TotalRate * poolShare) }], Hz)[(role, group)];
         }
 
         public LimitStatus Limit { get; }

@@ -57,9 +57,13 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
             }
 
             var load = PriorityTrial.PlanLoad(tables, address, spec.Xdp.Quarantine && NodeQuarantine.ChooseCpus(node) is not null);
-            var overflowed = before!.Mode == FilterMode.Guard ? await CountAsync(probes, Loser, GuardTrial.Overflow(spec.Policies)) : 0;
-            long? datagrams = load is null ? null : await CountAsync(probes, Stranger, load);
-            var sent = load is null ? await CountAsync(probes, Stranger, GuardTrial.Knock(spec.Policies, address)) : 0;
+            // Packet loss arms the guard only during the load, so both run at the same time.
+            var overflow = before!.Mode == FilterMode.Guard ? CountAsync(probes, Loser, GuardTrial.Overflow(spec.Policies)) : Task.FromResult(0L);
+            var sending = CountAsync(probes, Stranger, load ?? GuardTrial.Knock(spec.Policies, address));
+            await Task.WhenAll(overflow, sending);
+            var overflowed = await overflow;
+            long? datagrams = load is null ? null : await sending;
+            var sent = load is null ? await sending : 0;
             var (after, problem) = await ReadNextStatusAsync(node, cancellationToken);
             return after is null
                 ? NotMeasured(problem)

@@ -108,7 +108,7 @@ public sealed record ProbeCommand
 
     /// <summary>Loses datagrams at a socket of its own on one of these ports that is free.</summary>
     internal static ProbeCommand Overflow(int firstPort, int lastPort) =>
-        new(TimeSpan.FromSeconds(3), "overflow", "--first-port", Number(firstPort), "--last-port", Number(lastPort));
+        new(TimeSpan.FromSeconds(5), "overflow", "--first-port", Number(firstPort), "--last-port", Number(lastPort));
 
     /// <summary>Begins TCP connections at a steady rate, and completes none.</summary>
     internal static ProbeCommand Knock(IPAddress address, int port, int perSecond, int seconds) =>

@@ -1,0 +1,83 @@
+namespace Slipway.Agent.Guarding;
+
+/// <summary>
+/// Follows the flood of one pool, and fits the pool to the node's capacity. A full ring or socket loses any sender's packets, so the
+/// reserves of peers help only while the pool passes less than the node can handle.
+/// </summary>
+internal sealed class Flood(TimeProvider time)
+{
+    /// <summary>The loss may have a cause that no pool can fix. An eighth still carries the usual traffic of mainnet.</summary>
+    public const double MinShare = 1.0 / 8;
+
+    /// <summary>From a larger share, the cuts would take too long when the flood grows.</summary>
+    public const double MaxShare = 8;
+
+    private const double Growth = 0.01;
+
+    /// <summary>A loss of 0.1 % cuts the pool by 1.6 %. Cuts and growth then balance at a loss below 0.1 %.</summary>
+    private const double CutPerLoss = 16;
+
+    private const double MaxCut = 0.1;
+
+    /// <summary>The flood is over when the traffic has been normal for this time.</summary>
+    private static readonly TimeSpan s_calm = TimeSpan.FromSeconds(10);
+
+    /// <summary>The flood is also over when nothing has confirmed it for this time, because the node may keep up with it by now.</summary>
+    private static readonly TimeSpan s_unconfirmed = TimeSpan.FromMinutes(10);
+
+    private long _abnormalAt;
+    private long _confirmedAt;
+
+    /// <summary>The factor that is applied to the pool's rate.</summary>
+    public double Share { get; private set; } = 1;
+
+    public bool HasCausedLoss { get; private set; }
+
+    public bool IsOver => time.GetElapsedTime(_abnormalAt) >= s_calm || time.GetElapsedTime(_confirmedAt) >= s_unconfirmed;
+
+    /// <summary>The rule that decides what a flood is. Packet loss counts only against traffic that is itself abnormally high.</summary>
+    public static bool IsIndicatedBy(PoolTraffic traffic, bool hasLoss) => (hasLoss && traffic.IsAbnormallyHigh) || traffic.IsMostlyRejected;
+
+    /// <param name="maxShare">How far the pool may grow beyond its limit while the node keeps up.</param>
+    public void Update(PoolTraffic traffic, bool hasLoss, double maxShare)
+    {
+        if (traffic.IsAbnormallyHigh || traffic.IsMostlyRejected)
+        {
+            _abnormalAt = time.GetTimestamp();
+        }
+
+        if (IsIndicatedBy(traffic, hasLoss))
+        {
+            _confirmedAt = time.GetTimestamp();
+        }
+
+        Share = Math.Clamp(ChooseShare(traffic, hasLoss), MinShare, maxShare);
+        HasCausedLoss |= hasLoss;
+    }
+
+    private double ChooseShare(PoolTraffic traffic, bool hasLoss)
+    {
+        // Normal traffic always gets the whole pool, so a smaller pool cannot outlast the flood.
+        if (!traffic.IsAbnormallyHigh || traffic.Limit is not { } limit)
+        {
+            return 1;
+        }
+
+        if (!hasLoss)
+        {
+            var grown = Share * (1 + Growth);
+            return traffic.Rejected > 0 ? grown : Math.Min(grown, Math.Max(Share, 1));
+        }
+
+        var handledShare = traffic.Handled / limit;
+        if (!HasCausedLoss)
+        {
+            // The first loss may be a single stall, which is no reason to shrink the pool.
+            return Math.Max(handledShare, 1);
+        }
+
+        // The cut goes below the handled rate, because that rate includes the reserves.
+        var cut = Math.Min(CutPerLoss * traffic.LossRatio, MaxCut);
+        return Math.Clamp(handledShare, Share / 2, Share) * (1 - cut);
+    }
+}

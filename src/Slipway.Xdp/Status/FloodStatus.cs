@@ -1,0 +1,12 @@
+namespace Slipway.Xdp.Status;
+
+/// <summary>A flood that one group of senders currently sends to the ports of one role.</summary>
+public sealed record FloodStatus
+{
+    public required PortRole Role { get; init; }
+
+    public required PeerGroup Group { get; init; }
+
+    /// <summary>The current rate of the group's pool, in percent of its limit.</summary>
+    public required int PoolPercent { get; init; }
+}
