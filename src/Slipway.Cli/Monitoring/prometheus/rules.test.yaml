@@ -182,7 +182,9 @@ tests:
           - exp_labels: {severity: critical, node: w1}
             exp_annotations:
               summary: "w1: the packet filter drops 100 packets/s of staked validators"
-              description: "Stop it at once: slipway xdp mode observe --yes. Then look: slipway xdp status --node w1"
+              description: >-
+                A flood may be spoofing their addresses. Keep the filter on during a flood, because it protects the other validators.
+                To see the senders and the limit that they exceed, run: slipway xdp report --node w1
       - eval_time: 1h
         alertname: PacketsLost
         exp_alerts:

@@ -261,7 +261,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.node }}: the packet filter drops {{ $value | humanize }} packets/s of staked validators"
-          description: "Stop it at once: slipway xdp mode observe --yes. Then look: slipway xdp status --node {{ $labels.node }}"
+          description: >-
+            A flood may be spoofing their addresses. Keep the filter on during a flood, because it protects the other validators. To
+            see the senders and the limit that they exceed, run: slipway xdp report --node {{ $labels.node }}
       - alert: XdpFlood
         expr: sum by (node) (rate(slipway_xdp_packets_total{verdict=~"drop|would-drop|quarantine"}[5m])) > 10000
         for: 2m
@@ -275,7 +277,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }}: the guard has been armed for 15 minutes"
-          description: "A flood lasts, or the node keeps losing packets. Run: slipway xdp report --node {{ $labels.node }}"
+          description: "A flood continues, or a limit is too low. Run: slipway xdp report --node {{ $labels.node }}"
       - alert: XdpGuardCannotArm
         expr: min by (node) (slipway_xdp_guard_ready) == 0
         for: 30m
