@@ -59,7 +59,7 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
 
             report = Evaluate(report, read, began);
             // A stopped agent's last status looks fresh for a while.
-            return (await port.ServicesAsync(cancellationToken)).Any(FilterJudge.IsStopped)
+            return (await port.ServicesAsync(cancellationToken)).Any(FilterJudge.NeedsStart)
                 ? report with
                 {
                     Problems = [$"the agent is stopped; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it"],

@@ -121,6 +121,9 @@ internal sealed partial class RehearsedNode
 
     public string StopService(string id) => ForExtension(id, "stopped", _ => Service(id, "Finished", "by request", null));
 
+    /// <summary>Ends a service as Talos does when it cannot create its container. It is not restarted (system/system.go, Start).</summary>
+    internal void FailService(string id, string error) => ForExtension(id, "failed", _ => Service(id, "Failed", error, null));
+
     private string ForExtension(string id, string done, Action<ServiceState> act)
     {
         lock (_simulation.Gate)

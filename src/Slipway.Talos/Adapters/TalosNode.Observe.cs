@@ -291,7 +291,7 @@ internal sealed partial class TalosNode
         {
             FilterAgent = file.Text is { } text ? FilterStatus.Read(text)?.Summarize() : null,
             // A node that goes down stops all its services.
-            IsFilterStopped = seen.Stage is NodeStage.Running or NodeStage.Booting && services.Any(FilterJudge.IsStopped),
+            IsFilterStopped = seen.Stage is NodeStage.Running or NodeStage.Booting && services.Any(FilterJudge.NeedsStart),
         };
     }
 

@@ -106,7 +106,7 @@ public sealed record NodeObservation
     /// <summary>Null when no status of the packet filter's agent was read.</summary>
     internal FilterAgentObservation? FilterAgent { get; init; }
 
-    /// <summary>Somebody has stopped the service of the packet filter's agent. Talos does not start it again.</summary>
+    /// <summary>The service of the packet filter's agent was stopped or has failed. Talos does not start it again.</summary>
     internal bool IsFilterStopped { get; init; }
 
     /// <summary>Says whether a machine in maintenance mode booted with Secure Boot. <see cref="Boot"/> says it of the others.</summary>

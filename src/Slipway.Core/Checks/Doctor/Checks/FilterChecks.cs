@@ -66,12 +66,12 @@ internal static class FilterChecks
             service switch
             {
                 null => "the service is part of the extension",
-                _ when FilterJudge.IsStopped(service) => $"run 'slipway service {subject.Node.Name} --start {FilterExtension.Service}'",
+                _ when FilterJudge.NeedsStart(service) => $"run 'slipway service {subject.Node.Name} --start {FilterExtension.Service}'",
                 _ => $"check 'talosctl -n {subject.Node.Address} logs {FilterExtension.Service}'",
             },
             FilterExtension.Service
         );
-        if (extension is not null && service is not null && !FilterJudge.IsStopped(service))
+        if (extension is not null && service is not null && !FilterJudge.NeedsStart(service))
         {
             yield return JudgeAgent(subject, extension);
             var status = subject.File(FilterExtension.StatusFile).Text is { } text ? FilterStatus.Read(text) : null;

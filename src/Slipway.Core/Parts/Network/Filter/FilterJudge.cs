@@ -45,7 +45,7 @@ public static class FilterJudge
                 found switch
                 {
                     null => $"service {FilterExtension.Service} is missing",
-                    _ when IsStopped(found) => $"{FilterExtension.Service} is stopped",
+                    { State: "Finished" } => $"{FilterExtension.Service} is stopped",
                     _ => $"{FilterExtension.Service} is {found.State}{(found.Healthy == false ? ", not healthy" : "")}: {found.Message}",
                 },
             ];
@@ -56,8 +56,11 @@ public static class FilterJudge
             : Agent(node, mode, extensions.First(extension => extension.Name == FilterExtension.Name), word!);
     }
 
-    /// <summary>True for the agent's service after 'talosctl service … stop'. An agent that crashes is 'Waiting' for its restart.</summary>
-    internal static bool IsStopped(ServiceObservation service) => service is { Id: FilterExtension.Service, State: "Finished" };
+    /// <summary>
+    /// True if Talos will not start the agent again by itself: it was stopped, or its container could not be created. An agent that
+    /// crashes is 'Waiting' for its restart instead.
+    /// </summary>
+    internal static bool NeedsStart(ServiceObservation service) => service is { Id: FilterExtension.Service, State: "Finished" or "Failed" };
 
     /// <summary>Describes a defect of the booted image, which waiting cannot fix; null when the image is right.</summary>
     public static string? ImageProblem(ReleaseVersion? version, IReadOnlyList<ExtensionObservation> extensions) =>
