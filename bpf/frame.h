@@ -9,6 +9,7 @@
 #define CHAIN_BYTES   (40 + CHAIN_MAX * 2048) /* the most that they take, with the base header */
 #define CONTENT_BYTES 132		      /* of a payload: no rule reads further */
 #define HEAD_BYTES    224		      /* Ethernet, two tags, IPv4 with all options, UDP and CONTENT_BYTES */
+#define PLAIN_BYTES   42		      /* Ethernet, IPv4 without options, and UDP */
 
 /* Always a constant, so each use of the rules is compiled for its own view. */
 enum view {
@@ -19,6 +20,7 @@ enum view {
 
 struct packet {
 	enum view view;
+	const struct slw_config *config;
 	void *ctx; /* the hook's own; only with a copy */
 	void *data;
 	void *end; /* of the frame; a copy is filled only as far as the rules read */
@@ -59,9 +61,9 @@ static __always_inline struct copy *copy_of_cpu(void)
 }
 
 /* Hides the value, or the verifier explores the rest once per result. */
-static __always_inline __u32 hide_from_verifier(__u32 value)
+static __always_inline __u32 hide_from_verifier(const struct slw_config *config, __u32 value)
 {
-	return value + (__u32)READ(slw_config.zero);
+	return value + (__u32)READ(config->zero);
 }
 
 /*
@@ -70,7 +72,7 @@ static __always_inline __u32 hide_from_verifier(__u32 value)
  */
 static __always_inline __u32 hide_masked(__u32 value, __u32 mask)
 {
-	return hide_from_verifier(value) & mask;
+	return hide_from_verifier(&slw_config, value) & mask;
 }
 
 /* Subtracts in 64 bits and by itself: the verifier refuses a sum of pointers and numbers that the compiler has rearranged. */
@@ -99,7 +101,8 @@ static __always_inline __u32 load_bytes(void *ctx, enum view view, __u32 offset,
 
 /* The linear part of either hook's context, as a packet. */
 #define LINEAR_PART(of) \
-	((struct packet){.view = IN_PLACE, .data = (void *)(long)(of)->data, .end = (void *)(long)(of)->data_end, .cost = 1})
+	((struct packet){.view = IN_PLACE, .config = &slw_config, .data = (void *)(long)(of)->data, \
+			 .end = (void *)(long)(of)->data_end, .cost = 1})
 
 /* Points the packet at this CPU's copy, as it is. */
 static __always_inline bool open_copy(struct packet *p, void *ctx, enum view view, __u32 length)
@@ -109,7 +112,8 @@ static __always_inline bool open_copy(struct packet *p, void *ctx, enum view vie
 	if (unlikely(!copy))
 		return false;
 	/* The verifier wants a bound on what is added to a pointer. GRO stops at half of this one. */
-	*p = (struct packet){.view = view, .ctx = ctx, .data = copy->frame, .end = copy->frame + (length & 0xfffff), .cost = 1};
+	*p = (struct packet){.view = view, .config = &slw_config, .ctx = ctx, .data = copy->frame,
+			     .end = copy->frame + (length & 0xfffff), .cost = 1};
 	return true;
 }
 
@@ -121,6 +125,22 @@ static __always_inline bool fill_copy(const struct packet *p, __u32 bytes)
 static __always_inline bool copy_head(struct packet *p, void *ctx, enum view view, __u32 length)
 {
 	return open_copy(p, ctx, view, length) && fill_copy(p, HEAD_BYTES);
+}
+
+/*
+ * Like copy_head. Loading bytes from two buffers at once is much slower than from one, so headers that a driver has split off are
+ * copied directly.
+ */
+static __always_inline bool copy_head_of_split(struct packet *p, struct xdp_md *ctx, __u32 length)
+{
+	const struct packet linear = LINEAR_PART(ctx);
+
+	if (!open_copy(p, ctx, COPY_OF_XDP, length))
+		return false;
+	if (linear.data + PLAIN_BYTES > linear.end)
+		return fill_copy(p, HEAD_BYTES);
+	__builtin_memcpy((__u64 *)p->data, (const __u64 *)linear.data, PLAIN_BYTES);
+	return load_bytes(ctx, COPY_OF_XDP, PLAIN_BYTES, length - PLAIN_BYTES, p->data + PLAIN_BYTES, HEAD_BYTES - PLAIN_BYTES);
 }
 
 /* The payload of each but the last of the packets that GRO has joined; 0 for a single packet. */

@@ -23,7 +23,7 @@ OUT_OF_LINE int check_segment(struct __sk_buff *skb, __u32 role, __u32 offset, _
 	size = least(n - before, skb->gso_size);
 	if (!copy || !load_bytes(skb, p.view, offset + before, size, copy->content, CONTENT_BYTES))
 		return SLW_ACCEPTED;
-	return check_content(&p, active_policy(), copy->content, size);
+	return check_content(&p, active_policy(&slw_config), copy->content, size);
 }
 
 /* Returns the reason of the first datagram that passes, or else that of the last. */
@@ -60,7 +60,7 @@ OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 service, __u32 packets, __
 	barrier_var(group);
 	if (!bucket || role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
 		return WITHIN;
-	limit = &active_policy()->limits[role].of[group];
+	limit = &active_policy(&slw_config)->limits[role].of[group];
 	if (READ(limit->source))
 		add_debt(bucket, packets);
 	if (READ(limit->total))

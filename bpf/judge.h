@@ -149,16 +149,16 @@ static __always_inline __u32 judge_datagram(struct packet *p, const struct slw_p
 		return UNUSUAL;
 	/* Content before the source: then the packet needs no registers while the maps are asked. */
 	finding = found(p->role, SLW_CLASS_UNKNOWN, check_content(p, policy, (const __u8 *)(udp + 1), p->rest - sizeof(*udp)));
-	finding = hide_from_verifier(finding);
+	finding = hide_from_verifier(p->config, finding);
 	p->service = bpf_ntohs(udp->dest);
 	hash_source(p);
 	barrier_var(p->whole); /* or the steps that made it are kept too */
 	key = key_of_source(p->near, p->service);
-	ASIDE(role, hide_from_verifier(p->role));
+	ASIDE(role, hide_from_verifier(p->config, p->role));
 	ASIDE(service, p->service);
 	ASIDE(l3, p->l3);
 	ASIDE(rules, policy);
-	peers = READ(slw_config.peers);
+	peers = READ(p->config->peers);
 	ASIDE(table, peers);
 	slot = search_set(peers, p->whole);
 	source = standing_of(slot);

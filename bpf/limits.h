@@ -118,7 +118,10 @@ static __always_inline __u64 *bucket_of_stranger(__u32 key)
 /* What strangers over their own limit may fill of a pool. However loud they are, the other half is left for the others. */
 static __always_inline __u64 first_half(__u64 limit)
 {
-	return SLW_LIMIT(DRAIN_OF(limit), BURST_OF(limit) / 2);
+	__u64 half = BURST_OF(limit) / 2;
+
+	barrier_var(half); /* or the shifts become a 64-bit mask, which is expensive with hardening */
+	return SLW_LIMIT(DRAIN_OF(limit), half);
 }
 
 /* Two CPUs may lose one charge of a source: it normally arrives on one queue, and an atomic costs more than it saves. */
@@ -133,6 +136,7 @@ static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u
 	if (unlikely(role >= SLW_ROLE_MAX))
 		return WITHIN;
 	limits = &policy->limits[role];
+	barrier_var(limits); /* or its address is computed again for each field */
 	if (!is_heard_or_admitted(near, &limits->newcomers, service, role, cost))
 		return SLW_CLASS_LIMIT;
 	bucket = bucket_of_stranger(key);
@@ -268,7 +272,7 @@ OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 service, __u32 meta, _
 	barrier_var(group);
 	if (role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
 		return WITHIN;
-	limits = &active_policy()->limits[role];
+	limits = &active_policy(&slw_config)->limits[role];
 	cap = cap_of(limits, group, meta);
 	all = READ(limits->of[group].total);
 	if (!(cap | all))
@@ -328,7 +332,7 @@ OUT_OF_LINE int check_any_source(__u64 near, __u32 role, __u32 service, __u32 pa
 	__u32 key = key_of_source(near, service);
 
 	if (!is_peer(standing_of(meta).class))
-		return check_stranger(key, near, role, service, packets, active_policy());
+		return check_stranger(key, near, role, service, packets, active_policy(&slw_config));
 	return use_credit(key, packets) ? WITHIN : renew_credit(key, role, service, meta, packets);
 }
 

@@ -124,9 +124,21 @@ SLW_VARIANT_MAPS(plain);
 SLW_VARIANT_MAPS(frags0);
 SLW_VARIANT_MAPS(plain0);
 
-static __always_inline const struct slw_policy *active_policy(void)
+/*
+ * With bpf_jit_harden=2, which Talos sets, the address of a global costs seven instructions each time it is loaded. The common path
+ * therefore gets this pointer once, and passes it on.
+ */
+static __always_inline const struct slw_config *get_config(void)
 {
-	const struct slw_policy *policy = &slw_config.bank[READ(slw_config.active) & 1];
+	const struct slw_config *config = &slw_config;
+
+	barrier_var(config);
+	return config;
+}
+
+static __always_inline const struct slw_policy *active_policy(const struct slw_config *config)
+{
+	const struct slw_policy *policy = &config->bank[READ(config->active) & 1];
 
 	/* One pointer to all of it: the compiler would add up a new one for every field. */
 	barrier_var(policy);

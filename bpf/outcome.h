@@ -6,17 +6,13 @@
 #include "judge.h"
 
 /* Learnt drops rest on an agent that is alive: a silent one leaves only what nothing about this node can make wrong. */
-static __always_inline bool is_enforced(__u64 mode, __u32 finding)
+static __always_inline bool is_enforced(const struct slw_config *config, __u32 finding)
 {
-	__u64 allowed = READ(slw_config.heartbeat_ticks);
-
-	if (unlikely(mode != SLW_MODE_ENFORCE))
+	if (unlikely(READ(config->mode) != SLW_MODE_ENFORCE) || unlikely(READ(config->spared) >> ENTRY_OF(finding) & 1))
 		return false;
-	if (unlikely(READ(slw_config.spared) >> ENTRY_OF(finding) & 1))
-		return false;
-	if (!is_at_least(finding, SLW_REASON_LEARNT) || !allowed)
+	if (likely(bpf_jiffies64() - READ(config->heartbeat) <= READ(config->heartbeat_ticks)))
 		return true;
-	return likely(bpf_jiffies64() - READ(slw_config.heartbeat) <= allowed);
+	return !READ(config->heartbeat_ticks) || !is_at_least(finding, SLW_REASON_LEARNT);
 }
 
 /* Returns what the cell holds now: samples are taken by it, which spares a random number a drop. */
@@ -34,11 +30,11 @@ static __always_inline __u64 count(__u32 entry, __u32 finding, __u32 packets, __
 }
 
 /* Whether one of the packets that have just raised a cell to nth is due. */
-static __always_inline bool is_sampled(__u64 nth, __u32 packets)
+static __always_inline bool is_sampled(const struct slw_config *config, __u64 nth, __u32 packets)
 {
-	__u64 sample = READ(slw_config.sample);
+	__u64 sample = READ(config->sample);
 
-	return unlikely(sample) && ((nth - 1) & (sample - 1)) < packets && !(slw_load & SLW_LOAD_WITHOUT_SAMPLES);
+	return unlikely(((nth - 1) & (sample - 1)) < packets) && sample && !(slw_load & SLW_LOAD_WITHOUT_SAMPLES);
 }
 
 /*
@@ -156,6 +152,13 @@ static __always_inline bool is_marked(__u32 finding)
 	return is_at_least(finding, SLW_ACCEPTED) && !is_at_least(finding, SLW_FROM_NODE + 1);
 }
 
+static __always_inline bool may_quarantine(const struct slw_policy *policy, __u32 finding)
+{
+	if (likely(!READ(policy->quarantine_cpus)) || slw_load & SLW_LOAD_WITHOUT_QUARANTINE)
+		return false;
+	return is_at_least(finding, SLW_SOURCE_LIMIT) && CLASS_OF(finding) == SLW_CLASS_UNKNOWN;
+}
+
 /* The cap comes first: a redirect costs this CPU more than a drop, and what the quarantine takes ends in the validator's sockets. */
 static OUT_OF_LINE int quarantine(struct xdp_md *ctx, const struct slw_policy *policy, void *cpumap)
 {
@@ -173,9 +176,9 @@ static OUT_OF_LINE int quarantine(struct xdp_md *ctx, const struct slw_policy *p
 	return bpf_redirect_map(cpumap, READ(policy->quarantine_cpu[again.near >> SLW_QUARANTINE_SHIFT]), XDP_DROP);
 }
 
-static __always_inline void trace(int verdict, __u32 finding)
+static __always_inline void trace(__u64 load_flags, int verdict, __u32 finding)
 {
-	if (unlikely(slw_load & SLW_LOAD_TRACE))
+	if (unlikely(load_flags & SLW_LOAD_TRACE))
 		slw_config.last = SLW_LAST(verdict, ROLE_OF(finding), CLASS_OF(finding), REASON_OF(finding));
 }
 

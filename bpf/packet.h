@@ -158,7 +158,7 @@ static __always_inline int parse_ipv6(struct packet *p, const struct slw_policy 
 	}
 	p->protocol = hide_masked(next, 0xff);
 	p->rest = hide_masked(rest, 0xffff);
-	chain = hide_from_verifier(offset);
+	chain = hide_from_verifier(p->config, offset);
 	barrier_var(chain);
 	if (chain > CHAIN_BYTES) /* never, but the verifier has to see that it stays inside a copy */
 		return SLW_IPV6_CHAIN;

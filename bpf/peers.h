@@ -6,23 +6,25 @@
 #include "packet.h"
 
 /* The multiplier is secret and odd: addresses that share a set or a bucket cannot be chosen from outside. */
-static __always_inline __u64 fold(__u64 x)
+static __always_inline __u64 fold(const struct slw_config *config, __u64 x)
 {
-	x *= slw_config.salt[1];
+	x *= config->salt[1];
 	return x ^ (x >> 32);
 }
 
 static __always_inline void hash_source(struct packet *p)
 {
+	const struct slw_config *config = p->config;
+
 	if (likely(!p->ipv6)) {
-		p->near = fold(((struct iphdr *)p->l3)->saddr ^ slw_config.salt[0]);
+		p->near = fold(config, ((struct iphdr *)p->l3)->saddr ^ config->salt[0]);
 		p->whole = p->near;
 	} else {
 		const struct address *source = SOURCE6(p->l3);
 
-		p->near = fold(source->high ^ slw_config.salt[0]);
+		p->near = fold(config, source->high ^ config->salt[0]);
 		/* Neighbours differ in the highest bits of the word, which one round does not bring down to those of the set. */
-		p->whole = fold(fold(p->near ^ source->low));
+		p->whole = fold(config, fold(config, p->near ^ source->low));
 	}
 }
 

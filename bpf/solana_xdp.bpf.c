@@ -15,28 +15,24 @@ OUT_OF_LINE __u32 judge_in_place(struct xdp_md *ctx)
 {
 	struct packet p = LINEAR_PART(ctx);
 
-	return judge(&p, active_policy());
-}
-
-OUT_OF_LINE __u32 copy_and_judge_usual(struct xdp_md *ctx, __u32 length)
-{
-	struct packet p;
-
-	return copy_head(&p, ctx, COPY_OF_XDP, length) ? judge_usual(&p, active_policy()) : UNREAD;
+	return judge(&p, active_policy(&slw_config));
 }
 
 OUT_OF_LINE __u32 judge_copy(struct xdp_md *ctx, __u32 length)
 {
 	struct packet p;
 
-	return open_copy(&p, ctx, COPY_OF_XDP, length) ? judge(&p, active_policy()) : UNREAD;
+	return open_copy(&p, ctx, COPY_OF_XDP, length) ? judge(&p, active_policy(&slw_config)) : UNREAD;
 }
 
-/* Two calls side by side: one inside the other would need more stack than a program may have. */
-static __always_inline __u32 judge_split(struct xdp_md *ctx, __u32 length)
+static __always_inline __u32 judge_split(struct xdp_md *ctx, const struct slw_policy *policy, __u32 length)
 {
-	__u32 finding = copy_and_judge_usual(ctx, length);
+	struct packet p;
+	__u32 finding;
 
+	if (unlikely(!copy_head_of_split(&p, ctx, length)))
+		return UNREAD;
+	finding = judge_usual(&p, policy);
 	return likely(finding < UNUSUAL) ? finding : judge_copy(ctx, length);
 }
 
@@ -46,66 +42,78 @@ OUT_OF_LINE int sample_frame(struct xdp_md *ctx, int verdict, __u32 finding, __u
 	return 0;
 }
 
-static __always_inline int settle(struct xdp_md *ctx, enum slw_verdict verdict, __u32 finding, __u32 length, int action)
+static __always_inline void record_drop(struct xdp_md *ctx, const struct slw_config *config, enum slw_verdict verdict,
+					__u32 finding, __u32 length)
 {
 	__u64 nth = count(verdict == SLW_WOULD_DROP, finding, 1, length);
 
-	trace(verdict, finding);
-	if (unlikely(is_sampled(nth, 1)))
+	trace(slw_load, verdict, finding);
+	if (unlikely(is_sampled(config, nth, 1)))
 		sample_frame(ctx, verdict, finding, length);
-	return action;
 }
 
-static __always_inline int pass(struct xdp_md *ctx, const struct slw_policy *policy, __u32 finding, __u32 length)
+/* A followed owner of the slot gets what passes; an empty entry falls through to XDP_PASS. */
+static __always_inline int run_next(struct xdp_md *ctx, void *next, __u64 load_flags)
 {
-	count(SLW_COUNTED_DONE, finding, 1, length);
-	trace(SLW_PASS, finding);
-	if (unlikely(READ(policy->marks)) && is_marked(finding))
-		mark(ctx, finding, READ(policy->marks));
+	if (!(load_flags & SLW_LOAD_WITHOUT_NEXT))
+		bpf_tail_call(ctx, next, 0);
 	return XDP_PASS;
 }
 
-static __always_inline int filter_frame(struct xdp_md *ctx, void *cpumap)
+static __always_inline int pass(struct xdp_md *ctx, void *next, const struct slw_policy *policy, __u32 finding, __u32 length)
+{
+	__u64 load_flags;
+
+	count(SLW_COUNTED_DONE, finding, 1, length);
+	if (unlikely(READ(policy->marks)) && is_marked(finding))
+		mark(ctx, finding, READ(policy->marks));
+	load_flags = slw_load;
+	trace(load_flags, SLW_PASS, finding);
+	return run_next(ctx, next, load_flags);
+}
+
+static __always_inline int filter_frame(struct xdp_md *ctx, void *next, void *cpumap)
 {
 	struct packet p = LINEAR_PART(ctx);
+	const struct slw_config *config = get_config();
 	const struct slw_policy *policy;
 	__u32 finding;
 
-	if (unlikely(READ(slw_config.mode) - SLW_MODE_OBSERVE > SLW_MODE_ENFORCE - SLW_MODE_OBSERVE))
-		return XDP_PASS;
-	policy = active_policy();
+	if (unlikely(READ(config->mode) - SLW_MODE_OBSERVE > SLW_MODE_ENFORCE - SLW_MODE_OBSERVE))
+		return run_next(ctx, next, slw_load);
+	p.config = config;
+	policy = active_policy(config);
 	ASIDE(rules, policy);
 	ASIDE(length, (__u32)(p.end - p.data));
 	finding = judge_usual(&p, policy);
 	if (likely(!is_drop(finding)))
-		return pass(ctx, rules, finding, length);
+		return pass(ctx, next, rules, finding, length);
 	if (unlikely(finding >= UNUSUAL)) {
 		__u32 whole = finding == UNMEASURED ? bpf_xdp_get_buff_len(ctx) : length;
 
-		finding = whole == length ? judge_in_place(ctx) : judge_split(ctx, whole);
+		finding = whole == length ? judge_in_place(ctx) : judge_split(ctx, rules, whole);
 		length = whole;
 		if (!is_drop(finding))
-			return pass(ctx, rules, finding, length);
+			return pass(ctx, next, rules, finding, length);
 	}
-	if (!is_enforced(READ(slw_config.mode), finding))
-		return settle(ctx, SLW_WOULD_DROP, finding, length, XDP_PASS);
-	if (unlikely(READ(rules->quarantine_cpus)) && !(slw_load & SLW_LOAD_WITHOUT_QUARANTINE) && is_at_least(finding, SLW_SOURCE_LIMIT) &&
-	    CLASS_OF(finding) == SLW_CLASS_UNKNOWN && quarantine(ctx, rules, cpumap) == XDP_REDIRECT)
-		return settle(ctx, SLW_QUARANTINE, finding + FINDING(SLW_QUARANTINE_SOURCE - SLW_SOURCE_LIMIT, 0, 0),
-			      length, XDP_REDIRECT);
-	return settle(ctx, SLW_DROP, finding, length, XDP_DROP);
+	config = get_config();
+	if (!is_enforced(config, finding)) {
+		record_drop(ctx, config, SLW_WOULD_DROP, finding, length);
+		return run_next(ctx, next, slw_load);
+	}
+	if (may_quarantine(rules, finding) && quarantine(ctx, rules, cpumap) == XDP_REDIRECT) {
+		finding += FINDING(SLW_QUARANTINE_SOURCE - SLW_SOURCE_LIMIT, 0, 0);
+		record_drop(ctx, config, SLW_QUARANTINE, finding, length);
+		return XDP_REDIRECT;
+	}
+	record_drop(ctx, config, SLW_DROP, finding, length);
+	return XDP_DROP;
 }
 
-/* A followed owner of the slot gets what passes; an empty entry falls through to XDP_PASS. */
-#define ENTRY(name, sections, variant)                                \
-	SEC(sections) int name(struct xdp_md *ctx)                    \
-	{                                                             \
-		int action = filter_frame(ctx, &slw_quar_##variant); \
-                                                                      \
-		if (action != XDP_PASS)                               \
-			return action;                                \
-		bpf_tail_call(ctx, &slw_next_##variant, 0);           \
-		return XDP_PASS;                                      \
+#define ENTRY(name, sections, variant)                                              \
+	SEC(sections) int name(struct xdp_md *ctx)                                  \
+	{                                                                           \
+		return filter_frame(ctx, &slw_next_##variant, &slw_quar_##variant); \
 	}
 
 ENTRY(slw_xdp_frags, "xdp.frags", frags)
@@ -124,7 +132,7 @@ OUT_OF_LINE __u64 judge_copy_of_skb(struct __sk_buff *skb)
 
 	if (!copy_head(&p, skb, COPY_OF_SKB, skb->len))
 		return UNREAD;
-	finding = judge(&p, active_policy());
+	finding = judge(&p, active_policy(&slw_config));
 	return (__u64)p.datagrams << 32 | finding;
 }
 
@@ -132,7 +140,7 @@ OUT_OF_LINE __u32 judge_skb_in_place(struct __sk_buff *skb)
 {
 	struct packet p = LINEAR_PART(skb);
 
-	return judge(&p, active_policy());
+	return judge(&p, active_policy(&slw_config));
 }
 
 OUT_OF_LINE int sample_skb(struct __sk_buff *skb, int verdict, __u32 finding)
@@ -162,10 +170,10 @@ int slw_tcx(struct __sk_buff *skb)
 		packets = judged >> 32 ?: skb->gso_segs ?: 1;
 	}
 	if (is_drop(finding))
-		verdict = is_enforced(mode, finding) ? SLW_DROP : SLW_WOULD_DROP;
+		verdict = is_enforced(&slw_config, finding) ? SLW_DROP : SLW_WOULD_DROP;
 	nth = count(verdict == SLW_WOULD_DROP, finding, packets, skb->len);
-	trace(verdict, finding);
-	if (is_drop(finding) && is_sampled(nth, packets))
+	trace(slw_load, verdict, finding);
+	if (is_drop(finding) && is_sampled(&slw_config, nth, packets))
 		sample_skb(skb, verdict, finding);
 	return verdict == SLW_DROP ? TCX_DROP_VERDICT : TCX_NEXT_VERDICT;
 }

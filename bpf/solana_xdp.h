@@ -26,6 +26,7 @@ enum slw_load_flag {
 	SLW_LOAD_WITHOUT_METADATA = 2, /* SLW_MARK_METADATA does nothing */
 	SLW_LOAD_WITHOUT_SAMPLES = 4,  /* slw_events stays empty */
 	SLW_LOAD_WITHOUT_QUARANTINE = 8,    /* quarantine_cpus counts as 0 */
+	SLW_LOAD_WITHOUT_NEXT = 16,    /* no other program follows this one, so slw_next_* is not tried */
 };
 
 /* What a local port is for: a byte per port and protocol in the port table. */

@@ -19,7 +19,7 @@ internal static class TestCommand
             var start = Stopwatch.GetTimestamp();
             try
             {
-                using var loaded = XdpFilter.Load(filter, [variant], FilterSizes.Default);
+                using var loaded = XdpFilter.Load(filter, new LoadRequest { Variants = [variant], HasNext = true });
                 var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
                 loaded.Beat();
                 context.Output.WriteLine(

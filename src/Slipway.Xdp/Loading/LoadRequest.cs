@@ -18,6 +18,9 @@ internal sealed record LoadRequest
     /// </summary>
     public bool Trace { get; init; }
 
+    /// <summary>Lets the program hand packets to another one in its slot. Trying that costs time even while there is none.</summary>
+    public bool HasNext { get; init; }
+
     /// <summary>Features whose code the verifier shall not look at, since this kernel would refuse it.</summary>
     public OptionalFeatures Without { get; init; }
 }

@@ -11,6 +11,7 @@ internal sealed unsafe class OpenedObject : IDisposable
     private const int LogBytes = 16 << 20;
 
     private const ulong TraceFlag = 1; // SLW_LOAD_TRACE
+    private const ulong WithoutNextFlag = 16; // SLW_LOAD_WITHOUT_NEXT
 
     private readonly Dictionary<string, nint> _programs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, nint> _maps = new(StringComparer.Ordinal);
@@ -90,7 +91,7 @@ internal sealed unsafe class OpenedObject : IDisposable
             }
         }
 
-        SetConstants((request.Trace ? TraceFlag : 0) | (ulong)request.Without);
+        SetConstants((request.Trace ? TraceFlag : 0) | (request.HasNext ? 0 : WithoutNextFlag) | (ulong)request.Without);
     }
 
     public LoadedFilter Load(LoadRequest request)

@@ -180,7 +180,7 @@ public sealed class XdpFilter : IDisposable
     {
         if (!_later.Prepend(_loaded).Any(loaded => loaded.Programs.ContainsKey(ProgramNames.ForVariant(variant))))
         {
-            _later.Add(LoadAgain(variant));
+            _later.Add(LoadAgain(variant, hasNext: false));
         }
 
         return Program(variant);
@@ -191,7 +191,7 @@ public sealed class XdpFilter : IDisposable
     /// </summary>
     internal LoadedFilter LoadBeside(ProgramVariant variant)
     {
-        var another = LoadAgain(variant);
+        var another = LoadAgain(variant, hasNext: true);
         _beside.Add(another);
         return another;
     }
@@ -223,7 +223,7 @@ public sealed class XdpFilter : IDisposable
         _loaded.Dispose();
     }
 
-    private LoadedFilter LoadAgain(ProgramVariant variant)
+    private LoadedFilter LoadAgain(ProgramVariant variant, bool hasNext)
     {
         var shared = MapNames.Shared.ToDictionary(name => name, name => _loaded.Maps[name]);
         var another = _object.Load(
@@ -232,6 +232,7 @@ public sealed class XdpFilter : IDisposable
                 Variants = [variant],
                 Sizes = _sizes,
                 Reuse = shared,
+                HasNext = hasNext,
             }
         );
         SetQuarantine(another);

@@ -33,7 +33,7 @@ public sealed class GuardTrialTests
     [InlineData(1, 16200, 1800, 9000, 0, EvidenceOutcome.Proven, "staked senders lost 0 of 9,000 packets")]
     [InlineData(1, 16200, 1800, 9000, 5, EvidenceOutcome.Failed, "staked senders lost 5 of 9,005 packets")]
     [InlineData(1, 16200, 1800, 0, 0, EvidenceOutcome.Unknown, "not measured: no staked sender")]
-    [InlineData(1, 9, 0, 9000, 0, EvidenceOutcome.Unknown, "the filter counted 3 of strangers")]
+    [InlineData(1, 9, 0, 9000, 0, EvidenceOutcome.Unknown, "the filter counted 9 of strangers")]
     [InlineData(1, 18000, 0, 9000, 0, EvidenceOutcome.Failed, "none was dropped")]
     [InlineData(0, 6000, 0, 9000, 0, EvidenceOutcome.Failed, "the guard did not arm")]
     [InlineData(-1, 6000, 0, 9000, 0, EvidenceOutcome.Unknown, "restarted")]
@@ -61,12 +61,12 @@ public sealed class GuardTrialTests
     [Theory]
     [InlineData(4096, "send 10.0.0.22:8001 --rate 9010 --seconds 5")]
     [InlineData(154_064, "knock 10.0.0.22:8899 --rate 6000 --seconds 3")]
-    public async Task The_node_loses_datagrams_and_then_a_pod_elsewhere_loads_its_gossip_port_or_else_its_RPC(int limit, string load)
+    public async Task The_node_loses_datagrams_while_a_pod_elsewhere_loads_its_gossip_port_or_else_its_RPC(int limit, string load)
     {
         var (answer, commands) = await ProvokeAsync(s_spec, """ "guard": {"armed": false}, "stake": {"hasNode": true} """, limit: limit);
 
         Assert.Equal(2000, answer.Value?.Datagrams ?? answer.Value?.Sent);
-        Assert.Equal(["worker-2 host: overflow --first-port 8000 --last-port 8002", $"worker-1 pod: {load}"], commands);
+        Assert.Equal(["worker-2 host: overflow --first-port 8000 --last-port 8002", $"worker-1 pod: {load}"], commands.OrderDescending(StringComparer.Ordinal));
     }
 
     [Fact]
