@@ -36,7 +36,8 @@ internal sealed class Flood(TimeProvider time)
     public bool IsOver => time.GetElapsedTime(_abnormalAt) >= s_calm || time.GetElapsedTime(_confirmedAt) >= s_unconfirmed;
 
     /// <summary>The rule that decides what a flood is. Packet loss counts only against traffic that is itself abnormally high.</summary>
-    public static bool IsIndicatedBy(PoolTraffic traffic, bool hasLoss) => (hasLoss && traffic.IsAbnormallyHigh) || traffic.IsMostlyRejected;
+    public static bool IsIndicatedBy(PoolTraffic traffic, bool hasLoss) =>
+        (hasLoss && traffic.IsAbnormallyHigh) || traffic.IsMostlyRejected;
 
     /// <param name="maxShare">How far the pool may grow beyond its limit while the node keeps up.</param>
     public void Update(PoolTraffic traffic, bool hasLoss, double maxShare)

@@ -58,7 +58,13 @@ internal sealed class TrafficMeter(TimeProvider time)
     }
 
     /// <param name="Seconds">The time since the previous reading.</param>
-    private sealed record Reading(long At, double Seconds, IReadOnlyList<CounterStatus> Counters, List<CounterStatus> Growth, LossStatus Lost)
+    private sealed record Reading(
+        long At,
+        double Seconds,
+        IReadOnlyList<CounterStatus> Counters,
+        List<CounterStatus> Growth,
+        LossStatus Lost
+    )
     {
         /// <summary>Packets that pass without a role are for unguarded ports, and belong to no pool.</summary>
         public double Count(PoolId pool, Func<Verdict, bool> hasVerdict) =>

@@ -66,7 +66,14 @@ internal sealed partial class AgentLoop
     }
 
     private List<FloodStatus> ListFloods() =>
-        [.. _guard.Shares.Select(flood => new FloodStatus { Role = flood.Key.Role, Group = flood.Key.Group, PoolPercent = ToPercent(flood.Value) })];
+        [
+            .. _guard.Shares.Select(flood => new FloodStatus
+            {
+                Role = flood.Key.Role,
+                Group = flood.Key.Group,
+                PoolPercent = ToPercent(flood.Value),
+            }),
+        ];
 
     private int? FindPeerPoolPercent() =>
         _guard.Shares.Where(flood => flood.Key.IsOfPeers && flood.Value != 1).Min(flood => (int?)ToPercent(flood.Value));

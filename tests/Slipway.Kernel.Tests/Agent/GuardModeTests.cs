@@ -52,7 +52,10 @@ public sealed class GuardModeTests : IDisposable
 
         Assert.Equal(Count(restored, Verdict.Drop), Count(after, Verdict.Drop));
         Assert.True(after.Observation!.Lost.UdpReceiveErrors > restored.Observation!.Lost.UdpReceiveErrors);
-        Assert.Equal(Count(after, Verdict.Drop), after.Observation.FloodDrops!.Where(cell => cell.Verdict == Verdict.Drop).Sum(cell => (long)cell.Packets));
+        Assert.Equal(
+            Count(after, Verdict.Drop),
+            after.Observation.FloodDrops!.Where(cell => cell.Verdict == Verdict.Drop).Sum(cell => (long)cell.Packets)
+        );
         Assert.Equal(GuardedTraffic.Operator, after.Observation.Senders[0].Address);
         Assert.Empty(after.Problems);
         Assert.Matches(@"guard: armed: .* from known senders .* UDP receive errors\nguard: stood down: ", agent.Said);

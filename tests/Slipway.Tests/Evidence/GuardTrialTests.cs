@@ -66,7 +66,10 @@ public sealed class GuardTrialTests
         var (answer, commands) = await ProvokeAsync(s_spec, """ "guard": {"armed": false}, "stake": {"hasNode": true} """, limit: limit);
 
         Assert.Equal(2000, answer.Value?.Datagrams ?? answer.Value?.Sent);
-        Assert.Equal(["worker-2 host: overflow --first-port 8000 --last-port 8002", $"worker-1 pod: {load}"], commands.OrderDescending(StringComparer.Ordinal));
+        Assert.Equal(
+            ["worker-2 host: overflow --first-port 8000 --last-port 8002", $"worker-1 pod: {load}"],
+            commands.OrderDescending(StringComparer.Ordinal)
+        );
     }
 
     [Fact]

@@ -58,9 +58,7 @@ internal sealed class XdpExplainCommand : XdpCommand
         try
         {
             var read = AgentTablesReader.Read(tables, report.Status?.HeartbeatStale ?? true);
-            var (judgement, steps) = new ReferenceFilter(read with { Spared = [.. ListSparedPools(report.Status)] }).Explain(
-                frame
-            );
+            var (judgement, steps) = new ReferenceFilter(read with { Spared = [.. ListSparedPools(report.Status)] }).Explain(frame);
             return new NodeVerdict(report.Node, judgement.Verdict, judgement.Reason, judgement.Role, judgement.Class, steps, null);
         }
         catch (FormatException error)
@@ -74,7 +72,9 @@ internal sealed class XdpExplainCommand : XdpCommand
     private static IEnumerable<PoolId> ListSparedPools(AgentStatus? status) =>
         status switch
         {
-            { Guard.Armed: true, Floods.Count: > 0 } => PoolId.All.Except(status.Floods.Select(flood => new PoolId(flood.Role, flood.Group))),
+            { Guard.Armed: true, Floods.Count: > 0 } => PoolId.All.Except(
+                status.Floods.Select(flood => new PoolId(flood.Role, flood.Group))
+            ),
             // Agents before 0.6.0 list no floods, and arm for all ports at once.
             { Guard.SparesPeers: true } => PoolId.All.Where(pool => pool.IsOfPeers),
             _ => [],

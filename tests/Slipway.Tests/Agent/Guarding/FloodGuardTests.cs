@@ -78,7 +78,11 @@ public sealed class FloodGuardTests
     [InlineData(FilterMode.Guard, PeerGroup.Staked, 2.5)]
     [InlineData(FilterMode.Guard, PeerGroup.Unknown, 0.3)]
     [InlineData(FilterMode.Enforce, PeerGroup.Known, 0.3)]
-    public void A_flooded_pool_follows_the_capacity_and_the_node_loses_less_than_a_thousandth(FilterMode mode, PeerGroup group, double capacity)
+    public void A_flooded_pool_follows_the_capacity_and_the_node_loses_less_than_a_thousandth(
+        FilterMode mode,
+        PeerGroup group,
+        double capacity
+    )
     {
         var pool = s_staked with { Group = group };
         _mode = mode;
@@ -175,7 +179,12 @@ public sealed class FloodGuardTests
     [InlineData(PeerGroup.Unknown, 5_000, 0, false)]
     [InlineData(PeerGroup.Special, 90_000, 0, true)]
     [InlineData(PeerGroup.Staked, 90_000, 0, false)]
-    public void Mostly_rejected_traffic_is_a_flood_without_loss_unless_peers_send_it(PeerGroup group, int sent, double acceptable, bool isArmed)
+    public void Mostly_rejected_traffic_is_a_flood_without_loss_unless_peers_send_it(
+        PeerGroup group,
+        int sent,
+        double acceptable,
+        bool isArmed
+    )
     {
         _sent[s_staked with { Group = group }] = sent;
         _acceptableShare = acceptable;
@@ -204,7 +213,8 @@ public sealed class FloodGuardTests
     }
 
     /// <returns>The flooded pools after each reading.</returns>
-    private List<IReadOnlyDictionary<PoolId, double>> Run(int seconds) => [.. Enumerable.Range(0, seconds * ReadingsPerSecond).Select(_ => Read())];
+    private List<IReadOnlyDictionary<PoolId, double>> Run(int seconds) =>
+        [.. Enumerable.Range(0, seconds * ReadingsPerSecond).Select(_ => Read())];
 
     private IReadOnlyDictionary<PoolId, double> Read()
     {
@@ -223,7 +233,12 @@ public sealed class FloodGuardTests
                 Packets = (ulong)cell.Value,
                 Bytes = 0,
             });
-            var limits = _sent.Keys.Select(pool => new LimitStatus { Role = pool.Role, Group = pool.Group, TotalRate = _limit });
+            var limits = _sent.Keys.Select(pool => new LimitStatus
+            {
+                Role = pool.Role,
+                Group = pool.Group,
+                TotalRate = _limit,
+            });
             _reportedDrops += _guard.Update(_mode, lost, [.. counters], [.. limits]).Sum(cell => (double)cell.Packets);
         }
 
@@ -239,6 +254,7 @@ public sealed class FloodGuardTests
         Count(isEnforced ? Verdict.Drop : Verdict.WouldDrop, _sent[pool] - accepted);
         return isEnforced ? accepted : _sent[pool];
 
-        void Count(Verdict verdict, double rate) => _counters[(pool, verdict)] = _counters.GetValueOrDefault((pool, verdict)) + rate / ReadingsPerSecond;
+        void Count(Verdict verdict, double rate) =>
+            _counters[(pool, verdict)] = _counters.GetValueOrDefault((pool, verdict)) + rate / ReadingsPerSecond;
     }
 }

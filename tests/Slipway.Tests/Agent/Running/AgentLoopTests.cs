@@ -316,7 +316,15 @@ public sealed class AgentLoopTests : IAsyncDisposable
         kernel.Missed += 100;
         kernel.Cells =
         [
-            new CounterStatus { Role = PortRole.Gossip, Group = PeerGroup.Staked, Verdict = Verdict.Pass, Reason = Reason.Accepted, Packets = kernel.Missed * 100_000, Bytes = 0 },
+            new CounterStatus
+            {
+                Role = PortRole.Gossip,
+                Group = PeerGroup.Staked,
+                Verdict = Verdict.Pass,
+                Reason = Reason.Accepted,
+                Packets = kernel.Missed * 100_000,
+                Bytes = 0,
+            },
         ];
     }
 

@@ -58,7 +58,8 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
 
             var load = PriorityTrial.PlanLoad(tables, address, spec.Xdp.Quarantine && NodeQuarantine.ChooseCpus(node) is not null);
             // Packet loss arms the guard only during the load, so both run at the same time.
-            var overflow = before!.Mode == FilterMode.Guard ? CountAsync(probes, Loser, GuardTrial.Overflow(spec.Policies)) : Task.FromResult(0L);
+            var overflow =
+                before!.Mode == FilterMode.Guard ? CountAsync(probes, Loser, GuardTrial.Overflow(spec.Policies)) : Task.FromResult(0L);
             var sending = CountAsync(probes, Stranger, load ?? GuardTrial.Knock(spec.Policies, address));
             await Task.WhenAll(overflow, sending);
             var overflowed = await overflow;

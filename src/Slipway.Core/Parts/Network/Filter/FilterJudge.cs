@@ -60,7 +60,8 @@ public static class FilterJudge
     /// True if Talos will not start the agent again by itself: it was stopped, or its container could not be created. An agent that
     /// crashes is 'Waiting' for its restart instead.
     /// </summary>
-    internal static bool NeedsStart(ServiceObservation service) => service is { Id: FilterExtension.Service, State: "Finished" or "Failed" };
+    internal static bool NeedsStart(ServiceObservation service) =>
+        service is { Id: FilterExtension.Service, State: "Finished" or "Failed" };
 
     /// <summary>Describes a defect of the booted image, which waiting cannot fix; null when the image is right.</summary>
     public static string? ImageProblem(ReleaseVersion? version, IReadOnlyList<ExtensionObservation> extensions) =>
