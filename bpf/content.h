@@ -182,7 +182,8 @@ static __always_inline int check_content(const struct packet *p, const struct sl
 					 __u32 n)
 {
 	/* At its start Agave has an entrypoint send one byte to each of its ports, and gives up when one does not arrive. */
-	REQUIRE(n != 1, SLW_ACCEPTED);
+	if (unlikely(n == 1))
+		return SLW_ACCEPTED;
 	switch (p->role) {
 	case SLW_ROLE_GOSSIP:
 		return check_gossip(p, payload, n);

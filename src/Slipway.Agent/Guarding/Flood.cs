@@ -4,7 +4,7 @@ namespace Slipway.Agent.Guarding;
 /// Follows the flood of one pool, and fits the pool to the node's capacity. A full ring or socket loses any sender's packets, so the
 /// reserves of peers help only while the pool passes less than the node can handle.
 /// </summary>
-internal sealed class Flood(TimeProvider time)
+internal sealed class Flood(string cause, TimeProvider time)
 {
     /// <summary>The loss may have a cause that no pool can fix. An eighth still carries the usual traffic of mainnet.</summary>
     public const double MinShare = 1.0 / 8;
@@ -28,21 +28,32 @@ internal sealed class Flood(TimeProvider time)
     private long _abnormalAt;
     private long _confirmedAt;
 
+    /// <summary>Describes the traffic that began the flood.</summary>
+    public string Cause => cause;
+
     /// <summary>The factor that is applied to the pool's rate.</summary>
     public double Share { get; private set; } = 1;
 
-    public bool HasCausedLoss { get; private set; }
+    public bool HasSeenLoss { get; private set; }
 
     public bool IsOver => time.GetElapsedTime(_abnormalAt) >= s_calm || time.GetElapsedTime(_confirmedAt) >= s_unconfirmed;
 
-    /// <summary>The rule that decides what a flood is. Packet loss counts only against traffic that is itself abnormally high.</summary>
-    public static bool IsIndicatedBy(PoolTraffic traffic, bool hasLoss) =>
-        (hasLoss && traffic.IsAbnormallyHigh) || traffic.IsMostlyRejected;
+    /// <summary>The rule that decides what a flood is. Packet loss counts only against traffic that is itself abnormal.</summary>
+    public static bool IsIndicatedBy(PoolTraffic traffic, bool hasLoss)
+    {
+        if (hasLoss)
+        {
+            return traffic.IsAbnormal;
+        }
+
+        // Clients also discard a flood in their own queues, where the kernel sees no loss.
+        return traffic.IsMostlyRejected && !traffic.Pool.IsOfPeers;
+    }
 
     /// <param name="maxShare">How far the pool may grow beyond its limit while the node keeps up.</param>
     public void Update(PoolTraffic traffic, bool hasLoss, double maxShare)
     {
-        if (traffic.IsAbnormallyHigh || traffic.IsMostlyRejected)
+        if (traffic.IsAbnormal)
         {
             _abnormalAt = time.GetTimestamp();
         }
@@ -52,11 +63,11 @@ internal sealed class Flood(TimeProvider time)
             _confirmedAt = time.GetTimestamp();
         }
 
-        Share = Math.Clamp(ChooseShare(traffic, hasLoss), MinShare, maxShare);
-        HasCausedLoss |= hasLoss;
+        Share = Math.Clamp(ChooseShare(traffic), MinShare, maxShare);
+        HasSeenLoss |= hasLoss;
     }
 
-    private double ChooseShare(PoolTraffic traffic, bool hasLoss)
+    private double ChooseShare(PoolTraffic traffic)
     {
         // Normal traffic always gets the whole pool, so a smaller pool cannot outlast the flood.
         if (!traffic.IsAbnormallyHigh || traffic.Limit is not { } limit)
@@ -64,14 +75,15 @@ internal sealed class Flood(TimeProvider time)
             return 1;
         }
 
-        if (!hasLoss)
+        if (!traffic.HasOwnLoss)
         {
+            // Beyond its limit, a pool grows only while it still rejects packets.
             var grown = Share * (1 + Growth);
             return traffic.Rejected > 0 ? grown : Math.Min(grown, Math.Max(Share, 1));
         }
 
         var handledShare = traffic.Handled / limit;
-        if (!HasCausedLoss)
+        if (!HasSeenLoss)
         {
             // The first loss may be a single stall, which is no reason to shrink the pool.
             return Math.Max(handledShare, 1);

@@ -17,7 +17,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     public static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>Fewer lost packets in one reading are noise, such as stray packets to a socket that is not yet known as unread.</summary>
-    private const int MinLoss = 25;
+    public const int MinLoss = 25;
 
     private readonly Dictionary<PoolId, Flood> _floods = [];
     private TrafficMeter _meter = new(time);
@@ -31,10 +31,12 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     public bool NeedsCounters(LossStatus lost) => IsSignificant(lost) || _floods.Count > 0 || _meter.IsDue;
 
     /// <param name="lost">The node's packet loss in the last interval.</param>
+    /// <param name="socketDrops">The datagrams that the sockets of each role dropped in that interval.</param>
     /// <returns>The packets since the previous call that mode guard dropped or would have dropped.</returns>
     public IReadOnlyList<CounterStatus> Update(
         FilterMode mode,
         LossStatus lost,
+        IReadOnlyDictionary<PortRole, ulong> socketDrops,
         IReadOnlyList<CounterStatus> counters,
         IReadOnlyList<LimitStatus> limits
     )
@@ -44,7 +46,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
         var hadLoss = HasFloodWithLoss();
         foreach (var pool in growth.Select(GetPool).Union(_floods.Keys).ToList())
         {
-            UpdatePool(mode, _meter.Measure(pool, limits), lost);
+            UpdatePool(mode, _meter.Measure(pool, socketDrops.GetValueOrDefault(pool.Role), limits), lost);
         }
 
         if (mode == FilterMode.Guard && !hadLoss && HasFloodWithLoss())
@@ -72,7 +74,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 
     private static string Describe(PoolId pool) => $"from {EnumNames.Format(pool.Group)} senders to {EnumNames.Format(pool.Role)} ports";
 
-    private bool HasFloodWithLoss() => _floods.Values.Any(flood => flood.HasCausedLoss);
+    private bool HasFloodWithLoss() => _floods.Values.Any(flood => flood.HasSeenLoss);
 
     private void UpdatePool(FilterMode mode, PoolTraffic traffic, LossStatus lost)
     {
@@ -86,13 +88,15 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
                 return;
             }
 
-            flood = new Flood(time);
-            _floods.Add(pool, flood);
             var evidence = hasLoss ? $"with {lost.Describe()}" : $"of which {(long)traffic.Accepted} are acceptable";
             change = $"{(long)traffic.Sent} packets per second {Describe(pool)}, {evidence}";
+            flood = new Flood(change, time);
+            _floods.Add(pool, flood);
         }
 
-        var mayExceedLimit = pool.IsOfPeers && mode != FilterMode.Enforce;
+        // Loss at another role's sockets may or may not come from this flood. It holds the pool to its limit, but does not shrink it.
+        var hasOtherLoss = hasLoss && !traffic.HasOwnLoss;
+        var mayExceedLimit = pool.IsOfPeers && mode != FilterMode.Enforce && !hasOtherLoss;
         flood.Update(traffic, hasLoss, mayExceedLimit ? Flood.MaxShare : 1);
         if (flood.IsOver)
         {
@@ -110,7 +114,11 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     private void Report(string cause)
     {
         var isArmed = _floods.Count > 0;
-        Status = Status with { SparesPeers = isArmed && !_floods.Keys.Any(pool => pool.IsOfPeers) };
+        Status = Status with
+        {
+            SparesPeers = isArmed && !_floods.Keys.Any(pool => pool.IsOfPeers),
+            Cause = isArmed ? string.Join("; ", _floods.Values.Select(flood => flood.Cause)) : cause,
+        };
         if (isArmed == Status.Armed)
         {
             log($"guard: still armed: {cause}");
@@ -122,7 +130,6 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
         {
             Armed = isArmed,
             ChangedAt = time.GetUtcNow(),
-            Cause = cause,
             Arms = Status.Arms + (isArmed ? 1 : 0),
             StandDowns = Status.StandDowns + (isArmed ? 0 : 1),
         };

@@ -21,20 +21,30 @@ internal sealed record PoolTraffic
     /// <summary>The packets that the filter dropped or would drop.</summary>
     public required double Rejected { get; init; }
 
-    /// <summary>The packets that got past the filter since the previous reading, less those that the node lost afterwards.</summary>
+    /// <summary>The part of <see cref="Rejected"/> that broke a rule other than a rate limit.</summary>
+    public required double Invalid { get; init; }
+
+    /// <summary>The packets that got past the filter since the previous reading, less those that were lost afterwards.</summary>
     public required double Handled { get; init; }
 
-    /// <summary>The node's lost packets since the previous reading, per packet of this pool that got past the filter.</summary>
+    /// <summary>
+    /// The number of packets that were lost since the previous reading where this pool can cause loss: in NIC rings, CPU backlogs and
+    /// the sockets of its role.
+    /// </summary>
+    public required double OwnLoss { get; init; }
+
+    /// <summary><see cref="OwnLoss"/> per packet that got past the filter.</summary>
     public required double LossRatio { get; init; }
 
-    /// <summary>True above half of the pool, which by default is the highest rate that the protocol expects.</summary>
+    public bool HasOwnLoss => OwnLoss >= FloodGuard.MinLoss;
+
+    /// <summary>True above half of the pool. A default pool is twice the highest rate that is expected of honest senders.</summary>
     public bool IsAbnormallyHigh => Sent > NormalRate;
 
-    /// <summary>
-    /// True if most packets of senders other than peers are invalid or over a limit. Clients discard such traffic in their own queues,
-    /// where the kernel sees no loss.
-    /// </summary>
-    public bool IsMostlyRejected => !Pool.IsOfPeers && Rejected > Math.Max(Accepted, MinRejectedRate);
+    /// <summary>True if the filter rejects most packets. For peers, who may exceed their limits, only invalid packets count.</summary>
+    public bool IsMostlyRejected => (Pool.IsOfPeers ? Invalid : Rejected) > Math.Max(Accepted, MinRejectedRate);
+
+    public bool IsAbnormal => IsAbnormallyHigh || IsMostlyRejected;
 
     private double NormalRate
     {

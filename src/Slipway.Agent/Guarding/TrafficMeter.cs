@@ -28,33 +28,48 @@ internal sealed class TrafficMeter(TimeProvider time)
         return growth;
     }
 
-    public PoolTraffic Measure(PoolId pool, IReadOnlyList<LimitStatus> limits)
+    /// <param name="socketDrops">The datagrams that the sockets of the pool's role dropped since the previous reading.</param>
+    public PoolTraffic Measure(PoolId pool, ulong socketDrops, IReadOnlyList<LimitStatus> limits)
     {
         var seconds = Math.Max(_readings.Sum(reading => reading.Seconds), s_window.TotalSeconds);
-        var accepted = _readings.Sum(reading => reading.Count(pool, verdict => verdict == Verdict.Pass));
-        var rejected = _readings.Sum(reading => reading.Count(pool, verdict => verdict != Verdict.Pass));
+        var accepted = _readings.Sum(reading => reading.Count(pool, cell => cell.Verdict == Verdict.Pass));
+        var rejected = _readings.Sum(reading => reading.Count(pool, cell => cell.Verdict != Verdict.Pass));
 
         var last = _readings[^1];
-        var delivered = last.Count(pool, verdict => verdict != Verdict.Drop);
-        var lostBehindFilter = (double)last.Lost.UdpReceiveErrors + last.Lost.SoftnetDrops;
+        var delivered = last.Count(pool, cell => cell.Verdict != Verdict.Drop);
+        var lostBehindFilter = (double)Math.Min(socketDrops, last.Lost.UdpReceiveErrors) + last.Lost.SoftnetDrops;
+        var ownLoss = lostBehindFilter + last.Lost.NicMissed;
         return new PoolTraffic
         {
             Pool = pool,
             Limit = limits.FirstOrDefault(limit => limit.Role == pool.Role && limit.Group == pool.Group)?.TotalRate,
-            Sent = (accepted + rejected) * EstimateSentPerCounted() / seconds,
+            Sent = (accepted + rejected + EstimateMissed(accepted + rejected)) / seconds,
             Accepted = accepted / seconds,
             Rejected = rejected / seconds,
+            Invalid = _readings.Sum(reading => reading.Count(pool, IsInvalid)) / seconds,
             Handled = (delivered - lostBehindFilter) / Math.Max(last.Seconds, FloodGuard.Interval.TotalSeconds),
-            LossRatio = (lostBehindFilter + last.Lost.NicMissed) / Math.Max(delivered, 1),
+            OwnLoss = ownLoss,
+            LossRatio = ownLoss / Math.Max(delivered, 1),
         };
     }
 
-    /// <summary>The filter never counts what a full NIC ring loses. Each pool is assumed to lose the same share there.</summary>
-    private double EstimateSentPerCounted()
+    private static bool IsInvalid(CounterStatus cell) =>
+        cell.Reason.IsDrop() && cell.Reason is not (Reason.SourceLimit or Reason.ClassLimit);
+
+    /// <summary>False for packets that pass without using a pool, such as those of established TCP connections.</summary>
+    private static bool IsSubjectToLimits(CounterStatus cell) =>
+        cell.Verdict != Verdict.Pass
+        || cell is { Reason: Reason.Accepted } or { Reason: Reason.Established, Role: PortRole.TpuQuic or PortRole.Quic };
+
+    /// <summary>
+    /// Estimates how many packets of a pool a full NIC ring lost before the filter could count them. A flood may fill only one of many
+    /// rings, so the loss is attributed only to a pool that has most of the node's traffic.
+    /// </summary>
+    private double EstimateMissed(double countedInPool)
     {
         var counted = _readings.SelectMany(reading => reading.Growth).Sum(cell => (double)cell.Packets);
         var missed = _readings.Sum(reading => (double)reading.Lost.NicMissed);
-        return 1 + missed / Math.Max(counted, 1);
+        return countedInPool > counted / 2 ? missed * countedInPool / counted : 0;
     }
 
     /// <param name="Seconds">The time since the previous reading.</param>
@@ -66,11 +81,10 @@ internal sealed class TrafficMeter(TimeProvider time)
         LossStatus Lost
     )
     {
-        /// <summary>Packets that pass without a role are for unguarded ports, and belong to no pool.</summary>
-        public double Count(PoolId pool, Func<Verdict, bool> hasVerdict) =>
+        public double Count(PoolId pool, Func<CounterStatus, bool> matches) =>
             Growth
-                .Where(cell => cell is not { Role: PortRole.None, Verdict: Verdict.Pass })
-                .Where(cell => cell.Role == pool.Role && cell.Group == pool.Group && hasVerdict(cell.Verdict))
+                .Where(IsSubjectToLimits)
+                .Where(cell => cell.Role == pool.Role && cell.Group == pool.Group && matches(cell))
                 .Sum(cell => (double)cell.Packets);
     }
 }

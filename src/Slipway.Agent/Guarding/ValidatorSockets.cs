@@ -14,6 +14,7 @@ internal sealed class ValidatorSockets(TimeProvider time)
     /// <summary>A socket counts as unread when it has held datagrams for so long, and its queue was never seen to shrink.</summary>
     public static readonly TimeSpan UnreadAfter = TimeSpan.FromSeconds(10);
 
+    private readonly Dictionary<PortRole, ulong> _dropsByRole = [];
     private Dictionary<ulong, Watched> _byInode = [];
     private FilterPlan? _plan;
     private IReadOnlyDictionary<ushort, PortRole> _roles = new Dictionary<ushort, PortRole>();
@@ -31,6 +32,9 @@ internal sealed class ValidatorSockets(TimeProvider time)
         }
     }
 
+    /// <summary>The last result of <see cref="CountDrops"/>, by the role of the sockets.</summary>
+    public IReadOnlyDictionary<PortRole, ulong> DropsByRole => _dropsByRole;
+
     public void Follow(FilterPlan plan)
     {
         if (!ReferenceEquals(plan, _plan))
@@ -43,7 +47,8 @@ internal sealed class ValidatorSockets(TimeProvider time)
     /// <returns>The datagrams that the validator's read sockets dropped since the last call.</returns>
     public ulong CountDrops(IEnumerable<UdpSocket> sockets)
     {
-        var (dropped, next) = (0UL, new Dictionary<ulong, Watched>());
+        _dropsByRole.Clear();
+        var next = new Dictionary<ulong, Watched>();
         foreach (var socket in sockets.Where(IsBehindFilter))
         {
             var known = _byInode.TryGetValue(socket.Inode, out var before);
@@ -53,11 +58,15 @@ internal sealed class ValidatorSockets(TimeProvider time)
                 EmptyAt: known && socket.QueuedBytes > 0 ? before.EmptyAt : time.GetTimestamp()
             );
             next[socket.Inode] = watched;
-            dropped += IsRead(watched) ? unchecked(socket.Drops - before.Socket.Drops) : 0;
+            if (IsRead(watched))
+            {
+                var role = _roles[socket.Port];
+                _dropsByRole[role] = _dropsByRole.GetValueOrDefault(role) + unchecked(socket.Drops - before.Socket.Drops);
+            }
         }
 
         _byInode = next;
-        return dropped;
+        return _dropsByRole.Values.Aggregate(0UL, (sum, drops) => sum + drops);
     }
 
     private bool IsBehindFilter(UdpSocket socket) =>

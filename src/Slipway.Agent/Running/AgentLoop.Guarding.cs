@@ -60,7 +60,7 @@ internal sealed partial class AgentLoop
                 return;
             }
 
-            var drops = _guard.Update(_plan.Mode, lost, counters, _plan.Limits);
+            var drops = _guard.Update(_plan.Mode, lost, _sockets.DropsByRole, counters, _plan.Limits);
             _observation?.AddFloodDrops(drops);
         }
     }

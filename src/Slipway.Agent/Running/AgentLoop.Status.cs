@@ -38,7 +38,7 @@ internal sealed partial class AgentLoop
             Mode = _planned ? _plan!.Mode : Slipway.Xdp.FilterMode.Off,
             Guard = guard,
             Floods = ListFloods(),
-            PoolPercent = FindPeerPoolPercent(),
+            PoolPercent = _plan?.Mode == Slipway.Xdp.FilterMode.Observe ? null : FindPeerPoolPercent(),
             Observation = Observe(counters),
             HeartbeatAgeSeconds = _beatAt is { } beat ? (now - beat).TotalSeconds : null,
             HeartbeatStale = _beatAt is { } last && now - last > _watch.Config.HeartbeatLimit,

@@ -59,12 +59,16 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
 
             report = Evaluate(report, read, began);
             // A stopped agent's last status looks fresh for a while.
-            return (await port.ServicesAsync(cancellationToken)).Any(FilterJudge.NeedsStart)
-                ? report with
-                {
-                    Problems = [$"the agent is stopped; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it"],
-                }
-                : report;
+            if ((await port.ServicesAsync(cancellationToken)).FirstOrDefault(FilterJudge.NeedsStart) is not { } service)
+            {
+                return report;
+            }
+
+            var state = service.Problem is { } problem ? $"stopped ({problem})" : "stopped";
+            return report with
+            {
+                Problems = [$"the agent is {state}; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it"],
+            };
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
         {

@@ -115,7 +115,7 @@ internal sealed unsafe class ConfigMap : IDisposable
     /// <summary>Changes one pool of the active policy. A limit is a single word, so this needs no second bank.</summary>
     public void SetTotal(PoolId pool, BucketLimit total)
     {
-        ref var word = ref ActivePolicy->Limits[pool.Index * PolicyLayout.WordsOfGroup + 1];
+        ref var word = ref ActivePolicy->Limits[pool.Index * PolicyLayout.WordsOfGroup + PolicyLayout.WordOfTotal];
         if (word != total.Packed)
         {
             Volatile.Write(ref word, total.Packed);

@@ -31,7 +31,7 @@ internal static unsafe class PolicyWriter
             Require((int)role < PolicyLayout.Roles && group < PeerGroup.Special, $"no limit can be set for role {role} and group {group}");
             var index = ((int)role * PolicyLayout.Groups + (int)group) * PolicyLayout.WordsOfGroup;
             layout.Limits[index] = limits.Source.Packed;
-            layout.Limits[index + 1] = limits.Total.Packed;
+            layout.Limits[index + PolicyLayout.WordOfTotal] = limits.Total.Packed;
             layout.Limits[index + 2] = limits.Reserves.Packed;
             layout.Limits[index + 3] = limits.LeastReserve.Packed;
             var behindGroups = ((int)role * PolicyLayout.Groups + (int)PeerGroup.Special) * PolicyLayout.WordsOfGroup;

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slipway.Xdp.Status;
 
 /// <summary>
@@ -51,9 +53,10 @@ public sealed record AgentStatus
     public AuditStatus? Audit { get; init; }
 
     /// <summary>The current floods, in every mode. Agents before 0.6.0 report none.</summary>
-    public IReadOnlyList<FloodStatus> Floods { get; init; } = [];
+    [JsonInclude]
+    internal IReadOnlyList<FloodStatus> Floods { get; init; } = [];
 
-    /// <summary>The rate of the smallest pool of peers that a flood has resized, in percent of its limit; otherwise null.</summary>
+    /// <summary>The rate of the smallest pool of peers that a flood has resized, in percent of its limit. Null in mode observe.</summary>
     public int? PoolPercent { get; init; }
 
     /// <summary>

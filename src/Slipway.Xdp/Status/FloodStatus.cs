@@ -1,7 +1,7 @@
 namespace Slipway.Xdp.Status;
 
 /// <summary>A flood that one group of senders currently sends to the ports of one role.</summary>
-public sealed record FloodStatus
+internal sealed record FloodStatus
 {
     public required PortRole Role { get; init; }
 

@@ -45,7 +45,7 @@ internal static class Headline
         }
     }
 
-    /// <summary>Measures split frames. xdp-filter cannot read those, so the ratio is to its cost for the same packets in one buffer.</summary>
+    /// <summary>Measures split frames. xdp-filter cannot read those, so the ratio is to its cost for linear frames.</summary>
     public static IReadOnlyList<XdpRow> MeasureSplit(Contenders contenders, string filterObject)
     {
         using var filter = new FilterUnderTest(filterObject, Stakeholders(scattered: true));

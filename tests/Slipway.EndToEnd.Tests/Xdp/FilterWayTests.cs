@@ -137,6 +137,7 @@ public sealed class FilterWayTests
         Assert.Matches(@"filter +stopped on w1\n", (await lab.SlipwayAsync("status")).Out);
         Assert.Contains("the agent is stopped", (await lab.SlipwayAsync("xdp", "status")).Out, StringComparison.Ordinal);
         node.FailService(FilterExtension.Service, "Failed to create runner: no space left on device");
+        Assert.Matches(@"no\s+space\s+left", (await lab.SlipwayAsync("xdp", "status")).Out);
         Assert.Contains("start the filter's agent, which was stopped", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
         await SucceedAsync("up");
         Assert.Null(node.FilterAgent!.EndedAt);

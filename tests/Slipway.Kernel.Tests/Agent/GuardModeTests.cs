@@ -122,6 +122,11 @@ public sealed class GuardModeTests : IDisposable
         Assert.Equal(200, peer.Receive(200));
         Assert.StartsWith("armed against strangers", armed.DescribeGuard(), StringComparison.Ordinal);
         _home.Until(status => status.Counters.Any(cell => cell is { Group: PeerGroup.Known, Verdict: Verdict.WouldDrop }));
+
+        Configure("enforce", $""" "known": {Limit} """);
+        _home.Until(status => status.Mode == FilterMode.Enforce);
+        peer.Send(200);
+        _home.Until(status => status.Counters.Any(cell => cell is { Group: PeerGroup.Known, Verdict: Verdict.Drop }));
     }
 
     [Fact]
@@ -200,8 +205,13 @@ public sealed class GuardModeTests : IDisposable
     private static long Count(AgentStatus status, Verdict verdict) =>
         status.Counters.Where(cell => cell.Verdict == verdict).Sum(cell => (long)cell.Packets);
 
-    private void Configure(string mode, string limits) =>
-        _home.Configure(Wishes.Guard(mode: mode, more: $$""", "limits": { {{limits}} }""", ports: $"{GuardedTraffic.Port}-{SecondPort}"));
+    private void Configure(string mode, string limits)
+    {
+        // Known senders share the reserves equally. Alone, the operator would have half of the pool as its reserve.
+        var known = string.Join(", ", Enumerable.Range(1, 50).Select(host => $"\"198.51.100.{host}\""));
+        var more = $$""", "known": [{{known}}], "limits": { {{limits}} }""";
+        _home.Configure(Wishes.Guard(mode: mode, more: more, ports: $"{GuardedTraffic.Port}-{SecondPort}"));
+    }
 
     /// <summary>Starts traffic that is abnormally high for the configured pool, but loses nothing itself.</summary>
     private SteadyStream StartFlood() => new(_wire, "10.77.0.10", SecondPort - 1) { Rate = 1000 };

@@ -8,7 +8,8 @@ namespace Slipway.Kernel.Tests.Recorded;
 
 /// <summary>
 /// The packets of a real validator's life pass the real agent's filter while it drops. One sender sends all kinds at once, each at twice
-/// its peak. The agent has the default limits and the recorded answers of the validator's RPC.
+/// its peak. The agent has the default limits and the recorded answers of the validator's RPC, and a socket overflows meanwhile.
+/// Mode enforce drops everything that mode guard would.
 /// </summary>
 [Collection(nameof(Alone))]
 public sealed class AgaveTrafficTests : IDisposable
@@ -22,12 +23,10 @@ public sealed class AgaveTrafficTests : IDisposable
     public AgaveTrafficTests() => _home = new AgentHome(_wire.Node);
 
     [Theory]
-    [InlineData("guard", true, false)]
-    [InlineData("guard", false, false)]
-    [InlineData("enforce", true, false)]
-    [InlineData("enforce", false, false)]
-    [InlineData("guard", true, true)]
-    public void Nothing_is_dropped_or_called_malformed(string mode, bool learnsPorts, bool alpenglow)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public void Nothing_is_dropped_or_called_malformed(bool learnsPorts, bool alpenglow)
     {
         var recording = new AgaveRecording(alpenglow);
         // A stakeholder, a node in gossip, and a node that joined after the last refresh of the stake table.
@@ -42,14 +41,13 @@ public sealed class AgaveTrafficTests : IDisposable
         using var wire = new FrameSender(_wire);
         _home.Configure(
             $$"""
-            "mode": "{{mode}}", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "ownAddresses": ["{{AgaveRecording.Validator}}"],
+            "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "ownAddresses": ["{{AgaveRecording.Validator}}"],
             "ports": [{"ports": "8000-8030/udp", "role": "guarded"}, {"ports": "8899-8900/tcp", "role": "rpc"}],
             "learnPorts": {{(learnsPorts ? "true" : "false")}}
             """
         );
         using var agent = _home.StartUntil(status =>
-            AttachMatrixTests.Attached(status, "driver-frags")
-            && status is { Stake: { HasNode: true, Stale: null }, Guard: null or { Armed: true } }
+            AttachMatrixTests.Attached(status, "driver-frags") && status.Stake is { HasNode: true, Stale: null }
         );
 
         var sent = senders.Sum(sender => Replay(recording, wire, sender.Address));

@@ -17,9 +17,11 @@ public abstract partial class NicTests(GuardedMachine machine)
     private protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_kernel_verifies_every_program()
+    public async Task The_kernel_verifies_every_program_with_the_hardening_of_Talos()
     {
+        await machine.Machine.RunAsync("echo 2 > /proc/sys/net/core/bpf_jit_harden", Cancellation);
         var (code, output) = await machine.Machine.TryAsync("xdp-agent test", Cancellation);
+        await machine.Machine.RunAsync("echo 0 > /proc/sys/net/core/bpf_jit_harden", Cancellation);
 
         machine.Report(output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => ProgramLine().IsMatch(line)));
         Assert.True(code == 0, output);

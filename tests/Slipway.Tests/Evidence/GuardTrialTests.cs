@@ -58,8 +58,16 @@ public sealed class GuardTrialTests
         Assert.Contains(line.Proofs, proof => proof.Value.Contains(told, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Connections_within_a_raised_limit_need_not_arm_the_guard()
+    {
+        var trial = new GuardTrial(Status(0, 0, 0, 0, 0), Status(arms: 0, passed: 18_000, 0, 0, 0), Sent: 18_000);
+
+        Assert.StartsWith("not measured", trial.JudgeStranger(hasOwnLimits: true).Reason, StringComparison.Ordinal);
+    }
+
     [Theory]
-    [InlineData(4096, "send 10.0.0.22:8001 --rate 9010 --seconds 5")]
+    [InlineData(4096, "send 10.0.0.22:8001 --rate 19010 --seconds 5")]
     [InlineData(154_064, "knock 10.0.0.22:8899 --rate 6000 --seconds 3")]
     public async Task The_node_loses_datagrams_while_a_pod_elsewhere_loads_its_gossip_port_or_else_its_RPC(int limit, string load)
     {
@@ -134,7 +142,7 @@ public sealed class GuardTrialTests
                 new("Unknown", "Drop", "SourceLimit", (ulong)(70 + dropped)) { Role = "Rpc" },
                 new("Unknown", "Drop", "SourceLimit", (ulong)(70 + staked)) { Role = "Gossip" },
                 new("Staked", "Pass", "Accepted", (ulong)(70 + staked)) { Role = "Gossip" },
-                new("Staked", "Drop", "ClassLimit", (ulong)(70 + lost)) { Role = "Gossip" },
+                new("Staked", "WouldDrop", "ClassLimit", (ulong)(70 + lost)) { Role = "Gossip" },
             ],
         };
 

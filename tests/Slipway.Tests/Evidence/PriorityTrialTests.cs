@@ -63,8 +63,8 @@ public sealed class PriorityTrialTests
     }
 
     [Theory]
-    [InlineData("Gossip", 4096, true, "send 10.0.0.1:8001 --rate 19010 --seconds 5")]
-    [InlineData("Guarded", 1000, false, "send 10.0.0.1:8001 --rate 2818 --seconds 5")]
+    [InlineData("Gossip", 4096, true, "send 10.0.0.1:8001 --rate 29010 --seconds 5")]
+    [InlineData("Guarded", 1000, false, "send 10.0.0.1:8001 --rate 12818 --seconds 5")]
     [InlineData("Guarded", 154_064, false, "")]
     [InlineData("Vote", 1000, false, "")]
     public void The_load_follows_the_limit_in_force_and_is_never_a_flood(string role, int limit, bool hasQuarantine, string command)

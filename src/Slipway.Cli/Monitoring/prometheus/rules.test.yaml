@@ -183,8 +183,9 @@ tests:
             exp_annotations:
               summary: "w1: the packet filter drops 100 packets/s of staked validators"
               description: >-
-                A flood may be spoofing their addresses. Keep the filter on during a flood, because it protects the other validators.
-                To see the senders and the limit that they exceed, run: slipway xdp report --node w1
+                During a flood that spoofs their addresses, keep the filter on: it protects the other validators. Without a flood, a
+                limit or rule does not fit their traffic. To see which case applies and what to change, run: slipway xdp report --node
+                w1
       - eval_time: 1h
         alertname: PacketsLost
         exp_alerts:

@@ -262,8 +262,9 @@ groups:
         annotations:
           summary: "{{ $labels.node }}: the packet filter drops {{ $value | humanize }} packets/s of staked validators"
           description: >-
-            A flood may be spoofing their addresses. Keep the filter on during a flood, because it protects the other validators. To
-            see the senders and the limit that they exceed, run: slipway xdp report --node {{ $labels.node }}
+            During a flood that spoofs their addresses, keep the filter on: it protects the other validators. Without a flood, a limit
+            or rule does not fit their traffic. To see which case applies and what to change, run: slipway xdp report --node {{
+            $labels.node }}
       - alert: XdpFlood
         expr: sum by (node) (rate(slipway_xdp_packets_total{verdict=~"drop|would-drop|quarantine"}[5m])) > 10000
         for: 2m

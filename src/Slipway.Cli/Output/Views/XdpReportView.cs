@@ -78,7 +78,7 @@ internal static class XdpReportView
         return $"{subject} {bound}{string.Join(", ", groups)}";
     }
 
-    private static string FormatGroup(PeerGroup group) => group == PeerGroup.Special ? "other" : Choice.Format(group);
+    public static string FormatGroup(PeerGroup group) => group == PeerGroup.Special ? "other" : Choice.Format(group);
 
     private static void WriteTraffic(IAnsiConsole console, ArmingReport report)
     {

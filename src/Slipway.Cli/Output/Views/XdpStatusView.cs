@@ -34,12 +34,13 @@ internal static class XdpStatusView
                 console.Paragraph("", $"{report.Node} ({report.Address}): guard {guard}");
             }
 
+            var verb = report.Status?.Mode == Xdp.FilterMode.Observe ? "would be" : "is";
             foreach (var flood in report.Status?.Floods ?? [])
             {
                 console.Paragraph(
                     "",
-                    $"{report.Node} ({report.Address}): flood from {Choice.Format(flood.Group)} senders "
-                        + $"to {Choice.Format(flood.Role)} ports; their pool is at {flood.PoolPercent} % of its limit"
+                    $"{report.Node} ({report.Address}): flood from {XdpReportView.FormatGroup(flood.Group)} senders "
+                        + $"to {Choice.Format(flood.Role)} ports; their pool {verb} at {flood.PoolPercent} % of its limit"
                 );
             }
 

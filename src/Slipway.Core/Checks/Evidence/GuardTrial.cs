@@ -85,6 +85,17 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             : (Sent, $"a pod began {Number(Sent)} connections");
         var seen = Count(IsLoaded);
         var dropped = Count(counter => IsLoaded(counter) && counter.Verdict is "Drop" or "Quarantine" && IsLimit(counter));
+
+        // The datagrams follow the limits in force, and the connections do not. With a stale stake table, strangers have a larger pool.
+        var mayBeWithinLimit = hasOwnLimits || Before.Stake?.Stale is not null || Sent < 0.9 * ConnectionsPerSecond * KnockSeconds;
+        if (Datagrams is null && mayBeWithinLimit && dropped == 0 && seen >= count / 2)
+        {
+            return Verdict.Unknown(
+                $"not measured: {sent}, which may be within the limit",
+                fix: "'slipway xdp limits' shows the limits of rpc"
+            );
+        }
+
         if (FindFault() is { } fault)
         {
             return fault;
@@ -102,10 +113,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             return Verdict.Pass($"{done}, and {Number(dropped)} of {Number(seen)} from strangers were {fate}");
         }
 
-        // The datagrams follow the limits in force, and the connections do not. With a stale stake table, strangers have a larger pool.
-        return Datagrams is null && (hasOwnLimits || Before.Stake?.Stale is not null || Sent < 0.9 * ConnectionsPerSecond * KnockSeconds)
-            ? Verdict.Unknown($"not measured: {done}, which may be within the limit", fix: "'slipway xdp limits' shows the limits of rpc")
-            : Verdict.Fail($"{done}, and none was dropped over a limit", Status);
+        return Verdict.Fail($"{done}, and none was dropped over a limit", Status);
 
         bool IsLoaded(FilterCounter counter) =>
             counter.Group == "Unknown" && (Datagrams is null ? counter.Role == "Rpc" : counter.Role is "Gossip" or "Guarded");
@@ -124,15 +132,18 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     public Verdict JudgeStakeholders()
     {
         var seen = Count(counter => counter.Group == "Staked");
-        var lost = Count(counter => counter is { Group: "Staked", Verdict: "Drop" });
+        var lost = Count(counter => counter.Group == "Staked" && IsLoss(counter));
         var value = $"staked senders lost {Number(lost)} of {Number(seen)} packets in the filter meanwhile";
         return HasRestarted || !HasArmed ? Verdict.Unknown("not measured: what stakeholders lose while the guard is armed")
             : seen == 0
                 ? Verdict.Unknown("not measured: no staked sender sent a packet meanwhile", fix: "repeat it while the validator runs")
-            : Count(counter => counter is { Group: "Staked", Verdict: "Drop" } && IsLimit(counter)) > 0
+            : Count(counter => counter.Group == "Staked" && IsLoss(counter) && IsLimit(counter)) > 0
                 ? Verdict.Fail(value, "'slipway xdp report' shows which limit they exceed")
             : Verdict.Pass(lost == 0 ? value : $"{value}, none of them over a limit");
     }
+
+    /// <summary>The trial floods no pool of staked senders, so their packets that would be dropped count as lost too.</summary>
+    public static bool IsLoss(FilterCounter counter) => counter is { Verdict: "Drop" } or { Group: "Staked", Verdict: "WouldDrop" };
 
     public static string Number(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 

@@ -16,6 +16,11 @@ internal static class PriorityTrial
     /// <summary>A trial must not become a flood of a validator that votes. Agave's queue of gossip takes more, and gets half.</summary>
     private const int MostPerSecond = 100_000;
 
+    /// <summary>
+    /// Twice a configured per-source limit may be far below the pool. With this much more, the filter rejects enough to see a flood.
+    /// </summary>
+    private const int FloodMargin = 10_000;
+
     private const int FewestStaked = 100;
     private const double MostStakedLoss = 0.001;
 
@@ -25,18 +30,16 @@ internal static class PriorityTrial
     /// <summary>Plans a load of twice what the filter delivers of one stranger; null when that would be too much.</summary>
     public static ProbeCommand? PlanLoad(PortLimits tables, IPAddress node, bool hasQuarantine)
     {
-        if (
-            tables.Ports?.FirstOrDefault(port => port is { Protocol: "udp", Role: "Gossip" or "Guarded" }) is not { } gossip
-            || tables.Limits?.FirstOrDefault(limit => limit.Role == gossip.Role && limit.Group == "Unknown")?.OfOneSender
-                is not
-                (> 0 and var rate, var burst)
-        )
+        var gossip = tables.Ports?.FirstOrDefault(port => port is { Protocol: "udp", Role: "Gossip" or "Guarded" });
+        var limit = tables.Limits?.FirstOrDefault(limit => limit.Role == gossip?.Role && limit.Group == "Unknown");
+        if (gossip is null || limit?.OfOneSender is not (> 0 and var rate, var burst))
         {
             return null;
         }
 
         var delivered = (long)rate + ((burst ?? rate) / GuardTrial.Seconds) + (hasQuarantine ? NodeQuarantine.PacketsPerSecond : 0);
-        return 2 * delivered <= MostPerSecond ? ProbeCommand.Send(node, gossip.First, 2 * (int)delivered, GuardTrial.Seconds) : null;
+        var load = 2 * delivered + (limit.IsSourceSoft ? 0 : FloodMargin);
+        return load <= MostPerSecond ? ProbeCommand.Send(node, gossip.First, (int)load, GuardTrial.Seconds) : null;
     }
 
     public static Verdict Judge(GuardTrial trial)
@@ -91,7 +94,7 @@ internal static class PriorityTrial
     /// <summary>A quarantined packet is delivered, so it is no loss.</summary>
     private static Loss CountLoss(GuardTrial trial, string group) =>
         new(
-            trial.Count(cell => cell.Group == group && cell.Verdict == "Drop" && IsUdp(cell)),
+            trial.Count(cell => cell.Group == group && GuardTrial.IsLoss(cell) && IsUdp(cell)),
             trial.Count(cell => cell.Group == group && IsUdp(cell))
         );
 

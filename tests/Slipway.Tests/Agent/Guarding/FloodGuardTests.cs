@@ -24,6 +24,9 @@ public sealed class FloodGuardTests
     private int? _limit = Limit;
     private int _capacity = int.MaxValue;
     private LossStatus _otherLoss = new();
+    private PortRole _losingRole = PortRole.Gossip;
+    private Reason _rejectReason = Reason.ClassLimit;
+    private Reason _passReason = Reason.Accepted;
     private double _acceptableShare = 1;
     private double _overflowed;
     private double _reportedDrops;
@@ -141,6 +144,62 @@ public sealed class FloodGuardTests
         Assert.Equal(share, Assert.Single(Run(seconds: 120)[^1]).Value);
     }
 
+    [Theory]
+    [InlineData(PortRole.Rpc, Reason.Established, false)]
+    [InlineData(PortRole.None, Reason.NotGuarded, false)]
+    [InlineData(PortRole.TpuQuic, Reason.Established, true)]
+    public void Only_packets_that_use_a_pool_can_flood_it(PortRole role, Reason reason, bool isArmed)
+    {
+        _sent[s_unknown with { Role = role }] = Limit;
+        _passReason = reason;
+        _capacity = 10_000;
+
+        Run(seconds: 3);
+
+        Assert.Equal(isArmed, _guard.Status.Armed);
+    }
+
+    [Theory]
+    [InlineData(PortRole.None, Reason.IpHeader, true)]
+    [InlineData(PortRole.Gossip, Reason.GossipTag, true)]
+    [InlineData(PortRole.Gossip, Reason.SourceLimit, false)]
+    public void Invalid_packets_of_peers_are_a_flood_once_the_node_loses_packets(PortRole role, Reason reason, bool isArmed)
+    {
+        _sent[s_staked with { Role = role }] = 20_000;
+        _rejectReason = reason;
+        _acceptableShare = 0.1;
+        Assert.Empty(Run(seconds: 3)[^1]);
+
+        _capacity = 5_000;
+        Run(seconds: 30);
+
+        Assert.Equal(isArmed, _guard.Status.Armed);
+        Assert.Equal(0, _guard.Status.StandDowns);
+    }
+
+    [Theory]
+    [InlineData(110_000)]
+    [InlineData(900_000)]
+    public void A_slow_socket_of_another_role_holds_a_busy_pool_at_its_limit(int sent)
+    {
+        _sent[s_staked] = sent;
+        _losingRole = PortRole.ServeRepair;
+        _otherLoss = new LossStatus { UdpReceiveErrors = 100 };
+        Run(seconds: 1);
+
+        Assert.All(Run(seconds: 30), shares => Assert.Equal(1, shares[s_staked]));
+    }
+
+    [Fact]
+    public void A_ring_that_a_flood_overflows_does_not_make_other_pools_look_flooded()
+    {
+        _sent[s_staked] = 1_000_000;
+        _sent[s_unknown] = 45_000;
+        _otherLoss = new LossStatus { NicMissed = 500_000 };
+
+        Assert.Equal([s_staked], Run(seconds: 5)[^1].Keys);
+    }
+
     [Fact]
     public void Packets_that_the_NIC_missed_count_as_sent()
     {
@@ -229,7 +288,7 @@ public sealed class FloodGuardTests
                 Role = cell.Key.Pool.Role,
                 Group = cell.Key.Pool.Group,
                 Verdict = cell.Key.Verdict,
-                Reason = cell.Key.Verdict == Verdict.Pass ? Reason.Accepted : Reason.ClassLimit,
+                Reason = cell.Key.Verdict == Verdict.Pass ? _passReason : _rejectReason,
                 Packets = (ulong)cell.Value,
                 Bytes = 0,
             });
@@ -239,7 +298,8 @@ public sealed class FloodGuardTests
                 Group = pool.Group,
                 TotalRate = _limit,
             });
-            _reportedDrops += _guard.Update(_mode, lost, [.. counters], [.. limits]).Sum(cell => (double)cell.Packets);
+            var socketDrops = new Dictionary<PortRole, ulong> { [_losingRole] = lost.UdpReceiveErrors };
+            _reportedDrops += _guard.Update(_mode, lost, socketDrops, [.. counters], [.. limits]).Sum(cell => (double)cell.Packets);
         }
 
         return _guard.Shares;

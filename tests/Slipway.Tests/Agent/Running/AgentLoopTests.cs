@@ -311,6 +311,31 @@ public sealed class AgentLoopTests : IAsyncDisposable
         Assert.Equal([8000, 8001, 8002], kernel.PortsApart.Select(port => (int)port));
     }
 
+    [Fact]
+    public async Task A_flood_is_found_again_after_a_change_of_mode_and_forgotten_without_counters()
+    {
+        var list = Path.Combine(folder, "stake.json");
+        await File.WriteAllTextAsync(list, """{"192.0.2.9": 5000000000}""", TestContext.Current.CancellationToken);
+        File.SetLastWriteTimeUtc(list, time.GetUtcNow().UtcDateTime);
+        LossMeterTests.Write(folder);
+        kernel.Interfaces = [Link(up: true)];
+        foreach (var mode in new[] { "observe", "guard" })
+        {
+            Configure($"\"mode\": \"{mode}\"", $"\"file\": \"{list}\"");
+            await RoundAsync();
+            Flood();
+            await RoundAsync();
+            Assert.Single(loop.Status!.Floods);
+        }
+
+        Assert.True(loop.Status!.Guard!.Armed);
+
+        kernel.Refuses = true;
+        loop.WatchLosses();
+
+        Assert.False(kernel.Armed);
+    }
+
     private void Flood()
     {
         kernel.Missed += 100;

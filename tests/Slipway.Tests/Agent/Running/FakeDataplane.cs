@@ -52,7 +52,11 @@ internal sealed class FakeDataplane : IDataplane
 
     public ulong? MissedPackets(int index) => Missed;
 
-    public IReadOnlyList<CounterStatus> Counters() => Cells;
+    public IReadOnlyList<CounterStatus> Counters()
+    {
+        Check();
+        return Cells;
+    }
 
     public IReadOnlyList<(string Nic, DropSample Sample)> Samples(int most) => [];
 

@@ -66,7 +66,7 @@ internal static class FilterChecks
             service switch
             {
                 null => "the service is part of the extension",
-                _ when FilterJudge.NeedsStart(service) => $"run 'slipway service {subject.Node.Name} --start {FilterExtension.Service}'",
+                { State: "Finished" } => $"run 'slipway service {subject.Node.Name} --start {FilterExtension.Service}'",
                 _ => $"check 'talosctl -n {subject.Node.Address} logs {FilterExtension.Service}'",
             },
             FilterExtension.Service
