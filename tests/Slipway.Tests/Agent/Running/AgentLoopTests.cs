@@ -297,9 +297,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
     [Fact]
     public async Task The_guard_does_not_arm_by_a_stake_table_that_lacks_the_node()
     {
-        var list = Path.Combine(folder, "stake.json");
-        await File.WriteAllTextAsync(list, """{"198.51.100.1": 5000000000}""", TestContext.Current.CancellationToken);
-        File.SetLastWriteTimeUtc(list, time.GetUtcNow().UtcDateTime);
+        var list = WriteStakeList("198.51.100.1");
         LossMeterTests.Write(folder);
         kernel.Interfaces = [Link(up: true)];
         Configure("\"mode\": \"guard\"", $"\"file\": \"{list}\"");
@@ -314,9 +312,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
     [Fact]
     public async Task A_flood_is_found_again_after_a_change_of_mode_and_forgotten_without_counters()
     {
-        var list = Path.Combine(folder, "stake.json");
-        await File.WriteAllTextAsync(list, """{"192.0.2.9": 5000000000}""", TestContext.Current.CancellationToken);
-        File.SetLastWriteTimeUtc(list, time.GetUtcNow().UtcDateTime);
+        var list = WriteStakeList("192.0.2.9");
         LossMeterTests.Write(folder);
         kernel.Interfaces = [Link(up: true)];
         foreach (var mode in new[] { "observe", "guard" })
@@ -334,6 +330,14 @@ public sealed class AgentLoopTests : IAsyncDisposable
         loop.WatchLosses();
 
         Assert.False(kernel.Armed);
+    }
+
+    private string WriteStakeList(string address)
+    {
+        var list = Path.Combine(folder, "stake.json");
+        File.WriteAllText(list, $$"""{"{{address}}": 5000000000}""");
+        File.SetLastWriteTimeUtc(list, time.GetUtcNow().UtcDateTime);
+        return list;
     }
 
     private void Flood()
