@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using Slipway.Agent.Configuration;
+using Slipway.Xdp;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Status;
 
@@ -16,14 +17,16 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
     private readonly Dictionary<string, ulong> _last = [];
     private byte[] _buffer = new byte[8192];
 
-    /// <summary>The losses since the last call; null for none. A counter that cannot be read does not hide the others.</summary>
-    public LossStatus? Read(IReadOnlyList<InterfaceStatus> interfaces, ValidatorSockets sockets, Action<string> problem)
+    /// <summary>Returns the losses since the last call. A counter that cannot be read does not hide the others.</summary>
+    public LossReading Read(IReadOnlyList<InterfaceStatus> interfaces, ValidatorSockets sockets, Action<string> problem)
     {
+        var socketDrops = TryRead(() => sockets.CountDrops(ReadSockets()), problem) ?? [];
+        var droppedBySockets = socketDrops.Values.Aggregate(0UL, (sum, drops) => sum + drops);
+        var droppedByNode =
+            Growth("snmp", () => ParseUdp(ReadFile("snmp")), problem) + Growth("snmp6", () => ParseUdp6(ReadIpv6File("snmp6")), problem);
+
         // A socket's own counter includes bad checksums, and the node's counter includes every socket. A loss shows in both.
-        var udp = Math.Min(
-            TryRead(() => sockets.CountDrops(ReadSockets()), problem) ?? 0,
-            Growth("snmp", () => ParseUdp(ReadFile("snmp")), problem) + Growth("snmp6", () => ParseUdp6(ReadIpv6File("snmp6")), problem)
-        );
+        var udp = Math.Min(droppedBySockets, droppedByNode);
         var softnet = Growth("softnet_stat", () => ParseSoftnet(ReadFile("softnet_stat")), problem);
         var missed = 0UL;
         foreach (var nic in interfaces.Where(nic => nic.Attach != "none"))
@@ -31,14 +34,13 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
             missed += Growth($"#{nic.Index}", () => missedBy(nic.Index), problem);
         }
 
-        return (udp | softnet | missed) == 0
-            ? null
-            : new LossStatus
-            {
-                UdpReceiveErrors = udp,
-                SoftnetDrops = softnet,
-                NicMissed = missed,
-            };
+        var total = new LossStatus
+        {
+            UdpReceiveErrors = udp,
+            SoftnetDrops = softnet,
+            NicMissed = missed,
+        };
+        return new LossReading((udp | softnet | missed) == 0 ? null : total, socketDrops);
     }
 
     /// <summary>InErrors is not used: it includes bad checksums, which anybody can send to an idle node.</summary>
@@ -136,7 +138,7 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         return first;
     }
 
-    private static ulong? TryRead(Func<ulong?> read, Action<string> problem)
+    private static T? TryRead<T>(Func<T> read, Action<string> problem)
     {
         try
         {
@@ -146,7 +148,7 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
             when (error is IOException or UnauthorizedAccessException or FormatException or OverflowException or XdpException)
         {
             problem($"guard: cannot see whether the node loses packets: {error.Message}");
-            return null;
+            return default;
         }
     }
 
@@ -190,3 +192,7 @@ internal sealed class LossMeter(string proc, Func<int, ulong?> missedBy)
         return _buffer.AsSpan(0, held);
     }
 }
+
+/// <param name="Total">The node's packet loss, or null if it lost nothing.</param>
+/// <param name="SocketDrops">The datagrams that the sockets of each role dropped.</param>
+internal sealed record LossReading(LossStatus? Total, IReadOnlyDictionary<PortRole, ulong> SocketDrops);

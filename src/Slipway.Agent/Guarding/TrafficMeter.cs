@@ -67,7 +67,7 @@ internal sealed class TrafficMeter(TimeProvider time)
     /// </summary>
     private double EstimateMissed(double countedInPool)
     {
-        var counted = _readings.SelectMany(reading => reading.Growth).Sum(cell => (double)cell.Packets);
+        var counted = _readings.Sum(reading => reading.TotalPackets);
         var missed = _readings.Sum(reading => (double)reading.Lost.NicMissed);
         return countedInPool > counted / 2 ? missed * countedInPool / counted : 0;
     }
@@ -81,6 +81,8 @@ internal sealed class TrafficMeter(TimeProvider time)
         LossStatus Lost
     )
     {
+        public double TotalPackets { get; } = Growth.Sum(cell => (double)cell.Packets);
+
         public double Count(PoolId pool, Func<CounterStatus, bool> matches) =>
             Growth
                 .Where(IsSubjectToLimits)

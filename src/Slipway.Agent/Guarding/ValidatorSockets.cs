@@ -14,7 +14,6 @@ internal sealed class ValidatorSockets(TimeProvider time)
     /// <summary>A socket counts as unread when it has held datagrams for so long, and its queue was never seen to shrink.</summary>
     public static readonly TimeSpan UnreadAfter = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<PortRole, ulong> _dropsByRole = [];
     private Dictionary<ulong, Watched> _byInode = [];
     private FilterPlan? _plan;
     private IReadOnlyDictionary<ushort, PortRole> _roles = new Dictionary<ushort, PortRole>();
@@ -32,9 +31,6 @@ internal sealed class ValidatorSockets(TimeProvider time)
         }
     }
 
-    /// <summary>The last result of <see cref="CountDrops"/>, by the role of the sockets.</summary>
-    public IReadOnlyDictionary<PortRole, ulong> DropsByRole => _dropsByRole;
-
     public void Follow(FilterPlan plan)
     {
         if (!ReferenceEquals(plan, _plan))
@@ -44,10 +40,10 @@ internal sealed class ValidatorSockets(TimeProvider time)
     }
 
     /// <param name="sockets">All UDP sockets of the node.</param>
-    /// <returns>The datagrams that the validator's read sockets dropped since the last call.</returns>
-    public ulong CountDrops(IEnumerable<UdpSocket> sockets)
+    /// <returns>The datagrams that the validator's read sockets dropped since the last call, by the role of the socket.</returns>
+    public Dictionary<PortRole, ulong> CountDrops(IEnumerable<UdpSocket> sockets)
     {
-        _dropsByRole.Clear();
+        var drops = new Dictionary<PortRole, ulong>();
         var next = new Dictionary<ulong, Watched>();
         foreach (var socket in sockets.Where(IsBehindFilter))
         {
@@ -61,12 +57,12 @@ internal sealed class ValidatorSockets(TimeProvider time)
             if (IsRead(watched))
             {
                 var role = _roles[socket.Port];
-                _dropsByRole[role] = _dropsByRole.GetValueOrDefault(role) + unchecked(socket.Drops - before.Socket.Drops);
+                drops[role] = drops.GetValueOrDefault(role) + unchecked(socket.Drops - before.Socket.Drops);
             }
         }
 
         _byInode = next;
-        return _dropsByRole.Values.Aggregate(0UL, (sum, drops) => sum + drops);
+        return drops;
     }
 
     private bool IsBehindFilter(UdpSocket socket) =>

@@ -25,7 +25,7 @@ internal sealed partial class AgentLoop
             _sockets.Follow(_plan);
         }
 
-        var lost = _losses.Read(_interfaces, _sockets, problem =>
+        var (lost, socketDrops) = _losses.Read(_interfaces, _sockets, problem =>
         {
             if (IsGuarding)
             {
@@ -38,11 +38,11 @@ internal sealed partial class AgentLoop
             _observation?.Add(lost);
         }
 
-        UpdateGuard(lost ?? new LossStatus());
+        UpdateGuard(lost ?? new LossStatus(), socketDrops);
         dataplane.SetFloods(_guard.Shares);
     }
 
-    private void UpdateGuard(LossStatus lost)
+    private void UpdateGuard(LossStatus lost, IReadOnlyDictionary<PortRole, ulong> socketDrops)
     {
         if (!_planned)
         {
@@ -60,7 +60,7 @@ internal sealed partial class AgentLoop
                 return;
             }
 
-            var drops = _guard.Update(_plan.Mode, lost, _sockets.DropsByRole, counters, _plan.Limits);
+            var drops = _guard.Update(_plan.Mode, lost, socketDrops, counters, _plan.Limits);
             _observation?.AddFloodDrops(drops);
         }
     }

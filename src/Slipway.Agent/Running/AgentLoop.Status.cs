@@ -28,6 +28,8 @@ internal sealed partial class AgentLoop
         _loggedProblems = [.. _problems];
         var guard = _planned && IsGuarding ? _guard.Status : null;
         changed |= guard != _status?.Guard;
+
+        // The guard's reading is not reused: clients compute rates from the counters and WrittenAt, so both must be from the same moment.
         var counters = Safely(dataplane.Counters);
         _status = new AgentStatus
         {

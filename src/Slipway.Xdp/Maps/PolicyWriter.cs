@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Layout;
+using Slipway.Xdp.Limits;
 
 namespace Slipway.Xdp.Maps;
 
@@ -29,12 +30,12 @@ internal static unsafe class PolicyWriter
         foreach (var ((role, group), limits) in policy.Limits)
         {
             Require((int)role < PolicyLayout.Roles && group < PeerGroup.Special, $"no limit can be set for role {role} and group {group}");
-            var index = ((int)role * PolicyLayout.Groups + (int)group) * PolicyLayout.WordsOfGroup;
+            var index = new PoolId(role, group).Index * PolicyLayout.WordsOfGroup;
             layout.Limits[index] = limits.Source.Packed;
             layout.Limits[index + PolicyLayout.WordOfTotal] = limits.Total.Packed;
             layout.Limits[index + 2] = limits.Reserves.Packed;
             layout.Limits[index + 3] = limits.LeastReserve.Packed;
-            var behindGroups = ((int)role * PolicyLayout.Groups + (int)PeerGroup.Special) * PolicyLayout.WordsOfGroup;
+            var behindGroups = new PoolId(role, PeerGroup.Special).Index * PolicyLayout.WordsOfGroup;
             if (group == PeerGroup.Unknown)
             {
                 layout.Limits[behindGroups] = limits.Newcomers.Packed;

@@ -263,8 +263,8 @@ groups:
           summary: "{{ $labels.node }}: the packet filter drops {{ $value | humanize }} packets/s of staked validators"
           description: >-
             During a flood that spoofs their addresses, keep the filter on: it protects the other validators. Without a flood, a limit
-            or rule does not fit their traffic. To see which case applies and what to change, run: slipway xdp report --node {{
-            $labels.node }}
+            or rule does not fit their traffic. To see which case applies and what to change, run:
+            slipway xdp report --node {{ $labels.node }}
       - alert: XdpFlood
         expr: sum by (node) (rate(slipway_xdp_packets_total{verdict=~"drop|would-drop|quarantine"}[5m])) > 10000
         for: 2m

@@ -155,5 +155,5 @@ public sealed class LossMeterTests : IDisposable
         $"  417: {address}:{port:X4} 00000000:0000 07 00000000:{queued:X8} 00:00000000 00000000 "
         + $"    0        0 9{port} 2 00000000a1b2c3d4 {drops}  ";
 
-    private LossStatus? Read() => _meter.Read(Samples.Full.Interfaces, _sockets, _problems.Add);
+    private LossStatus? Read() => _meter.Read(Samples.Full.Interfaces, _sockets, _problems.Add).Total;
 }
