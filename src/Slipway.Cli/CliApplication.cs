@@ -37,7 +37,10 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
             // An unknown command is left as it is, so that it gets its usual error and suggestion.
             args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-'))];
             var isUnknown = Root.Parse(args, configuration) is { UnmatchedTokens.Count: > 0, CommandResult.Command: not SlipwayCommand };
-            args = isUnknown ? args : [.. args, "--help"];
+            if (!isUnknown)
+            {
+                args = [.. args, "--help"];
+            }
         }
 
         var parsed = Root.Parse(args, configuration);

@@ -119,7 +119,10 @@ internal sealed class ExecStream(KubernetesApiClient api, string what, TimeSpan 
                 throw new SlipwayException(FailureReason.Kubernetes, $"{what} wrote more than {KubernetesCluster.MostOutput >> 20} MB");
             }
 
-            stream = part.EndOfMessage ? null : stream;
+            if (part.EndOfMessage)
+            {
+                stream = null;
+            }
         }
     }
 

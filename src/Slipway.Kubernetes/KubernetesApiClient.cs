@@ -146,7 +146,8 @@ internal sealed class KubernetesApiClient : IDisposable
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var (call, deadline) = ($"GET {path}", Extend(KubernetesDeadlines.Read));
+        var call = $"GET {path}";
+        var deadline = Extend(KubernetesDeadlines.Read);
         using var response = await Servers.CallAsync(
             at => MapErrorsAsync(at, call, deadline, () => OpenAsync(at), cancellationToken),
             isRepeatable: true,

@@ -18,7 +18,8 @@ internal sealed partial class KubernetesCluster
 
     public async Task<CordonOutcome> CordonAsync(string node, CancellationToken cancellationToken)
     {
-        var (outcome, wasOfTalos) = (CordonOutcome.NoNode, false);
+        var outcome = CordonOutcome.NoNode;
+        var wasOfTalos = false;
         await ChangeNodeAsync(
             node,
             "cordoning",
@@ -74,7 +75,8 @@ internal sealed partial class KubernetesCluster
 
     public async Task<JsonObject> CreateInDryRunAsync(Manifest manifest, CancellationToken cancellationToken)
     {
-        var (id, what) = (manifest.Id, $"creating {manifest.Id} in a dry run");
+        var id = manifest.Id;
+        var what = $"creating {manifest.Id} in a dry run";
         var path = await _paths.CollectionAsync(id.ApiVersion, id.Kind, id.Namespace, cancellationToken)
             ?? throw new SlipwayException(FailureReason.NotFound, $"{what}: the API server does not know {id.Kind} of {id.ApiVersion}");
         var answer = await api.WriteAsync(HttpMethod.Post, $"{path}?dryRun=All", ("application/json", manifest.Content), cancellationToken);

@@ -199,7 +199,9 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
         CancellationToken cancellationToken
     )
     {
-        var (items, next, version) = (new List<T>(), "", "");
+        var items = new List<T>();
+        var next = "";
+        var version = "";
         // Also counts pages: a server can send empty ones for ever.
         for (var page = 0; page < MostObjects / PageSize && items.Count <= MostObjects; page++)
         {
@@ -212,7 +214,11 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
             next = Read(answer, $"listing {path}", list =>
             {
                 items.AddRange((list["items"] as JsonArray ?? []).OfType<JsonObject>().Select(read));
-                version = page == 0 ? ApiErrors.Text(list["metadata"]?["resourceVersion"]) : version;
+                if (page == 0)
+                {
+                    version = ApiErrors.Text(list["metadata"]?["resourceVersion"]);
+                }
+
                 return (string?)list["metadata"]?["continue"] ?? "";
             });
             if (next.Length == 0)

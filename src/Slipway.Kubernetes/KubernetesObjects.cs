@@ -235,7 +235,8 @@ internal static class PodProblems
     /// <summary>The message is the end of the container's log where the pod asks for that, as Cilium's pods do.</summary>
     private static string Exit(JsonNode terminated)
     {
-        var (reason, cause) = (Text(terminated["reason"]), LastWords.FindCause(Text(terminated["message"])));
+        var reason = Text(terminated["reason"]);
+        var cause = LastWords.FindCause(Text(terminated["message"]));
         return $"exit code {(int?)terminated["exitCode"]}"
             + (reason is "" or "Error" ? "" : $" ({Clean(reason)})")
             + (cause.Length == 0 ? "" : $": {Clean(cause)}");

@@ -19,7 +19,9 @@ public sealed class ProgramOutput(Action<string> line, Action tooMuch)
     private async Task ReadAsync(Stream stream, CancellationToken cancellationToken)
     {
         using var reader = new StreamReader(stream, Encoding.UTF8, detectEncodingFromByteOrderMarks: false, leaveOpen: true);
-        var (buffer, pending, total) = (new char[16 * 1024], new StringBuilder(), 0L);
+        var buffer = new char[16 * 1024];
+        var pending = new StringBuilder();
+        var total = 0L;
         for (int read; (read = await reader.ReadAsync(buffer, cancellationToken)) > 0; )
         {
             if (total > Most)
@@ -57,7 +59,11 @@ public sealed class ProgramOutput(Action<string> line, Action tooMuch)
     private void PassOn(StringBuilder pending)
     {
         var text = pending.ToString().TrimEnd('\r');
-        Last = text.Trim() is { Length: > 0 } said ? said : Last;
+        if (text.Trim() is { Length: > 0 } said)
+        {
+            Last = said;
+        }
+
         line(text);
     }
 }

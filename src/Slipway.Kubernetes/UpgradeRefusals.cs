@@ -22,7 +22,8 @@ internal sealed class UpgradeRefusals(HttpMessageHandler inner) : DelegatingHand
 
         using (response)
         {
-            var (body, bytes) = (await response.Content.ReadAsStreamAsync(cancellationToken), new byte[MostBytes]);
+            var body = await response.Content.ReadAsStreamAsync(cancellationToken);
+            var bytes = new byte[MostBytes];
             var length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
             throw new UpgradeRefusedException(new ApiAnswer(response.StatusCode, Encoding.UTF8.GetString(bytes, 0, length)));
         }

@@ -18,10 +18,12 @@ public static class ConfigPatchWriter
     public static IReadOnlyList<Sensitive> Between(string before, string after, ReleaseVersion talos)
     {
         var right = MachineConfigText.ParseOrThrow("after", after).ToDictionary(document => document.Identity);
-        var (deletes, sets) = (new List<ConfigDocument>(), new List<ConfigDocument>());
+        var deletes = new List<ConfigDocument>();
+        var sets = new List<ConfigDocument>();
         foreach (var document in MachineConfigText.ParseOrThrow("before", before))
         {
-            var (delete, set) = (new YamlMappingNode(), new YamlMappingNode());
+            var delete = new YamlMappingNode();
+            var set = new YamlMappingNode();
             if (right.Remove(document.Identity, out var counterpart))
             {
                 // Up to 1.11 Talos finds nothing to delete inside maps without a type.
@@ -98,7 +100,8 @@ public static class ConfigPatchWriter
 
         private void Value(MergeType type, string name, YamlNode? before, YamlNode? after, YamlMappingNode delete, YamlMappingNode set)
         {
-            var (left, right) = (DecodedValue.OrNull(type, before), DecodedValue.OrNull(type, after));
+            var left = DecodedValue.OrNull(type, before);
+            var right = DecodedValue.OrNull(type, after);
             if (left is null && right is null || (left is not null && right is not null && DecodedValue.Same(type, left, right)))
             {
                 return;
@@ -106,7 +109,8 @@ public static class ConfigPatchWriter
 
             if (left is YamlMappingNode leftMap && right is YamlMappingNode rightMap && IsMerged(type))
             {
-                var (innerDelete, innerSet) = (new YamlMappingNode(), new YamlMappingNode());
+                var innerDelete = new YamlMappingNode();
+                var innerSet = new YamlMappingNode();
                 Maps(type, leftMap, rightMap, innerDelete, innerSet);
                 Put(delete, name, innerDelete);
                 Put(set, name, innerSet);

@@ -33,7 +33,8 @@ public sealed class RehearsalHost : IAsyncDisposable
 
     private RehearsalHost(RehearsalOptions options, LoopbackBlock block)
     {
-        (_options, _block) = (options, block);
+        _options = options;
+        _block = block;
         _ledger = new LedgerState(options.Time, options.LedgerPath);
         var identities = new SimulatedIdentities(harm: _ => { });
         _kubernetes = new ServedKubernetes(

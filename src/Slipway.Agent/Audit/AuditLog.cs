@@ -34,7 +34,8 @@ internal sealed class AuditLog(AuditConfig config, TimeProvider time) : IDisposa
         var now = time.GetUtcNow();
         if (now.ToUnixTimeSeconds() != _second)
         {
-            (_second, _inSecond) = (now.ToUnixTimeSeconds(), 0);
+            _second = now.ToUnixTimeSeconds();
+            _inSecond = 0;
         }
 
         if (_inSecond >= config.LinesPerSecond)

@@ -13,7 +13,8 @@ internal static class TestCommand
 {
     public static int Run(CommandContext context)
     {
-        var (filter, refused) = (FilterObject.FromFile(context.Paths.Object), 0);
+        var filter = FilterObject.FromFile(context.Paths.Object);
+        var refused = 0;
         foreach (var variant in Enum.GetValues<ProgramVariant>())
         {
             var start = Stopwatch.GetTimestamp();

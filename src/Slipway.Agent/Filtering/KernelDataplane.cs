@@ -176,7 +176,11 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         _pacer?.Dispose();
         _pacer = null;
         _node?.Dispose();
-        (_node, _keeper, _fill, _inForce, _apart) = (null, null, null, null, null);
+        _node = null;
+        _keeper = null;
+        _fill = null;
+        _inForce = null;
+        _apart = null;
         // By the pins, which also finds the filter of an earlier agent, and needs no program that the kernel could refuse.
         NodeFilter.DetachAll(pins);
     }

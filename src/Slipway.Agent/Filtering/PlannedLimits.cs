@@ -18,12 +18,14 @@ internal static class PlannedLimits
     public static IReadOnlyList<LimitStatus> Create(LimitsConfig config, IReadOnlyList<PortStatus> ports, bool isOurs, bool isCurrent)
     {
         var roles = ports.Where(port => port.Protocol == "udp").Select(port => port.Role).ToList();
-        var (table, defaults) = (Index(config.Overrides, roles), Index([], roles));
+        var table = Index(config.Overrides, roles);
+        var defaults = Index([], roles);
         return [.. LimitTable.Roles.SelectMany(_ => LimitTable.Groups, Status)];
 
         LimitStatus Status(PortRole role, PeerGroup group)
         {
-            var (source, total) = (InForce(role, group, LimitScope.Source), InForce(role, group, LimitScope.Total));
+            var source = InForce(role, group, LimitScope.Source);
+            var total = InForce(role, group, LimitScope.Total);
             var newcomers = group == PeerGroup.Unknown ? InForce(role, group, LimitScope.Newcomers) : null;
             var reserves = PeerReserves.Beside(table[(role, group, LimitScope.Total)]);
             var isCapped = table[(role, group, LimitScope.Source)].IsConfigured;

@@ -62,7 +62,8 @@ internal sealed class PlannedPeers(IReadOnlyList<(IPNetwork Network, PeerClass C
         }
 
         var rank = index - _networks.Count;
-        var (address, lamports) = (_addresses[rank].Address, _addresses[rank].Lamports);
+        var address = _addresses[rank].Address;
+        var lamports = _addresses[rank].Lamports;
         var part = lamports > 0 ? PeerReserves.PartOfStakeholder(rank, lamports / _allStake) : Peer.PartFor(1.0 / _unstaked);
         return Peer.At(address, lamports > 0 ? PeerClass.Staked : PeerClass.Known, FilterPlan.WeightOf(lamports)) with { Part = part };
     }

@@ -35,7 +35,8 @@ internal sealed class ValidatorSockets(TimeProvider time)
     {
         if (!ReferenceEquals(plan, _plan))
         {
-            (_plan, _roles) = (plan, PortRoles.Create(plan.Ports).Udp);
+            _roles = PortRoles.Create(plan.Ports).Udp;
+            _plan = plan;
         }
     }
 

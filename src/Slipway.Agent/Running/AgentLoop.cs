@@ -130,7 +130,8 @@ internal sealed partial class AgentLoop(
         if (config.Stake != _source)
         {
             // A refresh under way belongs to the old source: it ends at its own deadline and its result is ignored.
-            (_refreshing, _refreshedAt) = (null, null);
+            _refreshing = null;
+            _refreshedAt = null;
             _source = config.Stake;
             IStakeSource? reader =
                 _source is null ? null

@@ -78,7 +78,8 @@ internal sealed class StakeKeeper
         try
         {
             var table = await _source.ReadAsync(cancellationToken);
-            (LastError, ValidatorIsDown) = (Consider(KeepAge(table)), false);
+            LastError = Consider(KeepAge(table));
+            ValidatorIsDown = false;
             if (LastError is null)
             {
                 Keep();
@@ -94,7 +95,8 @@ internal sealed class StakeKeeper
         catch (StakeException problem)
         {
             Failures++;
-            (LastError, ValidatorIsDown) = (problem.Message, problem.ValidatorIsDown);
+            LastError = problem.Message;
+            ValidatorIsDown = problem.ValidatorIsDown;
             return problem.ValidatorIsDown && Forget();
         }
         catch (Exception problem) when (!cancellationToken.IsCancellationRequested)
@@ -102,7 +104,8 @@ internal sealed class StakeKeeper
             // Nobody awaits a refresh, so a bug would otherwise freeze the table silently.
             Failures++;
             var message = RpcStakeSource.OneLine($"{problem.GetType().Name}: {problem.Message}");
-            (LastError, ValidatorIsDown) = ($"{_config.Source}: unexpected error in the agent: {message}", false);
+            LastError = $"{_config.Source}: unexpected error in the agent: {message}";
+            ValidatorIsDown = false;
             return !ReferenceEquals(before, Table);
         }
     }
@@ -167,7 +170,8 @@ internal sealed class StakeKeeper
             _lamports = _lamports
                 .Where(known => known.Value.Today is not null && _dayOld.Source == table.Source)
                 .ToDictionary(known => known.Key, known => (known.Value.Today, (ulong?)null));
-            (_dayOld, _dayBeganAt) = (table, _time.GetTimestamp());
+            _dayOld = table;
+            _dayBeganAt = _time.GetTimestamp();
         }
 
         Table = _accepted = _config.File is null ? table with { Stakes = Remember(table) } : table;

@@ -29,7 +29,8 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         : base(name, description)
     {
         _detailed = new Option<bool>("--detailed-exitcode") { Description = detailed };
-        (_nodes, _identity) = (nodes, identity);
+        _nodes = nodes;
+        _identity = identity;
         AddOptions([.. new Option?[] { _detailed, nodes, identity }.OfType<Option>()]);
     }
 
@@ -38,7 +39,11 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         var input = await SpecInput.ReadAsync(context, cancellationToken) with { NewSecrets = SecretsOptions.ThrowAway };
         await using var whole = ClusterSession.Open(context, input);
         var session = _nodes?.Limit(context, whole) ?? whole;
-        session = _identity is null ? session : await _identity.AddKeysAsync(context, session, cancellationToken);
+        if (_identity is not null)
+        {
+            session = await _identity.AddKeysAsync(context, session, cancellationToken);
+        }
+
         // 'plan' tells what 'up' would refuse.
         session.Options = session.Options with { KeepsWindows = true };
         TalosconfigWarnings.Print(context, session);

@@ -31,7 +31,9 @@ internal sealed record TypedLine(string Text, string Option)
     /// <summary>Removes quotes and backslashes, and expands nothing. The last word is empty after a space.</summary>
     private static List<string> Split(string line)
     {
-        var (words, word, quote) = (new List<string>(), new StringBuilder(), (char?)null);
+        var words = new List<string>();
+        var word = new StringBuilder();
+        char? quote = null;
         for (var at = 0; at < line.Length; at++)
         {
             var c = line[at];

@@ -24,7 +24,8 @@ public sealed partial record ClusterSession
     {
         var read = SpecReader.Read(request.File, request.Text);
         SpecFolder.ThrowIfClosed(read.Findings);
-        var (files, findings) = (request.OpenFolder(), read.Findings.ToList());
+        var files = request.OpenFolder();
+        var findings = read.Findings.ToList();
         var builder = new DesiredStateBuilder(read.Spec!, files);
         var spec = builder.ReadNetworks(findings);
         SpecFolder.ThrowIfClosed(findings);

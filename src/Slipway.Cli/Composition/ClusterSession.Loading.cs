@@ -131,7 +131,8 @@ public sealed partial record ClusterSession
             ignored = [Diagnostic.ForFile(request.File, error.Message, null)];
         }
 
-        var (spec, files) = (readSpec(), request.OpenFolder());
+        var spec = readSpec();
+        var files = request.OpenFolder();
         var findings = new List<Diagnostic>();
         var secrets = ReadSecrets(spec.SecretsFile, files, request, findings, out _)
             ?? throw new BadInputException([
@@ -163,7 +164,8 @@ public sealed partial record ClusterSession
     {
         var read = request.Read ?? SpecReader.Read(request.File, request.Text);
         SpecFolder.ThrowIfClosed(read.Findings);
-        var (files, findings) = (request.OpenFolder(), read.Findings.ToList());
+        var files = request.OpenFolder();
+        var findings = read.Findings.ToList();
         var folder = new StateFolder(Path.Combine(request.StateFolder, read.Spec!.Name));
         FolderOwner.ThrowIfNotPrivate(folder.Path);
         var secrets = ReadSecrets(read.Spec.SecretsFile, files, request, findings, out _);

@@ -47,7 +47,8 @@ public sealed record FailureReport
 
     public static FailureReport OfUsage(ParseResult parsed)
     {
-        var (command, path) = (parsed.CommandResult.Command, CommandPath(parsed));
+        var command = parsed.CommandResult.Command;
+        var path = CommandPath(parsed);
         if (parsed.UnmatchedTokens is [var habit, ..] && CommandNames.SuggestForHabit(command, habit) is { } hint)
         {
             return For(FailureReason.BadInput, $"'{path}' has no command '{habit}'") with { Hint = hint };

@@ -50,7 +50,8 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
         var report = new NodeFilterReport { Node = node.Name, Address = node.Address.ToString() };
         try
         {
-            var (port, began) = (fleet.Node(node), time.GetUtcNow());
+            var port = fleet.Node(node);
+            var began = time.GetUtcNow();
             var read = await TimedStatus.ReadAsync(port, known: null, cancellationToken);
             if (tables && (await port.ReadFilesAsync([TablesFile], cancellationToken))[TablesFile].Text is { } text)
             {
@@ -78,7 +79,8 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
 
     private static NodeFilterReport Evaluate(NodeFilterReport report, TimedStatus read, DateTimeOffset byOurClock)
     {
-        var (file, now) = (read.File, read.Now ?? byOurClock);
+        var file = read.File;
+        var now = read.Now ?? byOurClock;
         report = report with { HasStatusFile = file.Problem is null ? file.Text is not null : null };
         if (file.Text is not { } text)
         {

@@ -34,7 +34,8 @@ public static class TextFiles
 
     private static async Task<string> ReadInputAsync(TextReader input, CancellationToken cancellationToken)
     {
-        var (text, buffer) = (new StringBuilder(), new char[16 * 1024]);
+        var text = new StringBuilder();
+        var buffer = new char[16 * 1024];
         for (int read; (read = await input.ReadAsync(buffer, cancellationToken)) > 0; )
         {
             text.Append(buffer, 0, read);

@@ -52,7 +52,11 @@ internal static partial class CiliumCli
         var output = new ProgramOutput(
             text =>
             {
-                report = Report().Match(text) is { Success: true } match ? match.Value : report;
+                if (Report().Match(text) is { Success: true } match)
+                {
+                    report = match.Value;
+                }
+
                 line(text);
             },
             stop.Cancel

@@ -177,7 +177,11 @@ public sealed class CliOutput : IDisposable
     public void Text(string text)
     {
         // Do not change the text when the output is a file or pipe.
-        text = _outIsTerminal ? PlainText.Escape(text.ReplaceLineEndings("\n")) : text;
+        if (_outIsTerminal)
+        {
+            text = PlainText.Escape(text.ReplaceLineEndings("\n"));
+        }
+
         _out.Write(text.EndsWith('\n') ? text : text + "\n");
         _out.Flush();
     }
@@ -204,7 +208,8 @@ public sealed class CliOutput : IDisposable
     {
         // Before it is broken: the writer would not recognize a secret in two parts.
         text = ConsoleLines.Flatten(Commands.Complete(Redactor.Redact(text)));
-        var (style, indent) = (Style.Parse(color), Math.Max(label.Length, 2));
+        var style = Style.Parse(color);
+        var indent = Math.Max(label.Length, 2);
         var lines = Screen.Profile.Out.IsTerminal ? Narrow.Wrap(CommandPrinter.KeepWhole(text), indent, Screen.Profile.Width) : [text];
         Notes.Write(new Text(label, style));
         Notes.WriteLine(string.Join($"\n{new string(' ', indent)}", lines), label.Length == 0 ? style : Style.Plain);

@@ -122,7 +122,8 @@ internal static class Tables
     private static void WriteBeneath(TintedText text, List<Laid> columns, int row)
     {
         var told = columns.FindAll(column => column.Cells[row].Lines.Any(line => line.Length > 0));
-        var (room, used) = (Narrow.Width - Gap.Length, 0);
+        var room = Narrow.Width - Gap.Length;
+        var used = 0;
         foreach (var column in told)
         {
             var cell = column.Cells[row];

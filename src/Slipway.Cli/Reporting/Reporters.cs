@@ -93,7 +93,11 @@ internal sealed class PlainReporter(IAnsiConsole console) : IReporter
     {
         lock (_lock)
         {
-            _onlyWaits = runEvent is PhaseStarted phase ? phase.OnlyWaits : _onlyWaits;
+            if (runEvent is PhaseStarted phase)
+            {
+                _onlyWaits = phase.OnlyWaits;
+            }
+
             if (runEvent is PhaseStarted { Phase: not PhaseIds.Verify } || (_held.Count > 0 && RunProgress.IsConfirmation(runEvent)))
             {
                 _held.Add(runEvent);

@@ -44,7 +44,8 @@ internal sealed class RunProgress
         switch (runEvent)
         {
             case RunStarted started:
-                (Cluster, Started) = (started.Cluster, started.Time);
+                Cluster = started.Cluster;
+                Started = started.Time;
                 break;
             case PhaseStarted phase:
                 Phases.Add(new PhaseLine(phase.Phase, phase.Title, phase.Time) { OnlyWaits = phase.OnlyWaits });

@@ -90,7 +90,8 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
         {
             var now = Now;
             _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            (wait, moved) = (Max(_due, _restsUntil) - now, _moved.Task);
+            wait = Max(_due, _restsUntil) - now;
+            moved = _moved.Task;
             if (wait > TimeSpan.Zero)
             {
                 // Timers count whole milliseconds.

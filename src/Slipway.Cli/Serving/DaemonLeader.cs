@@ -39,7 +39,8 @@ internal sealed partial class DaemonLeader(
     /// <summary>Passes a check on to the repairs, with the actions that this daemon must hold back.</summary>
     public async Task ReviewAsync(RunContext check, ClusterStatus seen, CancellationToken cancellationToken)
     {
-        var (spec, term) = (check.Desired.Spec, leadership.Term);
+        var spec = check.Desired.Spec;
+        var term = leadership.Term;
         var isOnUnknownNode = leadership.IsOnUnknownNode(spec);
         if (isOnUnknownNode && !_wasOnUnknownNode)
         {
@@ -92,7 +93,8 @@ internal sealed partial class DaemonLeader(
             return;
         }
 
-        var (before, term) = (State, leadership.Term);
+        var before = State;
+        var term = leadership.Term;
         await leadership.StepAsync(session.Kubernetes, wish, CancellationToken.None);
         var now = State;
         _leads.Set(now.Leads ? 1 : 0);

@@ -19,7 +19,8 @@ internal sealed class FenceCommand(string program, TimeSpan timeout, TimeProvide
         cancellationToken.ThrowIfCancellationRequested();
         using var deadline = new CancellationTokenSource(timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        var (output, errors) = (new ProgramOutput(_ => { }, () => { }), new ProgramOutput(_ => { }, () => { }));
+        var output = new ProgramOutput(_ => { }, () => { });
+        var errors = new ProgramOutput(_ => { }, () => { });
         try
         {
             var result = await CliWrap

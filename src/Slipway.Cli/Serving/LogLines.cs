@@ -38,7 +38,8 @@ internal sealed class LogLines(bool forJournal) : ConsoleFormatter(FormatName)
 
     private static void Configure(JsonConsoleFormatterOptions json)
     {
-        (json.TimestampFormat, json.UseUtcTimestamp) = ("O", true);
+        json.TimestampFormat = "O";
+        json.UseUtcTimestamp = true;
         // The default escapes the apostrophes around commands, as for a web page.
         json.JsonWriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     }

@@ -128,7 +128,8 @@ internal sealed partial class ProgramCheck(string? searchPath)
     private static Advice? CheckElf(BinaryReader file)
     {
         var own = RuntimeInformation.ProcessArchitecture;
-        var (type, machine) = (Seek(file, 16).ReadUInt16(), file.ReadUInt16());
+        var type = Seek(file, 16).ReadUInt16();
+        var machine = file.ReadUInt16();
         if ((own, machine) is not ((Architecture.X64, 62) or (Architecture.Arm64, 183))) // EM_X86_64, EM_AARCH64
         {
             // A container cannot see whether its kernel has an emulator, or runs 32-bit programs.
@@ -143,11 +144,13 @@ internal sealed partial class ProgramCheck(string? searchPath)
         const int EntryLength = 56,
             Load = 1,
             Interpreter = 3;
-        var (table, count) = (Seek(file, 32).ReadInt64(), Seek(file, 56).ReadUInt16());
+        var table = Seek(file, 32).ReadInt64();
+        var count = Seek(file, 56).ReadUInt16();
         foreach (var entry in Enumerable.Range(0, count).Select(index => table + (index * EntryLength)))
         {
             var type = Seek(file, entry).ReadUInt32();
-            var (start, length) = (Seek(file, entry + 8).ReadInt64(), Seek(file, entry + 32).ReadInt64());
+            var start = Seek(file, entry + 8).ReadInt64();
+            var length = Seek(file, entry + 32).ReadInt64();
             if (type == Load && length > 0 && start + length > file.BaseStream.Length)
             {
                 return s_damaged;

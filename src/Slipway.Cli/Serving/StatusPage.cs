@@ -247,7 +247,8 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
 
     private string Card(PairHistory pair)
     {
-        var (name, mode) = (pair.Validator.Name, pair.Validator.Failover);
+        var name = pair.Validator.Name;
+        var mode = pair.Validator.Failover;
         var holders = Validators.Where(report => report.Pair == name && report.Role == ValidatorRoles.Holder).Select(report => report.Node);
 
         // A switch shows at once, but the validators are asked less often.
@@ -270,7 +271,8 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
 
     private string Describe(SwitchEntry entry)
     {
-        var (kind, source) = (entry.IsFailover ? "failover" : "switch", entry.From is null ? "" : $" from {entry.From}");
+        var kind = entry.IsFailover ? "failover" : "switch";
+        var source = entry.From is null ? "" : $" from {entry.From}";
         var result = entry.Result == SwitchResult.VotedElsewhere ? "voted elsewhere" : entry.Result.ToString().ToLowerInvariant();
         return $"{Time(entry.Time)}: {kind}{source} to {entry.To} by {entry.By}, {result}. Reason: {entry.Reason}.";
     }

@@ -72,7 +72,8 @@ internal sealed class VoteLoop(
                 return;
             }
 
-            (_clusterName, _term) = (lease.Session.Spec.Name, leadership.Term);
+            _clusterName = lease.Session.Spec.Name;
+            _term = leadership.Term;
             Relay.CatchUp(Role);
             TellOfSpec(validator);
             var pause = cluster.HasKeys ? await StepAsync(validator, lease, cancellationToken) : s_retry;
@@ -153,7 +154,8 @@ internal sealed class VoteLoop(
             Watch.TellAside(new ValidatorNews(NewsKind.NeedsPerson, name, text).With(new("to see why, run", AdvisedCommand.Validate)));
         }
 
-        (_mode, _wasSpecBroken) = (validator.Failover, isSpecBroken);
+        _mode = validator.Failover;
+        _wasSpecBroken = isSpecBroken;
     }
 
     private void CountError(string name, Exception error)

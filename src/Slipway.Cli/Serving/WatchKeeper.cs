@@ -66,14 +66,16 @@ internal sealed partial class WatchKeeper(
 
     private async Task RunAsync(Watch watch, KeptWatch kept, CancellationToken cancellationToken)
     {
-        var (delay, failures) = (s_firstDelay, 0);
+        var delay = s_firstDelay;
+        var failures = 0;
         while (!cancellationToken.IsCancellationRequested)
         {
             var started = new Moment(time);
             var failure = await FollowAsync(watch, kept, cancellationToken);
             if (!started.IsWithin(CheckSchedule.Polling))
             {
-                (delay, failures) = (s_firstDelay, 0);
+                delay = s_firstDelay;
+                failures = 0;
             }
 
             failures = failure is null ? 0 : failures + 1;

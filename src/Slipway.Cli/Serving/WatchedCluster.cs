@@ -171,7 +171,8 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         // First, so that no check works by a spec that is gone, also when the new one has errors.
         await CloseAsync();
         var files = new SpecFiles();
-        (_files, _mustReload) = (files, false);
+        _files = files;
+        _mustReload = false;
         files.Add(context.FullPath(context.Settings.File ?? GlobalOptions.DefaultFile));
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var session = sessions.Load(
@@ -187,7 +188,8 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         {
             // A check that hung on a file has timed out, and the next one may have loaded the spec.
             cancellationToken.ThrowIfCancellationRequested();
-            (_open, _folder) = (new(lease.Share(), new ClusterWatches { IsKeyless = !HasKeys }, _time.GetUtcNow()), session.Folder);
+            _open = new(lease.Share(), new ClusterWatches { IsKeyless = !HasKeys }, _time.GetUtcNow());
+            _folder = session.Folder;
             _sessions.RemoveAll(other => !other.IsSessionOpen);
             _sessions.Add(lease);
             context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));
@@ -207,7 +209,9 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
     {
         lock (_gate)
         {
-            (var former, _lastGood, _loadingSince) = (_lastGood, lease?.Share(), null);
+            var former = _lastGood;
+            _lastGood = lease?.Share();
+            _loadingSince = null;
             return former?.DisposeAsync() ?? ValueTask.CompletedTask;
         }
     }
@@ -218,7 +222,9 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         lock (_gate)
         {
             _loadingSince ??= new Moment(_time);
-            (var closed, _open, _last) = (_open, null, null);
+            var closed = _open;
+            _open = null;
+            _last = null;
             return closed?.Lease.DisposeAsync() ?? ValueTask.CompletedTask;
         }
     }

@@ -14,8 +14,14 @@ public sealed class MaintenanceWindow
     private readonly TimeSpan _length;
     private readonly TimeZoneInfo _zone;
 
-    private MaintenanceWindow(string text, HashSet<DayOfWeek> days, TimeSpan start, TimeSpan length, TimeZoneInfo zone) =>
-        (_text, _days, _start, _length, _zone) = (text, days, start, length, zone);
+    private MaintenanceWindow(string text, HashSet<DayOfWeek> days, TimeSpan start, TimeSpan length, TimeZoneInfo zone)
+    {
+        _text = text;
+        _days = days;
+        _start = start;
+        _length = length;
+        _zone = zone;
+    }
 
     /// <summary>Null for another form, and for a time zone that this machine does not know.</summary>
     public static MaintenanceWindow? Read(string text)

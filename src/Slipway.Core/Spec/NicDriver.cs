@@ -147,7 +147,8 @@ internal sealed record NicDriver(string Name)
 
         if (!(Xdp with { Frags = Xdp.Frags && program == XdpProgram.WithFragments }).Takes(setup.Mtu))
         {
-            var (what, most) = (Xdp.Frags ? "a program without fragment support" : "native XDP", Math.Max(Xdp.MaxMtu, 1500));
+            var what = Xdp.Frags ? "a program without fragment support" : "native XDP";
+            var most = Math.Max(Xdp.MaxMtu, 1500);
             yield return new(
                 $"{Name} supports {what} only up to MTU {most}",
                 $"lower the MTU to {most} or less",

@@ -16,7 +16,8 @@ internal sealed class NodeNetwork
     /// <param name="address">Where the Talos API answers; may be a DNS name.</param>
     public NodeNetwork(IReadOnlyList<NetworkLink> links, NetworkSettings settings, string address)
     {
-        (Links, Settings) = (links, settings);
+        Links = links;
+        Settings = settings;
         var reached = IpText.TryParse(address, out var parsed) ? parsed : null;
         var leased = reached is not null && UsesDhcp && LinkWith(reached) is null && !IPAddress.IsLoopback(reached) ? reached : null;
         var asking = links.Where(link => link.UsesDhcp).ToList();

@@ -147,7 +147,8 @@ internal static partial class NodeNetworkReader
 
     private static NetworkLink? FromDocument(ConfigDocument document)
     {
-        var (root, name) = (document.Root, document.Name ?? "");
+        var root = document.Root;
+        var name = document.Name ?? "";
         return document.Kind switch
         {
             "DHCPv4Config" => Link(name, LinkKind.Nic, root) with { Dhcp4 = true },

@@ -91,7 +91,8 @@ public static class NodeRange
             throw Bad($"range '{Excerpt.Clean(part, 60)}' has no valid end", "a number up to 255 or an IPv4 address after the '-'", null);
         }
 
-        var (from, to) = (Number(first), Number(last));
+        var from = Number(first);
+        var to = Number(last);
         if (to < from)
         {
             throw Bad($"range '{part}' is in the wrong order", "the lower address first", $"{last}-{first}");

@@ -110,13 +110,21 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     {
         List<ArgumentWord> line = [];
         List<WordPart> parts = [];
-        var (lineBreaks, start, depth, isQuoted) = (0, 0, 0, false);
+        var lineBreaks = 0;
+        var start = 0;
+        var depth = 0;
+        var isQuoted = false;
         var isUnit = SystemdUnit.IsOne(text.Value!);
         var script = $"{(isUnit ? SystemdUnit.ToScript(text.Value!) : text.Value)}\n";
         var lastClosing = script.LastIndexOf(')');
         foreach (Match token in Tokens().Matches(script))
         {
-            (start, isQuoted) = parts.Count == 0 ? (lineBreaks, token.Value is ['"' or '\'', ..]) : (start, isQuoted);
+            if (parts.Count == 0)
+            {
+                start = lineBreaks;
+                isQuoted = token.Value is ['"' or '\'', ..];
+            }
+
             if (!token.Groups["gap"].Success)
             {
                 AddParts(parts, token, Locate(text, lineBreaks), isQuoted: false);

@@ -155,7 +155,8 @@ internal sealed record ElfFile(ushort Machine, bool NeedsInterpreter)
         }
 
         var table = BinaryPrimitives.ReadUInt64LittleEndian(file[32..]);
-        var (size, count) = (BinaryPrimitives.ReadUInt16LittleEndian(file[54..]), BinaryPrimitives.ReadUInt16LittleEndian(file[56..]));
+        var size = BinaryPrimitives.ReadUInt16LittleEndian(file[54..]);
+        var count = BinaryPrimitives.ReadUInt16LittleEndian(file[56..]);
         if (count > 0 && (size < 4 || table > (ulong)file.Length || (ulong)file.Length - table < (ulong)size * count))
         {
             return false;

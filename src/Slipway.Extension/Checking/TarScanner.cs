@@ -20,11 +20,14 @@ internal sealed class TarScanner(Stream stream)
     /// <exception cref="InvalidDataException">The archive is damaged, truncated or not a tar file.</exception>
     public TarItem? Next()
     {
-        var (name, link, size) = ((string?)null, (string?)null, (long?)null);
+        string? name = null;
+        string? link = null;
+        long? size = null;
         while (true)
         {
             Pass(_left + _padding);
-            (_left, _padding) = (0, 0);
+            _left = 0;
+            _padding = 0;
             var header = new byte[Block];
             var got = stream.ReadAtLeast(header, Block, throwOnEndOfStream: false);
             if (got == 0 || (got == Block && !header.AsSpan().ContainsAnyExcept((byte)0)))
@@ -100,7 +103,11 @@ internal sealed class TarScanner(Stream stream)
             _ => TarEntryKind.Special,
         };
 
-    private void Enter(long size) => (_left, _padding) = (size, (int)((Block - (size % Block)) % Block));
+    private void Enter(long size)
+    {
+        _left = size;
+        _padding = (int)((Block - (size % Block)) % Block);
+    }
 
     private byte[] ReadExtension() => Content(LongestExtension);
 

@@ -16,7 +16,8 @@ public sealed partial class CompatibilityRange
 
     public static bool TryParse(string text, [NotNullWhen(true)] out CompatibilityRange? range, [NotNullWhen(false)] out string? problem)
     {
-        (range, problem) = (null, null);
+        range = null;
+        problem = null;
         var alternatives = new List<IReadOnlyList<Func<ReleaseVersion, bool>>>();
         foreach (var part in text.Split("||"))
         {
@@ -62,7 +63,8 @@ public sealed partial class CompatibilityRange
 
     private static Func<ReleaseVersion, bool>? Compare(Match match)
     {
-        var (sign, text) = (match.Groups["sign"].Value, match.Groups["version"].Value);
+        var sign = match.Groups["sign"].Value;
+        var text = match.Groups["version"].Value;
         if (text.EndsWith(".x", StringComparison.Ordinal))
         {
             return Line(sign, text);

@@ -38,7 +38,10 @@ internal static class ReproducibleTar
     {
         entry.Mode = mode;
         entry.ModificationTime = DateTimeOffset.UnixEpoch;
-        (entry.Uid, entry.Gid, entry.UserName, entry.GroupName) = (0, 0, "", "");
+        entry.Uid = 0;
+        entry.Gid = 0;
+        entry.UserName = "";
+        entry.GroupName = "";
         return entry;
     }
 }

@@ -69,7 +69,8 @@ internal sealed class DockerArchiveSource : ILayoutSource
         var name = TarNames.Normalize(entry?.ToString() ?? "") ?? "";
         using var head = Read(name);
         using var whole = Read(name);
-        var (magic, digest) = (new byte[4], OciDigest.Text(SHA256.HashData(whole)));
+        var magic = new byte[4];
+        var digest = OciDigest.Text(SHA256.HashData(whole));
         head.ReadAtLeast(magic, magic.Length, throwOnEndOfStream: false);
         _stored[PathOf(digest)] = name;
         return new OciDescriptor

@@ -98,11 +98,15 @@ public static partial class ServiceDefinitionReader
 
     private static (IReadOnlyList<string> Services, IReadOnlyList<string> Paths) Dependencies(MappingReader root)
     {
-        var (services, paths) = (new List<string>(), new List<string>());
+        var services = new List<string>();
+        var paths = new List<string>();
         foreach (var entry in root.Mappings("depends"))
         {
-            var (service, path, states) = (entry.Text("service") ?? "", entry.Text("path") ?? "", entry.Texts("network"));
-            var (time, configuration) = (entry.Flag("time") == true, entry.Flag("configuration") == true);
+            var service = entry.Text("service") ?? "";
+            var path = entry.Text("path") ?? "";
+            var states = entry.Texts("network");
+            var time = entry.Flag("time") == true;
+            var configuration = entry.Flag("configuration") == true;
             var kinds = new[] { service.Length > 0, path.Length > 0, states.Count > 0, time, configuration }.Count(given => given);
             if (kinds != 1)
             {

@@ -46,7 +46,8 @@ public static class StandInChart
     /// <exception cref="SlipwayException">BadInput: the rehearsal is not installed.</exception>
     public static string Copy(string folder, string version = Version)
     {
-        var (source, target) = (Path.Combine(AppContext.BaseDirectory, "StandInChart"), Path.Combine(folder, "cilium"));
+        var source = Path.Combine(AppContext.BaseDirectory, "StandInChart");
+        var target = Path.Combine(folder, "cilium");
         if (!Directory.Exists(source))
         {
             throw new SlipwayException(FailureReason.BadInput, $"cilium.chart.standIn: folder not found: {source}")

@@ -13,7 +13,8 @@ internal static class ChartFiles
     /// <exception cref="SlipwayException">BadInput: the chart cannot be read, or is too large.</exception>
     public static IReadOnlyDictionary<string, string> Read(string chart)
     {
-        var (files, left) = (new Dictionary<string, string>(StringComparer.Ordinal), (long)PinnedChart.Largest);
+        var files = new Dictionary<string, string>(StringComparer.Ordinal);
+        var left = (long)PinnedChart.Largest;
         try
         {
             foreach (var (path, size, read) in Directory.Exists(chart) ? ListFolder(chart) : ListArchive(chart))

@@ -15,7 +15,8 @@ public sealed partial class HelmCli
         CancellationToken cancellationToken
     )
     {
-        var (source, version) = (rendering.Chart, rendering.ChartVersion);
+        var source = rendering.Chart;
+        var version = rendering.ChartVersion;
         // It takes all values.
         if (source.Kind == ChartSourceKind.StandIn)
         {

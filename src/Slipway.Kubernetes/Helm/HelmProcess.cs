@@ -46,7 +46,10 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
         CancellationToken cancellationToken
     )
     {
-        var (output, errors, tooMuch, tooLarge) = (new StringBuilder(), new StringBuilder(), false, false);
+        var output = new StringBuilder();
+        var errors = new StringBuilder();
+        var tooMuch = false;
+        var tooLarge = false;
         using var forceful = new CancellationTokenSource();
         var command = Cli.Wrap(program)
             .WithArguments(arguments)

@@ -14,7 +14,11 @@ internal sealed partial class HelmSecrets
     private readonly IReadOnlyList<string> _values;
     private readonly QuotedSecrets? _sent;
 
-    private HelmSecrets(IReadOnlyList<string> values, QuotedSecrets? sent = null) => (_values, _sent) = (values, sent);
+    private HelmSecrets(IReadOnlyList<string> values, QuotedSecrets? sent = null)
+    {
+        _values = values;
+        _sent = sent;
+    }
 
     public static HelmSecrets None { get; } = new([]);
 

@@ -91,7 +91,8 @@ internal static class ReleaseRecord
         // Kubernetes adds a second base64 to helm's.
         var packed = Convert.FromBase64String(Encoding.ASCII.GetString(Convert.FromBase64String(data)));
         using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
-        var (json, buffer) = (new MemoryStream(), new byte[1 << 16]);
+        var json = new MemoryStream();
+        var buffer = new byte[1 << 16];
         while (gzip.Read(buffer) is > 0 and var count)
         {
             if (json.Length + count > MostBytes)

@@ -114,7 +114,8 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
 
         var left = before.Children.Select(item => DecodedValue.Fingerprint(element, item)).ToList();
         var right = after.Children.Select(item => DecodedValue.Fingerprint(element, item)).ToList();
-        var (removed, added) = (Surplus(left, right), Surplus(right, left));
+        var removed = Surplus(left, right);
+        var added = Surplus(right, left);
         if (removed.Count + added.Count == 0)
         {
             AddChange(ChangeKind.Changed, before, after, place);

@@ -18,7 +18,8 @@ internal static class OneLine
     /// </summary>
     public static (string Before, string After) Write(YamlNode before, YamlNode after, ShownField field)
     {
-        var (left, right) = (Text(before, field), Text(after, field));
+        var left = Text(before, field);
+        var right = Text(after, field);
         if (left == right)
         {
             return (Cut(left), $"{Cut(right)} (changed)");
@@ -36,7 +37,8 @@ internal static class OneLine
             end++;
         }
 
-        (start, end) = (Math.Max(start - Context, 0), Math.Max(end - Context, 0));
+        start = Math.Max(start - Context, 0);
+        end = Math.Max(end - Context, 0);
         return (Middle(left), Middle(right));
 
         string Middle(string text) => $"{(start > 0 ? "…" : "")}{Cut(text[start..^end])}{(end > 0 ? "…" : "")}";

@@ -22,7 +22,8 @@ internal static partial class SecretText
     /// <summary>A value that sounds harmless may hold another assignment: <c>rw,uid=5,pass=…</c></summary>
     private static string MaskAssignments(string text)
     {
-        var (masked, from) = (new StringBuilder(), 0);
+        var masked = new StringBuilder();
+        var from = 0;
         for (var match = Assignment().Match(text); match.Success; match = Assignment().Match(text, match.Index + match.Length))
         {
             if (match.Index < from || !HarmlessFields.SoundsSecret(match.Groups["name"].Value))

@@ -19,7 +19,9 @@ public sealed class ReadConfig
     public ReadConfig(PatchSource source)
     {
         var findings = new List<Diagnostic>();
-        (Source, Findings, Documents) = (source, findings, MachineConfigText.Parse(source.Name, source.Text, findings));
+        Source = source;
+        Findings = findings;
+        Documents = MachineConfigText.Parse(source.Name, source.Text, findings);
         foreach (var document in Documents)
         {
             Places.Add(source, document.Root);

@@ -21,7 +21,11 @@ internal sealed class ReadPatch(PatchSource source)
             var config = new ReadConfig(new PatchSource(source.Name, "") { IsGenerated = true });
             documents = ConfigPatcher.Apply(config, [source], talos, places, findings);
             findings.AddRange(documents.SelectMany(document => ConfigValidator.Check(source.Name, document, talos, places)));
-            documents = findings.Count == 0 ? documents : [];
+            if (findings.Count != 0)
+            {
+                documents = [];
+            }
+
             _documents.Add(talos, documents);
         }
 

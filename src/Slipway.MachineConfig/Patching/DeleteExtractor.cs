@@ -72,7 +72,8 @@ internal sealed class DeleteExtractor(PatchFindings findings)
 
     private bool List(YamlSequenceNode list)
     {
-        var (removed, index) = (false, 0);
+        var removed = false;
+        var index = 0;
         while (index < list.Children.Count)
         {
             _path.Add(string.Create(CultureInfo.InvariantCulture, $"[{index}]"));
@@ -131,7 +132,8 @@ internal sealed class DeleteExtractor(PatchFindings findings)
                 return;
             }
 
-            (key, text) = (pair.Key.KeyText(), pair.Value.Text() ?? "");
+            key = pair.Key.KeyText();
+            text = pair.Value.Text() ?? "";
         }
 
         _selectors.Add(new DeleteSelector(identity, [.. _path], key, text!, at));

@@ -135,7 +135,8 @@ internal sealed class JsonPatchTarget(YamlNode root, MapEdits edits)
 
     private string? Parent(string path, out YamlNode? parent, out string last)
     {
-        (parent, last) = (Root, "");
+        parent = Root;
+        last = "";
         if (path[0] != '/')
         {
             return $"'{path}' is no JSON pointer: it does not start with /";
@@ -175,7 +176,11 @@ internal sealed class JsonPatchTarget(YamlNode root, MapEdits edits)
             return null;
         }
 
-        index = index < 0 ? index + count : index;
+        if (index < 0)
+        {
+            index = index + count;
+        }
+
         return index >= 0 && index < count ? index : null;
     }
 }

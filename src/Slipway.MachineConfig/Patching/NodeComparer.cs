@@ -26,7 +26,8 @@ internal static class NodeComparer
     /// <summary>Type and value of a scalar: <c>0x10</c> and <c>16</c> are one, <c>"16"</c> is another.</summary>
     public static (YamlScalarKind Type, string Text) Canonical(YamlScalarNode scalar)
     {
-        var (type, text) = (Scalars.TypeOf(scalar), scalar.Value ?? "");
+        var type = Scalars.TypeOf(scalar);
+        var text = scalar.Value ?? "";
         return type switch
         {
             YamlScalarKind.Null => (type, ""),

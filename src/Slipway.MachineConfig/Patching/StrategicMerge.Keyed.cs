@@ -81,7 +81,8 @@ internal sealed partial class StrategicMerge
     private static bool Same(MergeStruct element, string key, YamlMappingNode left, YamlMappingNode right)
     {
         var type = element.Fields[key];
-        var (a, b) = (left.Find(key), right.Find(key));
+        var a = left.Find(key);
+        var b = right.Find(key);
         return type.Form switch
         {
             MergeForm.Integer => Number(a) == Number(b),
@@ -97,7 +98,8 @@ internal sealed partial class StrategicMerge
     private static bool SameFields(MergeStruct type, YamlMappingNode left, YamlMappingNode right) =>
         type.Fields.All(field =>
         {
-            var (a, b) = (left.Find(field.Key), right.Find(field.Key));
+            var a = left.Find(field.Key);
+            var b = right.Find(field.Key);
             return field.Value.Pointer ? a.IsNil() && b.IsNil() : (a.IsNil() ? "" : a.Text()) == (b.IsNil() ? "" : b.Text());
         });
 

@@ -216,7 +216,8 @@ internal static partial class UrlMerge
 
     public static string Merge(string left, string right)
     {
-        var (a, b) = (Pattern().Match(left), Pattern().Match(right));
+        var a = Pattern().Match(left);
+        var b = Pattern().Match(right);
         var scheme = Pick(a, b, "scheme");
         var host = Pick(a, b, "host");
         var user = Pick(a, b, "user");

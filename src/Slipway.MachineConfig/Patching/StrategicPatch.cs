@@ -26,7 +26,8 @@ internal sealed class StrategicPatch(PatchSource patch, ReleaseVersion talos, So
     public void Apply(List<ConfigDocument> config, IReadOnlyCollection<YamlMappingNode> roots)
     {
         _index = roots.Count < Many ? null : config.ToDictionary(document => document.Identity);
-        var (documents, isNothing) = (0, true);
+        var documents = 0;
+        var isNothing = true;
         foreach (var root in roots)
         {
             var selectors = new DeleteExtractor(findings).Extract(root, out var isEmpty);

@@ -26,7 +26,10 @@ internal sealed class ConfigValue
         var present = node.IsNil() ? null : node;
         _undecodable = undecodable || (present is not null && FormCheck.Expected(type, present, context.Talos) is not null);
         _isUnreadable = _undecodable && present is not null;
-        (_context, _type, _place, _path) = (context, type, present ?? place, path);
+        _context = context;
+        _type = type;
+        _place = present ?? place;
+        _path = path;
         _node =
             _undecodable || (present is not null && (FormCheck.IsNothing(type, present) || IsUntypedAndEmpty(type, present)))
                 ? null

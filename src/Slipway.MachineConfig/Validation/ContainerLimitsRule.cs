@@ -23,7 +23,8 @@ internal static class ContainerLimitsRule
         var most = setting is null ? DefaultOpenFiles : Number(setting);
         foreach (var (type, limit) in Limits(context))
         {
-            var (soft, hard) = (Number(limit.Find("soft")), Number(limit.Find("hard")));
+            var soft = Number(limit.Find("soft"));
+            var hard = Number(limit.Find("hard"));
             if (type == "RLIMIT_NOFILE" && (hard > most || soft > most))
             {
                 var larger = hard > soft ? hard : soft;

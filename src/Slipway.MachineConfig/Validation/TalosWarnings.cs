@@ -38,7 +38,8 @@ internal static class TalosWarnings
 
     private static void Legacy(ConfigValue config)
     {
-        var (machine, cni) = (config["machine"], config["cluster"]["network"]["cni"]);
+        var machine = config["machine"];
+        var cni = config["cluster"]["network"]["cni"];
         if (machine.IsSet && machine["type"].Text is "" or "join")
         {
             machine["type"].Advice("Talos takes this machine for a worker", "write type: worker");

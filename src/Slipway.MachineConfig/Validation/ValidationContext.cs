@@ -63,7 +63,8 @@ internal sealed class ValidationContext(
     /// <param name="old">Dotted path in v1alpha1.</param>
     public (YamlNode? Value, string Path) Setting(string kind, string field, string old)
     {
-        var (node, there) = (Find(kind, field), Find(old));
+        var node = Find(kind, field);
+        var there = Find(old);
         return node is null || (!there.IsNil() && IsGenerated(node) && !IsGenerated(there!))
             ? (there.IsNil() ? null : there, old)
             : (node, $"{kind}.{field}");
@@ -144,7 +145,8 @@ internal sealed class ValidationContext(
         // Rules quote what they refuse, and findings go to terminals and logs: they show of a value what a diff shows.
         if (at is YamlScalarNode { Value: { } text } && _masked.Value.TryGetValue(at, out var shown))
         {
-            (message, hint) = (Mask(message, text, shown), hint is null ? null : Mask(hint, text, shown));
+            message = Mask(message, text, shown);
+            hint = hint is null ? null : Mask(hint, text, shown);
         }
 
         var place = sources is null

@@ -139,7 +139,8 @@ internal static class WholeConfigRules
 
     private static bool Reaches(string from, string to, Dictionary<string, IReadOnlyList<ConfigValue>> containers)
     {
-        var (seen, open) = (new HashSet<string>(StringComparer.Ordinal), new Queue<string>([from]));
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var open = new Queue<string>([from]);
         while (open.TryDequeue(out var name))
         {
             foreach (var next in containers.GetValueOrDefault(name, []).Select(dependency => dependency.Text))

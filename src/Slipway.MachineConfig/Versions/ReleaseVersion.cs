@@ -78,7 +78,8 @@ public sealed partial record ReleaseVersion(int Major, int Minor, int Patch, str
             return right.Length.CompareTo(left.Length);
         }
 
-        var (a, b) = (left.Split('.'), right.Split('.'));
+        var a = left.Split('.');
+        var b = right.Split('.');
         for (var i = 0; i < Math.Min(a.Length, b.Length); i++)
         {
             var numeric =

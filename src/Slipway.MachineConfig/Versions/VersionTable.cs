@@ -14,7 +14,10 @@ internal sealed class VersionTable
     {
         var rows = ReadRows(lines).ToLookup(row => row.Section, row => row.Cells);
         Date = ParseDay(rows["table"].Single()["date"]);
-        (Talos, Kubernetes, Cilium, Agave) = (Read("Talos"), Read("Kubernetes"), Read("Cilium"), Read("Agave"));
+        Talos = Read("Talos");
+        Kubernetes = Read("Kubernetes");
+        Cilium = Read("Cilium");
+        Agave = Read("Agave");
         Solana =
         [
             .. rows["Solana"]
@@ -97,7 +100,8 @@ internal sealed class VersionTable
             var cells = line.Split("  ", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
             if (line[0] == '[')
             {
-                (section, columns) = (line.Trim('[', ']'), null);
+                section = line.Trim('[', ']');
+                columns = null;
             }
             else if (columns is null)
             {

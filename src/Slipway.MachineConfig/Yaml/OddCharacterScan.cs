@@ -19,7 +19,9 @@ internal static partial class OddCharacterScan
         }
 
         // A byte order mark belongs at the start, where it has no column.
-        var (start, number, block) = (text.StartsWith('\uFEFF') ? 1 : 0, 0, int.MaxValue);
+        var start = text.StartsWith('\uFEFF') ? 1 : 0;
+        var number = 0;
+        var block = int.MaxValue;
         foreach (var line in text[start..].Split('\n'))
         {
             number++;
@@ -48,14 +50,18 @@ internal static partial class OddCharacterScan
             }
         }
 
-        var (quotedUntil, hasBadQuote, previous) = (-1, false, ':');
+        var quotedUntil = -1;
+        var hasBadQuote = false;
+        var previous = ':';
         foreach (var word in (IEnumerable<Match>)Token().Matches(line))
         {
             var isForeign = word.Value.Any(c => !char.IsAscii(c) && !char.IsPunctuation(c) && OddCharacter.Classify(c) is null);
             var hasAscii = word.Value.Any(char.IsAsciiLetterOrDigit);
             for (var at = word.Index; at < word.Index + word.Length; at++)
             {
-                var (c, isQuoted, odd) = (line[at], at <= quotedUntil, OddCharacter.Classify(line[at]));
+                var c = line[at];
+                var isQuoted = at <= quotedUntil;
+                var odd = OddCharacter.Classify(line[at]);
                 if (c == '#' && !isQuoted && (at == 0 || char.IsWhiteSpace(line[at - 1])))
                 {
                     yield break;
@@ -83,7 +89,10 @@ internal static partial class OddCharacterScan
                     yield return (at, odd!, word);
                 }
 
-                previous = odd?.Kind is OddKind.Space or OddKind.Invisible ? previous : c;
+                if (odd?.Kind is not (OddKind.Space or OddKind.Invisible))
+                {
+                    previous = c;
+                }
             }
         }
     }

@@ -68,7 +68,8 @@ public static class TypedText
 
     private static string Mend(string text, IEnumerable<OddPlace> places)
     {
-        var (mended, from) = (new StringBuilder(text.Length), 0);
+        var mended = new StringBuilder(text.Length);
+        var from = 0;
         foreach (var place in places)
         {
             mended.Append(text, from, place.Index - from).Append(place.Odd.Meant);
@@ -87,7 +88,8 @@ public static class TypedText
     /// <summary>The word may be a secret: shows it only if the reader's error does, and its correction only if that is valid.</summary>
     private static Diagnostic Blame(string file, OddPlace place, IReadOnlyList<Diagnostic> before, IReadOnlyList<Diagnostic> after)
     {
-        var (finding, word) = (Describe(file, place, Severity.Error), place.Word.Value.TrimEnd(':'));
+        var finding = Describe(file, place, Severity.Error);
+        var word = place.Word.Value.TrimEnd(':');
         var shown = Excerpt.Quote(word);
         if (
             before.FirstOrDefault(error => error.Line == place.Line && error.Message.Contains(shown, StringComparison.Ordinal))

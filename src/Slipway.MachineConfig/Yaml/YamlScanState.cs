@@ -225,13 +225,17 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         );
         // This key and the next complete value are not recorded, so that the loader sees the first value only.
         _skipping = Math.Max(_skipping, 1);
-        _skipTo = _skipTo < 0 ? _levels.Count : _skipTo;
+        if (_skipTo < 0)
+        {
+            _skipTo = _levels.Count;
+        }
     }
 
     /// <summary>Drops a recorded key and its value. Leaves holes, so that the indexes of other keys hold.</summary>
     private void DropPair(int key)
     {
-        for (var (at, depth) = (key, 0); at <= key + 1 || depth > 0; at++)
+        var depth = 0;
+        for (var at = key; at <= key + 1 || depth > 0; at++)
         {
             depth += _events[at]?.NestingIncrease ?? 0;
             _events[at] = null;
@@ -253,7 +257,8 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         }
         else if (_levels.Count == _skipTo)
         {
-            (_skipping, _skipTo) = (0, -1);
+            _skipping = 0;
+            _skipTo = -1;
         }
     }
 

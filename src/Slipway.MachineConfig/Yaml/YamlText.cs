@@ -65,7 +65,11 @@ public static class YamlText
 
     private static List<YamlNode> Parse(string file, string text, List<Diagnostic> findings, YamlLimits limits)
     {
-        text = text.StartsWith('\uFEFF') ? text[1..] : text;
+        if (text.StartsWith('\uFEFF'))
+        {
+            text = text[1..];
+        }
+
         if (YamlCharacters.FirstProblem(file, text, limits) is { } problem)
         {
             findings.Add(problem);

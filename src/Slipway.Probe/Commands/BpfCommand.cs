@@ -61,7 +61,8 @@ internal static class BpfCommand
         for (var id = 0u; ; )
         {
             // In: the last id. Out, behind it: the next one.
-            (attributes[0], attributes[1]) = (id, 0);
+            attributes[0] = id;
+            attributes[1] = 0;
             if (Libc.Bpf(NextProgram, MemoryMarshal.AsBytes(attributes.AsSpan())) != 0)
             {
                 return programs;
@@ -96,7 +97,8 @@ internal static class BpfCommand
         var info = new byte[InfoBytes];
         fixed (byte* start = info)
         {
-            (attributes[0], attributes[1]) = ((uint)program, InfoBytes);
+            attributes[0] = (uint)program;
+            attributes[1] = InfoBytes;
             MemoryMarshal.Write(MemoryMarshal.AsBytes(attributes.AsSpan(2)), (ulong)start);
             return Libc.Bpf(ProgramInfo, MemoryMarshal.AsBytes(attributes.AsSpan())) == 0 ? info : null;
         }

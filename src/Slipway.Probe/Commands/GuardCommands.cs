@@ -87,7 +87,8 @@ internal static class GuardCommands
         args.End(seconds);
         // It is not connected, so a closed port does not end it.
         using var socket = new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { SendTimeout = Patience };
-        var (address, message) = (target.Serialize(), new byte[1]);
+        var address = target.Serialize();
+        var message = new byte[1];
         var sent = Repeat(rate, seconds, () => socket.SendTo(message, SocketFlags.None, address));
         // A sender that falls behind may stay within its limit, and the filter would get the blame.
         return sent >= 0.75 * rate * seconds
@@ -98,7 +99,8 @@ internal static class GuardCommands
     /// <summary>Sends at a steady rate, and returns how often it did.</summary>
     private static int Repeat(int rate, int seconds, Action send)
     {
-        var (sent, began) = (0, Stopwatch.GetTimestamp());
+        var sent = 0;
+        var began = Stopwatch.GetTimestamp();
         while (sent < rate * seconds && Stopwatch.GetElapsedTime(began).TotalSeconds is var elapsed && elapsed < seconds)
         {
             if (sent > elapsed * rate)

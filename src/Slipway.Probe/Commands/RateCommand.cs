@@ -27,7 +27,8 @@ internal static class RateCommand
         var before = Ask(socket, key, TimeSpan.FromSeconds(wait));
         var (sent, elapsed) = Send(socket, Message.Create(key, MessageKind.Count, size), packets, rate, TimeSpan.FromSeconds(seconds));
         var after = Ask(socket, key, TimeSpan.FromMilliseconds(Asks * AskPatience));
-        var (arrived, unread) = (after.First - before.First, after.Second - before.Second);
+        var arrived = after.First - before.First;
+        var unread = after.Second - before.Second;
         return new ProbeReport
         {
             Command = args.Command,

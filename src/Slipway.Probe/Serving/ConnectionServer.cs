@@ -66,7 +66,8 @@ internal sealed class ConnectionServer : IDisposable
     private bool Answer(Socket client, byte[] message)
     {
         client.NoDelay = true;
-        (client.ReceiveTimeout, client.SendTimeout) = (Patience, Patience);
+        client.ReceiveTimeout = Patience;
+        client.SendTimeout = Patience;
         if (!Sockets.TryFill(client, message) || Message.Kind(message, _key) is not { } kind)
         {
             return false;
@@ -90,7 +91,8 @@ internal sealed class ConnectionServer : IDisposable
         {
             using (client)
             {
-                (client.ReceiveTimeout, client.SendTimeout) = (StreamPatience, StreamPatience);
+                client.ReceiveTimeout = StreamPatience;
+                client.SendTimeout = StreamPatience;
                 var buffer = new byte[1 << 18];
                 var received = 0L;
                 for (int read; (read = client.Receive(buffer)) > 0; )

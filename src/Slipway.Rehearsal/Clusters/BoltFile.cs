@@ -24,7 +24,9 @@ internal static class BoltFile
     /// <param name="buckets">Sorted by name, and the entries of each by key.</param>
     public static byte[] Write(params (byte[] Name, (byte[] Key, byte[] Value)[] Entries)[] buckets)
     {
-        var (root, data, next) = (new List<(byte[], byte[])>(), new List<byte>(), RootPage + 1);
+        var root = new List<(byte[], byte[])>();
+        var data = new List<byte>();
+        var next = RootPage + 1;
         foreach (var (name, entries) in buckets)
         {
             // A bucket's first page, and its sequence.

@@ -68,7 +68,11 @@ internal sealed class EtcdState
 
     public void Remove(EtcdMembership leaving)
     {
-        Learner = Learner == leaving ? null : Learner;
+        if (Learner == leaving)
+        {
+            Learner = null;
+        }
+
         Members.Remove(leaving);
         Running.Remove(leaving.Node);
     }

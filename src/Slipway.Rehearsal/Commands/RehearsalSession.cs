@@ -13,8 +13,13 @@ internal sealed class RehearsalSession : IAsyncDisposable
 {
     private readonly VirtualClock _clock;
 
-    private RehearsalSession(VirtualClock clock, RehearsalHost host, ClusterSession cluster, string folder) =>
-        (_clock, Host, Cluster, Folder) = (clock, host, cluster, folder);
+    private RehearsalSession(VirtualClock clock, RehearsalHost host, ClusterSession cluster, string folder)
+    {
+        _clock = clock;
+        Host = host;
+        Cluster = cluster;
+        Folder = folder;
+    }
 
     public RehearsalHost Host { get; }
 
@@ -40,7 +45,11 @@ internal sealed class RehearsalSession : IAsyncDisposable
             var spec = Path.Combine(folder, GlobalOptions.DefaultFile);
             var other = own is null ? options.OtherSpec : Path.Combine(own.Folder, Path.GetFileName(own.File));
             string[] specs = other is null ? [spec] : [spec, other];
-            options = own is null ? options : SpecMachines.Fit(options, own);
+            if (own is not null)
+            {
+                options = SpecMachines.Fit(options, own);
+            }
+
             host = await RehearsalHost.StartAsync(
                 options with
                 {
@@ -71,7 +80,8 @@ internal sealed class RehearsalSession : IAsyncDisposable
                 GitIgnore.TryAdd(ledger);
             }
 
-            var (machines, time) = (host, options.Time);
+            var machines = host;
+            var time = options.Time;
             var request = own ?? await WriteSpecAsync(host, folder, chart, cancellationToken);
             var cluster = ClusterSession.Load(
                 request with
@@ -127,7 +137,8 @@ internal sealed class RehearsalSession : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        var (path, text) = (Path.Combine(folder, GlobalOptions.DefaultFile), host.ClusterYaml());
+        var path = Path.Combine(folder, GlobalOptions.DefaultFile);
+        var text = host.ClusterYaml();
         if (chart is not null)
         {
             // Later commands in this folder must not go back to the stand-in.

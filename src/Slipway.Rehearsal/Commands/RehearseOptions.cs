@@ -163,7 +163,8 @@ internal sealed class RehearseOptions
     private AgentProgram? Agent(CommandContext context)
     {
         var given = context.Get(_agent);
-        var (agent, filter) = (context.FullPath(given ?? BuiltAgent), context.FullPath(context.Get(_object)!));
+        var agent = context.FullPath(given ?? BuiltAgent);
+        var filter = context.FullPath(context.Get(_object)!);
         if (given is null)
         {
             // A real agent gets neither packets nor stakes on a simulated machine, so there would be nothing to verify.
@@ -271,7 +272,10 @@ internal sealed record MachineVersions(ReleaseVersion Talos, IReadOnlyDictionary
                 throw TextFiles.Bad(Option, $"there are two versions for {(node is null ? "all machines" : node)}", "one", null);
             }
 
-            all = node is null ? version : all;
+            if (node is null)
+            {
+                all = version;
+            }
         }
 
         return new MachineVersions(all ?? s_default, byNode);

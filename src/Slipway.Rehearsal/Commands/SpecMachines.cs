@@ -19,7 +19,8 @@ internal static class SpecMachines
             return options;
         }
 
-        var (folder, networks) = (own.OpenFolder(), new FinalNetworks());
+        var folder = own.OpenFolder();
+        var networks = new FinalNetworks();
         var requests = new DesiredStateBuilder(spec, folder)
             .Requests(folder.ReadBaseConfigs(spec, []), [])
             .ToDictionary(request => request.Node.Name);

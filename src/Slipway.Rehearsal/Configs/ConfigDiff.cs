@@ -10,7 +10,8 @@ internal static class ConfigDiff
             return "Config diff:\n\nNo changes.";
         }
 
-        var (old, @new) = (before.ReplaceLineEndings("\n").Split('\n'), after.ReplaceLineEndings("\n").Split('\n'));
+        var old = before.ReplaceLineEndings("\n").Split('\n');
+        var @new = after.ReplaceLineEndings("\n").Split('\n');
         // Common head and tail are cut off; between them all goes and all comes. Coarser than Talos', but of the same form.
         var head = old.Zip(@new).TakeWhile(pair => pair.First == pair.Second).Count();
         var tail = Math.Min(

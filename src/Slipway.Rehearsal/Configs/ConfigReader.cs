@@ -60,7 +60,8 @@ internal static class ConfigReader
                 continue;
             }
 
-            var (kind, name) = (root.TextAt("kind"), root.TextAt("name"));
+            var kind = root.TextAt("kind");
+            var name = root.TextAt("name");
             if (kind is null && root.TextAt("version") is null)
             {
                 yield return "missing kind";

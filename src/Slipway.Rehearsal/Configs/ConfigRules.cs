@@ -225,7 +225,8 @@ internal static class ConfigRules
     /// </summary>
     private static IEnumerable<string> KubernetesImages(ConfigRuleContext context)
     {
-        var (config, release) = (context.Config, TalosRelease.ForVersion(context.Talos));
+        var config = context.Config;
+        var release = TalosRelease.ForVersion(context.Talos);
         if (release is null || !context.Talos.IsAtLeast(1, context.Saved ? 14 : 11))
         {
             return [];

@@ -38,7 +38,9 @@ internal static class ContainerLimits
         var mostFiles = Number(sysctls.GetValueOrDefault("fs.nr_open")) ?? 1_048_576;
         foreach (var limit in config.ResourceLimits)
         {
-            var (type, soft, hard) = (limit.TextAt("type"), Number(limit.TextAt("soft")) ?? 0, Number(limit.TextAt("hard")) ?? 0);
+            var type = limit.TextAt("type");
+            var soft = Number(limit.TextAt("soft")) ?? 0;
+            var hard = Number(limit.TextAt("hard")) ?? 0;
             var refusal =
                 soft > hard ? "invalid argument"
                 : type == OpenFiles && hard > mostFiles ? "operation not permitted"

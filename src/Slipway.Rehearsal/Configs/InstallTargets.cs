@@ -46,7 +46,8 @@ internal static partial class InstallTargets
     /// <summary>Adds a disk that the expression finds, unless the machine has one.</summary>
     public static NodeHardware Provide(NodeHardware hardware, string expression)
     {
-        var (terms, number) = (Equality().Matches(expression), hardware.Disks.Count);
+        var terms = Equality().Matches(expression);
+        var number = hardware.Disks.Count;
         var device = FindValue("dev_path")?.Split('/')[^1] ?? $"nvme{number}n2";
         var disk = new DiskHardware(device, FindValue("serial") ?? $"DATA{number}", FindValue("wwid") ?? "", "Data disk", 4L << 40)
         {

@@ -91,7 +91,9 @@ internal static class FilterFiles
             var (attach, owner, why) = Attachment(slot, node.Has(Misconfiguration.XdpSlotTaken) ? "another program" : "");
             if (attach == "driver-frags" && node.FindXdpRefusal(link) is { } refusal)
             {
-                (attach, owner, why) = ("tcx", "", refusal);
+                attach = "tcx";
+                owner = "";
+                why = refusal;
             }
 
             yield return new JsonObject

@@ -102,7 +102,8 @@ internal sealed record MachineKind(string Name, string? Node = null)
     /// <summary>The members are whole disks, on which Talos recognises nothing.</summary>
     private static NodeHardware WithStripedDataDisks(NodeHardware machine)
     {
-        var (one, other) = (machine.Disks[1], machine.Disks[2]);
+        var one = machine.Disks[1];
+        var other = machine.Disks[2];
         return machine with { Arrays = [.. machine.Arrays, new("md124", one.Size + other.Size, "xfs", [one.Device, other.Device])] };
     }
 

@@ -77,7 +77,8 @@ internal sealed partial record NicSelector(IReadOnlyList<KeyValuePair<string, st
             return value;
         }
 
-        var (star, rest) = (glob.IndexOf('*', StringComparison.Ordinal), glob.Replace("*", "", StringComparison.Ordinal));
+        var star = glob.IndexOf('*', StringComparison.Ordinal);
+        var rest = glob.Replace("*", "", StringComparison.Ordinal);
         return star < 0 || rest.Length >= value.Length ? rest : rest.Insert(star, value.Substring(star, value.Length - rest.Length));
     }
 

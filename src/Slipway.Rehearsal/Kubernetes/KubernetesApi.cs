@@ -20,7 +20,10 @@ public sealed class KubernetesApi : IAsyncDisposable
 
     private KubernetesApi(ControlPlane controlPlane, ApiListener listener, ApiRouter router, CancellationTokenSource stopping)
     {
-        (_controlPlane, _listener, _router, _stopping) = (controlPlane, listener, router, stopping);
+        _controlPlane = controlPlane;
+        _listener = listener;
+        _router = router;
+        _stopping = stopping;
         _controlPlane.Nodes.ReadyChanged += (name, isReady) => NodeReadyChanged?.Invoke(name, isReady);
     }
 
@@ -52,7 +55,8 @@ public sealed class KubernetesApi : IAsyncDisposable
     /// <exception cref="IOException">The address is in use.</exception>
     public static async Task<KubernetesApi> StartAsync(KubernetesApiOptions options, CancellationToken cancellationToken)
     {
-        var (store, time) = (options.Store, options.Time);
+        var store = options.Store;
+        var time = options.Time;
         var stopping = new CancellationTokenSource();
         var addresses = new ServiceAddresses(store, options.ServiceCidr);
         var security = new PodSecurity(store, options.PodSecurity);

@@ -20,7 +20,8 @@ internal sealed class CpuManager
     public CpuManager(RehearsedNode node)
     {
         var config = node.Active;
-        (_policy, _shared) = (config?.CpuManagerPolicy, new(Enumerable.Range(0, node.Info.Hardware.Threads)));
+        _policy = config?.CpuManagerPolicy;
+        _shared = new(Enumerable.Range(0, node.Info.Hardware.Threads));
         if (config is not { CpuManagerPolicy: Static })
         {
             return;

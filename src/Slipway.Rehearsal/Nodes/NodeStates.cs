@@ -71,7 +71,9 @@ internal sealed class ServiceState(string id)
 
     public void Set(string state, string message, bool? healthy, DateTimeOffset at)
     {
-        (State, Healthy, ChangedAt) = (state, healthy, at);
+        State = state;
+        Healthy = healthy;
+        ChangedAt = at;
         _history.Add((state, message, at));
         if (_history.Count > 10)
         {

@@ -249,7 +249,8 @@ internal sealed partial class RehearsedNode
     private void CancelTrial()
     {
         _trial?.Dispose();
-        (_trial, _beforeTrial) = (null, null);
+        _trial = null;
+        _beforeTrial = null;
     }
 
     private void RefuseWhenFull()

@@ -83,7 +83,9 @@ internal sealed partial class RehearsedNode
     {
         var target = InstallTargets.Find(config, Info.Hardware) ?? Info.Hardware.Disks[0];
         var image = config.InstallImage ?? $"ghcr.io/siderolabs/installer:{Traits.Version}";
-        (Install, InstallPercent, InstallError) = (InstallPhase.Installing, 0, null);
+        Install = InstallPhase.Installing;
+        InstallPercent = 0;
+        InstallError = null;
         Write(LedgerKind.InstallStarted, image);
         Changed(ResourceTypes.UnattendedInstallStatus);
         if (Has(Misconfiguration.RegistryAway))
@@ -129,7 +131,8 @@ internal sealed partial class RehearsedNode
         Changed(ResourceTypes.SystemDisk);
         InstallFailed("failed to format partitions: input/output error", again: () =>
         {
-            (Install, InstallError) = (InstallPhase.Installed, null);
+            Install = InstallPhase.Installed;
+            InstallError = null;
             Changed(ResourceTypes.UnattendedInstallStatus);
         });
     }

@@ -135,12 +135,19 @@ internal sealed partial class RehearsedNode
     {
         _boots++;
         var isKexec = _rebootRequested;
-        (_rebootRequested, _cutOff) = (false, false);
+        _rebootRequested = false;
+        _cutOff = false;
         _services.Clear();
         _lastStatus = "";
         _wasReady = false;
-        (TimeSynced, KubernetesReady, _bootstrapIntent, Install) = (false, false, false, InstallPhase.None);
-        (_etcd, WaitsForEtcd, _active, Persistent) = (null, false, null, null);
+        TimeSynced = false;
+        KubernetesReady = false;
+        _bootstrapIntent = false;
+        Install = InstallPhase.None;
+        _etcd = null;
+        WaitsForEtcd = false;
+        _active = null;
+        Persistent = null;
         BootedAt = _simulation.Clock.GetUtcNow();
         BootId = new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{Info.Hardware.Uuid}/{_boots}")).AsSpan(0, 16)).ToString();
         LoadSystem(isKexec);

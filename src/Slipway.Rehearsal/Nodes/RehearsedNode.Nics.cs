@@ -29,7 +29,8 @@ internal sealed partial class RehearsedNode
             return $"{link.Driver} refuses XDP in safe mode";
         }
 
-        var (config, queues) = (NodeLinks.Ethernet(this, link.Name), NodeLinks.Queues(this, link.Name));
+        var config = NodeLinks.Ethernet(this, link.Name);
+        var queues = NodeLinks.Queues(this, link.Name);
         var functions = $"/sys/class/net/{link.Name}/device/sriov_numvfs";
         var setup = new NicSetup(NodeLinks.Mtu(this, link.Name), Info.Hardware.Threads)
         {

@@ -54,7 +54,9 @@ internal static class NodeAddressing
     /// <summary>Where the machine answers with the network that it has now. A link with static addresses gives up its lease.</summary>
     public static IPAddress FindAddress(RehearsedNode node)
     {
-        var (info, links, main) = (node.Info, Links(node), FindMainLink(node));
+        var info = node.Info;
+        var links = Links(node);
+        var main = FindMainLink(node);
         var hasDhcp = links.Any(link => link.Name == main && link.IsLeased);
         var own = links
             .SelectMany(link => link.Addresses)

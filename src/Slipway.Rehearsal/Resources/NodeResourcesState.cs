@@ -68,7 +68,8 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
             var old = known.GetValueOrDefault(body.Id);
             if (old?.Body.Yaml != body.Yaml)
             {
-                var (version, updated) = ((old?.Version ?? 0) + 1, body.Updated ?? now);
+                var version = (old?.Version ?? 0) + 1;
+                var updated = body.Updated ?? now;
                 var resource = new ResourceInstance(type, SpecEncoding.AddProto(type, body), version, old?.Created ?? updated, updated);
                 known[body.Id] = resource;
                 watches?.Notify(new ResourceChange(old is null ? ResourceChangeKind.Created : ResourceChangeKind.Updated, resource, old));

@@ -21,7 +21,8 @@ internal static partial class ResourceRendering
     {
         var (aliases, columns) = ResourceColumns.Find(type.Name);
         var elements = type.Name.Split('.');
-        var (name, lower) = (elements[0], elements[0].ToLowerInvariant());
+        var name = elements[0];
+        var lower = elements[0].ToLowerInvariant();
         var display =
             name.EndsWith("sses", StringComparison.Ordinal) || name.EndsWith("uses", StringComparison.Ordinal) ? name[..^2]
             : name.EndsWith("ies", StringComparison.Ordinal) ? name[..^3] + "y"

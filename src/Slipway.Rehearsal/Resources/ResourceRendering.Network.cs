@@ -192,7 +192,8 @@ internal static partial class ResourceRendering
 
     private static IEnumerable<ResourceBody> AddressStatuses(RehearsedNode node)
     {
-        var (addressed, link) = (NodeAddressing.Links(node), NodeAddressing.FindMainLink(node));
+        var addressed = NodeAddressing.Links(node);
+        var link = NodeAddressing.FindMainLink(node);
         var mac = Convert.FromHexString(node.Info.Hardware.Links[0].Mac.Replace(":", "", StringComparison.Ordinal));
         // The kernel makes the link-local address of the MAC (RFC 4291, appendix A).
         var local = new IPAddress([0xfe, 0x80, .. new byte[6], (byte)(mac[0] ^ 2), mac[1], mac[2], 0xff, 0xfe, .. mac[3..]]);

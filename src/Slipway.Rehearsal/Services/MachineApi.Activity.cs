@@ -54,7 +54,8 @@ internal sealed partial class MachineApi
     {
         var node = NodeCall.Create(context).Node;
         var (processes, now) = Activity(context);
-        var (threads, used) = (node.Info.Hardware.Threads, processes.Sum(process => process.CpuSeconds(now)));
+        var threads = node.Info.Hardware.Threads;
+        var used = processes.Sum(process => process.CpuSeconds(now));
         var total = new CPUStat { User = used, Idle = ((now - node.BootedAt).TotalSeconds * threads) - used };
         var stat = new SystemStat
         {

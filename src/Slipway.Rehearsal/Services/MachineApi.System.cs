@@ -77,7 +77,8 @@ internal sealed partial class MachineApi
         {
             var packets = index == 0 ? seconds * 120 : 0;
             var bad = node.Has(Misconfiguration.LinkErrors) ? 1 + (packets / 1000) : 0;
-            var (overruns, counter) = (bad * 50, node.DriverOf(link).FullRing);
+            var overruns = bad * 50;
+            var counter = node.DriverOf(link).FullRing;
             stats.Devices.Add(
                 new NetDev
                 {

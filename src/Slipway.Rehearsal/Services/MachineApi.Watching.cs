@@ -22,7 +22,8 @@ internal sealed partial class MachineApi
             if (node.EtcdExits && list.Services.FirstOrDefault(service => service.Id == "etcd") is { } etcd)
             {
                 const string Exit = "Error running Containerd(etcd), going to restart forever: task \"etcd\" failed: exit code 1";
-                (etcd.State, etcd.Health.Healthy) = ("Waiting", false);
+                etcd.State = "Waiting";
+                etcd.Health.Healthy = false;
                 etcd.Events.Events.Add(
                     new ServiceEvent
                     {
@@ -36,11 +37,9 @@ internal sealed partial class MachineApi
 
         if (node.Has(Misconfiguration.SickService) && list.Services.FirstOrDefault(service => service.Id == "kubelet") is { } kubelet)
         {
-            (kubelet.Health.Healthy, kubelet.Health.Unknown, kubelet.Health.LastMessage) = (
-                false,
-                false,
-                "Get \"http://127.0.0.1:10248/healthz\": connection refused"
-            );
+            kubelet.Health.Healthy = false;
+            kubelet.Health.Unknown = false;
+            kubelet.Health.LastMessage = "Get \"http://127.0.0.1:10248/healthz\": connection refused";
         }
 
         return Task.FromResult(new ServiceListResponse { Messages = { list } });

@@ -221,7 +221,8 @@ internal sealed class ServedCall : ServerCallContext, IDisposable
 
     public ServedCall(ServerCallContext caller, RehearsedNode node)
     {
-        (_caller, _node) = (caller, node);
+        _caller = caller;
+        _node = node;
         _ended = CancellationTokenSource.CreateLinkedTokenSource(caller.CancellationToken);
         // By this key ASP.NET Core's gRPC finds the request behind a context that is not its own.
         UserState["__HttpContext"] = caller.GetHttpContext();

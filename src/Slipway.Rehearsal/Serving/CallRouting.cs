@@ -25,7 +25,8 @@ internal static class CallRouting
     /// <exception cref="Refusal">The metadata is wrong, or this node does not forward.</exception>
     public static IReadOnlyList<string>? ManyTargets(NodeConnection connection, string method, Metadata headers)
     {
-        var (self, many) = (connection.Node, Values(headers, "nodes"));
+        var self = connection.Node;
+        var many = Values(headers, "nodes");
         if (connection.Api == ApiPresence.Maintenance)
         {
             return null;

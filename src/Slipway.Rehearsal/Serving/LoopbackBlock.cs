@@ -25,7 +25,9 @@ internal sealed class LoopbackBlock : IDisposable
 
     private LoopbackBlock(int second, int third, List<Socket> claims)
     {
-        (_second, _third, _claims) = (second, third, claims);
+        _second = second;
+        _third = third;
+        _claims = claims;
     }
 
     public IPAddress VirtualAddress => At(_third, VirtualHost);

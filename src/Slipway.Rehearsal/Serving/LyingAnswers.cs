@@ -169,7 +169,8 @@ internal static class HostileText
         {
             if (Text(scalar.Value ?? "", everywhere) is var changed && changed != (scalar.Value ?? ""))
             {
-                (scalar.Value, scalar.Style) = (changed, ScalarStyle.DoubleQuoted);
+                scalar.Value = changed;
+                scalar.Style = ScalarStyle.DoubleQuoted;
             }
         }
 

@@ -33,7 +33,9 @@ internal sealed class NodeCertificates(RehearsedNode node)
         {
             // A worker keeps its certificate when the last control plane is wiped.
             ca = IssuingCa() ?? (_issuer.Generation == node.ApiGeneration ? _issuer.Ca : null);
-            (generation, api, _issuer) = (node.ApiGeneration, node.Api, (ca, node.ApiGeneration));
+            generation = node.ApiGeneration;
+            api = node.Api;
+            _issuer = (ca, node.ApiGeneration);
         }
 
         if (api == ApiPresence.Away || (api == ApiPresence.Cluster && ca?.Key is null))
@@ -53,7 +55,9 @@ internal sealed class NodeCertificates(RehearsedNode node)
             {
                 _renewedByFault |= isStruck;
                 _current = Make(api, ca, now);
-                (_generation, _made, _cas) = (generation, ageTime, cas);
+                _generation = generation;
+                _made = ageTime;
+                _cas = cas;
             }
 
             return (_current, generation, api);

@@ -33,7 +33,8 @@ internal sealed class TalosHost : IAsyncDisposable
     {
         _machines = [.. nodes.Select(pair => (pair.Node, new NodeTls(pair.Node, pair.Certificates)))];
         _addresses = [.. _machines.SelectMany(pair => new[] { pair.Node.Info.Address, pair.Node.Info.Static }).OfType<IPAddress>()];
-        (_faults, _site) = (new CallFaultsState(faults), site);
+        _faults = new CallFaultsState(faults);
+        _site = site;
         foreach (var (node, tls) in _machines)
         {
             node.ApiChanged += _ => tls.EndAll();

@@ -22,7 +22,8 @@ internal sealed class ClientCredentials(TimeProvider time, string caPem, Func<Pe
             var pair = identity();
             if (_credentials is null || !ReferenceEquals(pair, _pair))
             {
-                (_pair, _credentials) = (pair, TalosCredentials.Cluster(caPem, TlsIdentity.FromPem(pair, "the Talos client"), time));
+                _credentials = TalosCredentials.Cluster(caPem, TlsIdentity.FromPem(pair, "the Talos client"), time);
+                _pair = pair;
             }
 
             return _credentials;

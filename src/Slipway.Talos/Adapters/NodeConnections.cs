@@ -44,7 +44,9 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
                 if (field != value)
                 {
                     _maintenance?.Dispose();
-                    (field, _maintenance, LastWasMaintenance) = (value, null, value is not null);
+                    field = value;
+                    _maintenance = null;
+                    LastWasMaintenance = value is not null;
                 }
             }
         }
@@ -78,7 +80,11 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
                 return Task.FromResult(_cluster ??= channels.Connect(_target, credentials.Current()));
             }
 
-            _search = _search is { IsCompleted: false } ? _search : Task.Run(SearchAsync, CancellationToken.None);
+            if (_search is not { IsCompleted: false })
+            {
+                _search = Task.Run(SearchAsync, CancellationToken.None);
+            }
+
             return _search.WaitAsync(cancellationToken);
         }
     }
@@ -166,7 +172,8 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
         {
             _cluster?.Dispose();
             _maintenance?.Dispose();
-            (_cluster, _maintenance) = (null, null);
+            _cluster = null;
+            _maintenance = null;
         }
     }
 
@@ -176,7 +183,8 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
         var forwarded = await routes.FindAsync(_target, _wasForwarded, CancellationToken.None);
         lock (_gate)
         {
-            (_isDirect, _wasForwarded) = (forwarded is null, forwarded is not null);
+            _isDirect = forwarded is null;
+            _wasForwarded = forwarded is not null;
             _cluster?.Dispose();
             var connection = _cluster = forwarded ?? channels.Connect(_target, credentials.Current());
             if (_isDisposed)

@@ -32,7 +32,8 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
         var asTalosctl = endpoints.AsTalosctl && !isEndpoint;
         // Null stands for the node's own address.
         var waiting = new Queue<TalosEndpoint?>(wasForwarded || asTalosctl ? [.. others, null] : [null, .. others]);
-        var (running, failed) = (new List<Task<Attempt>>(), new List<Attempt>());
+        var running = new List<Task<Attempt>>();
+        var failed = new List<Attempt>();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
@@ -114,7 +115,8 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
 
     private async Task<Attempt> TryThroughAsync(TalosEndpoint route, TalosTarget node, bool asTalosctl, CancellationToken cancellationToken)
     {
-        var (leg, isKept) = (Leg.ToEndpoint, false);
+        var leg = Leg.ToEndpoint;
+        var isKept = false;
         var endpoint = Connect(route);
         var target = endpoint.Target;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -37,7 +37,8 @@ internal sealed partial class TalosNode
             }
         }
 
-        (connections.Lease, connections.LastWasMaintenance) = (leased.Lease, true);
+        connections.Lease = leased.Lease;
+        connections.LastWasMaintenance = true;
         return leased;
     }
 

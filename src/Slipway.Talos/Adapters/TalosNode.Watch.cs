@@ -15,7 +15,8 @@ internal sealed partial class TalosNode
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var watches = kinds.Select(kind => state.WatchAsync(kind, id: null, end.Token).GetAsyncEnumerator(end.Token)).ToList();
         var next = watches.Select(watch => watch.MoveNextAsync().AsTask()).ToArray();
-        var (checksum, starting) = (new WatchChecksum(), kinds.Length);
+        var checksum = new WatchChecksum();
+        var starting = kinds.Length;
         try
         {
             while (Array.IndexOf(next, await Task.WhenAny(next)) is var index && await next[index])

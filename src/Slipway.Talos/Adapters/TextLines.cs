@@ -15,7 +15,9 @@ internal static class TextLines
     )
     {
         // A character may be cut in two by the end of a chunk.
-        var (decoder, line, text) = (Encoding.UTF8.GetDecoder(), new StringBuilder(), Array.Empty<char>());
+        var decoder = Encoding.UTF8.GetDecoder();
+        var line = new StringBuilder();
+        var text = Array.Empty<char>();
         await foreach (var chunk in chunks.WithCancellation(cancellationToken))
         {
             if (text.Length < chunk.Length + 1)

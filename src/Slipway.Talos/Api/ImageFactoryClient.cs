@@ -54,7 +54,11 @@ public sealed class ImageFactoryClient : IImageFactory, IDisposable
     {
         var uri = new Uri($"https://{host}/{path}");
         // Use http for a factory on localhost.
-        uri = uri.IsLoopback ? new UriBuilder(uri) { Scheme = Uri.UriSchemeHttp, Port = uri.IsDefaultPort ? 80 : uri.Port }.Uri : uri;
+        if (uri.IsLoopback)
+        {
+            uri = new UriBuilder(uri) { Scheme = Uri.UriSchemeHttp, Port = uri.IsDefaultPort ? 80 : uri.Port }.Uri;
+        }
+
         try
         {
             using var answer = await (

@@ -36,7 +36,9 @@ public sealed class TalosConnection : IDisposable
         ProxySettings proxy
     )
     {
-        (Target, IsMaintenance, _deadlines) = (target, credentials.IsMaintenance, deadlines);
+        Target = target;
+        IsMaintenance = credentials.IsMaintenance;
+        _deadlines = deadlines;
         _dialer = new TlsDialer(target, credentials, proxy);
         var handler = new SocketsHttpHandler
         {
@@ -61,7 +63,10 @@ public sealed class TalosConnection : IDisposable
 
     private TalosConnection(TalosConnection endpoint, TalosTarget target)
     {
-        (Target, _channel, _dialer, _deadlines) = (target, endpoint._channel, endpoint._dialer, endpoint._deadlines);
+        Target = target;
+        _channel = endpoint._channel;
+        _dialer = endpoint._dialer;
+        _deadlines = endpoint._deadlines;
         Invoker = CreateInvoker();
     }
 

@@ -34,7 +34,8 @@ public sealed record TalosCredentials
 {
     private TalosCredentials(IPeerTrust trust, TlsIdentity? identity)
     {
-        (Trust, Identity) = (trust, identity);
+        Trust = trust;
+        Identity = identity;
     }
 
     public IPeerTrust Trust { get; }

@@ -86,7 +86,8 @@ internal static class ClientIdentityMint
     )
     {
         using var authority = CertificateAuthority.Load(ca, what);
-        var (caStart, caEnd) = (new DateTimeOffset(authority.Certificate.NotBefore), new DateTimeOffset(authority.Certificate.NotAfter));
+        var caStart = new DateTimeOffset(authority.Certificate.NotBefore);
+        var caEnd = new DateTimeOffset(authority.Certificate.NotAfter);
         if (now + lifetime <= caStart || now - ClockSlack >= caEnd)
         {
             var isEarly = now < caStart;

@@ -25,7 +25,10 @@ public sealed record TalosClientConfig
         {
             var free = FreeName(name, contexts);
             contexts.Add(new(free, context));
-            current = name == other.Context ? free : current;
+            if (name == other.Context)
+            {
+                current = free;
+            }
         }
 
         return new TalosClientConfig { Context = current, Contexts = contexts };

@@ -93,7 +93,8 @@ public static class TalosconfigText
                 return new TalosContext();
             }
 
-            var (crt, secret) = (Pem(mapping, path, "crt"), Pem(mapping, path, "key"));
+            var crt = Pem(mapping, path, "crt");
+            var secret = Pem(mapping, path, "key");
             if (crt is null != secret is null)
             {
                 Bad(mapping, path, crt is null ? "'key' without 'crt'" : "'crt' without 'key'", "both");

@@ -27,7 +27,9 @@ public sealed partial class BcTlsStream : ConnectionStream
 
     private BcTlsStream(Stream inner, TlsProtocol engine, IBcPeer peer)
     {
-        (_inner, _engine, _peer) = (inner, engine, peer);
+        _inner = inner;
+        _engine = engine;
+        _peer = peer;
     }
 
     /// <summary>The peer's certificate, or null.</summary>

@@ -18,7 +18,9 @@ public sealed class TlsIdentity
 
     private TlsIdentity(PemPair pair, X509Certificate2Collection chain, AsymmetricKeyParameter key)
     {
-        (_pair, Chain, Key) = (pair, chain, key);
+        _pair = pair;
+        Chain = chain;
+        Key = key;
         // Shared by all connections, to avoid one copy of the key for each.
         _forSslStream = new(() => SslStreamCertificateContext.Create(WithDotNetKey(), additionalCertificates: null, offline: true));
     }

@@ -25,7 +25,12 @@ public sealed class AttachedInterface : IDisposable
     private bool _raced;
     private (SlotPolicy Policy, int Mtu, uint Program, AttachPlace Place)? _settled;
 
-    internal AttachedInterface(NodeFilter node, Nic nic, NicPins pins) => (_node, Nic, _pins) = (node, nic, pins);
+    internal AttachedInterface(NodeFilter node, Nic nic, NicPins pins)
+    {
+        _node = node;
+        Nic = nic;
+        _pins = pins;
+    }
 
     /// <summary>As it was when it was last looked at.</summary>
     public Nic Nic { get; private set; }
@@ -46,12 +51,18 @@ public sealed class AttachedInterface : IDisposable
         }
 
         var owner = SlotOwner.Find(Nic);
-        _before =
-            policy != SlotPolicy.Own || owner.Kind == SlotOwnerKind.Slipway ? null
-            : owner.Kind == SlotOwnerKind.Nobody ? _before
-            : owner;
+        if (policy != SlotPolicy.Own || owner.Kind == SlotOwnerKind.Slipway)
+        {
+            _before = null;
+        }
+        else if (owner.Kind != SlotOwnerKind.Nobody)
+        {
+            _before = owner;
+        }
+
         var plan = AttachPlanner.Plan(policy, Nic, owner, _before);
-        var (mtu, found) = (Nic.Mtu, Nic.Program);
+        var mtu = Nic.Mtu;
+        var found = Nic.Program;
         var report = policy == SlotPolicy.Follow ? Follow(plan) : Attach(plan);
         // By what was looked at before, so that whatever changed meanwhile is another look's.
         var program = report.Place is AttachPlace.Driver or AttachPlace.Generic ? _standing : _follower?.Running?.Program ?? found;

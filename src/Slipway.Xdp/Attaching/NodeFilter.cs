@@ -17,8 +17,13 @@ public sealed class NodeFilter : IDisposable
     private readonly List<AttachedInterface> _nics = [];
     private bool _kept;
 
-    private NodeFilter(NodePins pins, XdpFilter filter, bool continued) =>
-        (_pins, Filter, Continued, _kept) = (pins, filter, continued, continued);
+    private NodeFilter(NodePins pins, XdpFilter filter, bool continued)
+    {
+        _pins = pins;
+        Filter = filter;
+        Continued = continued;
+        _kept = continued;
+    }
 
     /// <summary>Its tables; set them before attaching, for a new filter passes everything.</summary>
     public XdpFilter Filter { get; }

@@ -20,7 +20,8 @@ internal sealed class NodePins : IDisposable
 
     private NodePins(string folder, FileDescriptor held)
     {
-        (_nics, _lock) = (Path.Combine(folder, "nics"), held);
+        _nics = Path.Combine(folder, "nics");
+        _lock = held;
         Tables = new TablePins(folder);
     }
 

@@ -92,7 +92,8 @@ internal static unsafe partial class Bpf
                 ContextIn = (ulong)contextBytes,
             };
             var errno = TryCall(BpfCommand.ProgramTestRun, &attributes, sizeof(BpfAttributes.TestRun), out _);
-            (returned, duration) = (attributes.Returned, attributes.Duration);
+            returned = attributes.Returned;
+            duration = attributes.Duration;
             return errno;
         }
     }

@@ -30,7 +30,9 @@ public sealed class XdpFilter : IDisposable
 
     private XdpFilter(FilterObject source, FilterSizes sizes, LoadedFilter loaded)
     {
-        (_object, _sizes, _loaded) = (source, sizes, loaded);
+        _object = source;
+        _sizes = sizes;
+        _loaded = loaded;
         _config = new ConfigMap(loaded.Maps[MapNames.Config]);
         var sources = loaded.Maps[MapNames.Sources];
         var buckets = Bpf.MapFactsOf(sources).MaxEntries / 2;
@@ -116,7 +118,8 @@ public sealed class XdpFilter : IDisposable
     /// <summary>Swaps own addresses, limits, identity and marks, all at once. Takes some milliseconds.</summary>
     public void SetPolicy(FilterPolicy policy)
     {
-        (_quarantineCpus, _quarantineQueue) = (policy.QuarantineCpus, (uint)policy.QuarantineQueue);
+        _quarantineCpus = policy.QuarantineCpus;
+        _quarantineQueue = (uint)policy.QuarantineQueue;
         SetQuarantine(_loaded);
         _later.ForEach(SetQuarantine);
         _beside.ForEach(SetQuarantine);

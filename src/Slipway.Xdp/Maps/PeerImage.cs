@@ -105,7 +105,8 @@ internal sealed class PeerImage
     /// </summary>
     private static Dictionary<(AddressKey, int), int> NumberReserves(PeerPlan plan, PeerHash hash)
     {
-        var (numbers, isTaken) = (new Dictionary<(AddressKey, int), int>(), new bool[Buckets.ReserveNumbers]);
+        var numbers = new Dictionary<(AddressKey, int), int>();
+        var isTaken = new bool[Buckets.ReserveNumbers];
         var entitled = plan
             .Singles.Select(pair => (Address: pair.Key, Length: SingleLength, Peer: pair.Value))
             .Concat(plan.Prefixes.Select(pair => (Address: pair.Key.Network, pair.Key.Length, Peer: pair.Value)))
@@ -119,7 +120,8 @@ internal sealed class PeerImage
                 number = (number + 1) % isTaken.Length;
             }
 
-            (isTaken[number], numbers[(address, length)]) = (true, number);
+            isTaken[number] = true;
+            numbers[(address, length)] = number;
         }
 
         return numbers;

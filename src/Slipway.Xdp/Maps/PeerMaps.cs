@@ -30,7 +30,9 @@ internal sealed unsafe class PeerMaps : IDisposable
     public PeerMaps(ConfigMap config, IReadOnlyDictionary<string, FileDescriptor> maps)
     {
         _config = config;
-        (_overflow, _cidrs, _sets) = (maps[MapNames.Overflow], maps[MapNames.Cidrs], maps[MapNames.Peers]);
+        _overflow = maps[MapNames.Overflow];
+        _cidrs = maps[MapNames.Cidrs];
+        _sets = maps[MapNames.Peers];
         _mostSets = (int)Bpf.MapFactsOf(_sets).MaxEntries / 2;
         _mostOverflow = (int)Bpf.MapFactsOf(_overflow).MaxEntries / 2;
         _mostPrefixes = (int)Bpf.MapFactsOf(_cidrs).MaxEntries / 2;

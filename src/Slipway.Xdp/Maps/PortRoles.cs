@@ -24,7 +24,8 @@ public sealed record PortRoles
         var taken = new bool[ushort.MaxValue + 1];
         foreach (var range in ranges)
         {
-            var (port, last) = (Math.Max(range.First, 0), Math.Min(range.Last, ushort.MaxValue));
+            var port = Math.Max(range.First, 0);
+            var last = Math.Min(range.Last, ushort.MaxValue);
             while (port <= last && Array.IndexOf(taken, false, port, last - port + 1) is >= 0 and var free)
             {
                 taken[free] = true;

@@ -43,9 +43,11 @@ internal static unsafe class Ethtool
         try
         {
             // struct ethtool_gstrings: command, set, count, names.
-            (answer[1], answer[2]) = (CounterNames, 0);
+            answer[1] = CounterNames;
+            answer[2] = 0;
             ThrowIfFailed(TryCall(nic, GetStrings, answer));
-            var (count, index) = (answer[2], 0);
+            var count = answer[2];
+            var index = 0;
             while (index < count && TextAt((byte*)(answer + 3) + (index * TextLength)) != name)
             {
                 index++;

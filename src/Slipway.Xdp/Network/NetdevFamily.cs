@@ -33,8 +33,15 @@ internal static class NetdevFamily
             var attributes = new NetlinkAttributes(body[HeaderLength..]);
             while (attributes.Next())
             {
-                index = attributes.Type == DeviceIndex ? (int)attributes.UInt32 : index;
-                value = attributes.Type == DeviceFeatures ? (XdpFeatures)attributes.UInt64 : value;
+                if (attributes.Type == DeviceIndex)
+                {
+                    index = (int)attributes.UInt32;
+                }
+
+                if (attributes.Type == DeviceFeatures)
+                {
+                    value = (XdpFeatures)attributes.UInt64;
+                }
             }
 
             features[index] = value;
@@ -53,7 +60,10 @@ internal static class NetdevFamily
             var attributes = new NetlinkAttributes(body[HeaderLength..]);
             while (attributes.Next())
             {
-                id = attributes.Type == FamilyId ? attributes.UInt16 : id;
+                if (attributes.Type == FamilyId)
+                {
+                    id = attributes.UInt16;
+                }
             }
         });
         return id;

@@ -64,7 +64,8 @@ public sealed class Buckets
         }
 
         var key = tables.Hash.Key(source, service);
-        var (place, owner) = (key % Credits, key / Credits % Owners);
+        var place = key % Credits;
+        var owner = key / Credits % Owners;
         var credit = _credits.GetValueOrDefault(place);
         if (credit.Owner == owner && credit.Packets >= packets)
         {
@@ -84,7 +85,8 @@ public sealed class Buckets
             return null;
         }
 
-        var (cost, debt) = (packets * Limit.UnitsPerPacket, bucket.DebtAt(tick, limits.Source));
+        var cost = packets * Limit.UnitsPerPacket;
+        var debt = bucket.DebtAt(tick, limits.Source);
         if (limits.Source != Limit.None && debt + cost > limits.Source.Burst)
         {
             return Reason.SourceLimit;
@@ -160,7 +162,8 @@ public sealed class Buckets
 
     private bool IsHeardOrAdmitted(ulong near, Service lane, Limit newcomers, uint cost, uint tick)
     {
-        var (set, tag) = ((near >> 16) % HeardSets, (ushort)(near >> 48 | 1));
+        var set = (near >> 16) % HeardSets;
+        var tag = (ushort)(near >> 48 | 1);
         var tags = _heard.GetValueOrDefault(set) ?? new ushort[4];
         var place = Array.IndexOf(tags, tag);
         if (place < 0 && !TryCharge((lane, PeerGroup.Special), newcomers, cost, tick))
@@ -184,14 +187,23 @@ public sealed class Buckets
     {
         var (cap, pool) = limits;
         ulong batch = Batch * Limit.UnitsPerPacket;
-        batch = cap == Limit.None ? batch : Math.Min(batch, Math.Min(cap.Burst - debt, cap.Burst >> creditShift));
-        batch = pool == Limit.None ? batch : Math.Min(batch, pool.Burst / BatchPeers);
+        if (cap != Limit.None)
+        {
+            batch = Math.Min(batch, Math.Min(cap.Burst - debt, cap.Burst >> creditShift));
+        }
+
+        if (pool != Limit.None)
+        {
+            batch = Math.Min(batch, pool.Burst / BatchPeers);
+        }
+
         return batch / Limit.UnitsPerPacket * Limit.UnitsPerPacket;
     }
 
     private bool TryReserve(PeerMeta peer, Service service, LimitPair limits, uint cost, uint tick)
     {
-        var (all, least) = (limits.Reserves, limits.LeastReserve);
+        var all = limits.Reserves;
+        var least = limits.LeastReserve;
         var reserve = new Limit(Math.Max(PartOf(all.Drain), least.Drain), Math.Max(PartOf(all.Burst), least.Burst));
         return peer.Part > 0 && TryCharge(_reserves, (peer.Number, service.Number % ReserveServices), reserve, cost, tick);
 

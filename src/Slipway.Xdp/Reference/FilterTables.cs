@@ -70,7 +70,8 @@ public sealed record FilterTables
         {
             if (rule.Length > longest && address.IsIn(rule.Network, rule.Length))
             {
-                (longest, meta) = (rule.Length, rule.Meta);
+                longest = rule.Length;
+                meta = rule.Meta;
             }
         }
 

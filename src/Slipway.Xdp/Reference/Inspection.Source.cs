@@ -39,7 +39,8 @@ internal sealed partial class Inspection
             return Pass(Reason.NotGuarded);
         }
 
-        (_role, _udpPort) = (role, isTcp ? null : port);
+        _role = role;
+        _udpPort = isTcp ? null : port;
         return Source(destination) ?? (isTcp ? Tcp(at, rest) : Udp(at, rest, isFirstFragment));
     }
 

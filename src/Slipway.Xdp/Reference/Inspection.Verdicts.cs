@@ -10,7 +10,8 @@ internal sealed partial class Inspection
     /// <summary>A later fragment names no port: within its limits it counts as not judged.</summary>
     private Judgement LaterFragment()
     {
-        (_role, _peer) = (PortRole.Fragment, tables.Find(_source));
+        _role = PortRole.Fragment;
+        _peer = tables.Find(_source);
         return _peer.Class is not (PeerClass.Operator or PeerClass.Node) && Exceeded(cost: 1) is { } over
             ? Drop(over)
             : new Judgement(Verdict.Pass, PortRole.None, PeerClass.Unknown, Reason.FragmentRest);

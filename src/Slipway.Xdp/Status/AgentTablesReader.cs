@@ -13,7 +13,8 @@ public static class AgentTablesReader
     public static FilterTables Read(AgentTables tables, bool agentIsSilent)
     {
         ArgumentNullException.ThrowIfNull(tables);
-        var (peers, roles) = (PlanPeers(tables), PortRoles.Create(tables.Ports));
+        var peers = PlanPeers(tables);
+        var roles = PortRoles.Create(tables.Ports);
         return new FilterTables
         {
             Mode = tables.Mode == FilterMode.Guard ? FilterMode.Enforce : tables.Mode,

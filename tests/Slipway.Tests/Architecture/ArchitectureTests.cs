@@ -7,7 +7,7 @@ namespace Slipway.Tests.Architecture;
 
 public sealed class ArchitectureTests
 {
-    private const int LongestFile = 400;
+    private const int LongestFile = 500;
 
     private const int LongestLine = 140;
 

@@ -65,7 +65,8 @@ internal sealed class TalosconfigCommand : SlipwayCommand
 
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         AccessFile.RequireSecrets(session);
-        var (roles, secrets) = (Roles(context.Get(_roles) ?? []), Bundle(session));
+        var roles = Roles(context.Get(_roles) ?? []);
+        var secrets = Bundle(session);
         if (context.Get(_renew))
         {
             var options = new RenewalOptions(roles, context.Get(_life), context.Get(_context));

@@ -53,7 +53,9 @@ internal sealed class ApproveCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (name, fingerprint, plan) = (context.Get(_node), context.Get(_fingerprint), context.Get(_plan));
+        var name = context.Get(_node);
+        var fingerprint = context.Get(_fingerprint);
+        var plan = context.Get(_plan);
         if (fingerprint is not null)
         {
             TrustedFingerprints.ThrowIfMalformed("--fingerprint", fingerprint);

@@ -196,7 +196,11 @@ internal sealed class InitCommand : SlipwayCommand
             };
         }
 
-        machines = isAnyThere ? await MaintenanceSurvey.AwaitSilentAsync(machines, context, cancellationToken) : machines;
+        if (isAnyThere)
+        {
+            machines = await MaintenanceSurvey.AwaitSilentAsync(machines, context, cancellationToken);
+        }
+
         foreach (var node in machines.Select(machine => machine.Seen).Where(node => node.Mode != NodeMode.Maintenance))
         {
             context.Output.Warn(

@@ -73,7 +73,8 @@ internal sealed class ResumeCommand : SlipwayCommand
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         var records = new DaemonRecords(session.Clusters.Connect(session.Desired.Kubernetes));
-        var (before, after) = (new DaemonRecord(), new DaemonRecord());
+        var before = new DaemonRecord();
+        var after = new DaemonRecord();
         if (await records.FindAsync(cancellationToken) is not null)
         {
             after = await records.UpdateAsync(found => (before = found).Resume(endsHolds: context.Get(_all)), cancellationToken);

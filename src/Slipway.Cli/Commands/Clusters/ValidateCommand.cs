@@ -32,7 +32,8 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
         List<Diagnostic> ofFolder = [.. await folder.CheckAsync(cancellationToken), .. folder.FindPlainCopies(session)];
         DiagnosticsView.Write(context.Output, ofFolder);
         List<Diagnostic> findings = [.. session.Warnings, .. ofFolder];
-        var (controlPlanes, workers) = (spec.ControlPlanes.Count(), spec.Workers.Count());
+        var controlPlanes = spec.ControlPlanes.Count();
+        var workers = spec.Workers.Count();
         var result = new Validation(request.File, true, spec.Name, controlPlanes, workers, findings);
         context.Output.Write("Validation", result, console =>
             console.WriteLine(

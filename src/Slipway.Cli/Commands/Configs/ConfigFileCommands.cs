@@ -34,7 +34,8 @@ internal sealed class ConfigValidateCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (name, talos) = (context.Get(_config)!, context.Get(_talos)!);
+        var name = context.Get(_config)!;
+        var talos = context.Get(_talos)!;
         var text = await MachineConfigFiles.ReadAsync(context, name, cancellationToken);
         var findings = TypedText.AddOddCharacters(name, text, ConfigValidator.Validate(name, text, talos));
         DiagnosticsView.WriteOrThrow(context.Output, findings);

@@ -26,7 +26,8 @@ internal abstract class XdpCommand : SlipwayCommand
     )
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var (spec, areNamed) = (session.Spec, context.Get(_nodes) is [_, ..]);
+        var spec = session.Spec;
+        var areNamed = context.Get(_nodes) is [_, ..];
         var nodes = _nodes.Select(context, spec).OrderBy(node => !areNamed && !ValidatorNodes.Contains(node)).ToList();
         var reports = await ReadAsync(session, nodes, tables: false, cancellationToken);
         List<NodeFilterReport> shown = [.. reports.Where((report, index) => areNamed || MayHaveAgent(nodes[index], report))];

@@ -49,7 +49,8 @@ internal sealed class XdpTopCommand : XdpCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var (nodes, reader) = (Nodes(context, session), new FilterReader(session.Fleet, session.Time));
+        var nodes = Nodes(context, session);
+        var reader = new FilterReader(session.Fleet, session.Time);
         var before = new Dictionary<string, AgentStatus>(StringComparer.Ordinal);
         var live = context.Environment.OutIsTerminal && context.Settings.Format == OutputFormat.Table;
         for (var sample = 1; ; sample++)

@@ -54,7 +54,11 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
         };
         using var kubernetes = clusters.Connect(access);
         var cluster = await ObserveAsync(kubernetes, cancellationToken);
-        first = cluster.Nodes is null ? first : [.. first.Where(node => !HasBorrowedAddress(node))];
+        if (cluster.Nodes is not null)
+        {
+            first = [.. first.Where(node => !HasBorrowedAddress(node))];
+        }
+
         // The talosconfig often names a few control planes only.
         var others = (cluster.Nodes ?? [])
             .SelectMany(node => node.InternalAddresses.Take(1))

@@ -72,7 +72,9 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (agent, program, target) = (context.Get(_agent)!, context.Get(_object)!, context.Get(_target)!);
+        var agent = context.Get(_agent)!;
+        var program = context.Get(_object)!;
+        var target = context.Get(_target)!;
         var content = new ExtensionContent
         {
             AgentFile = agent,
@@ -189,7 +191,8 @@ internal sealed class ExtensionPushCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (name, text) = (context.Get(_image)!, context.Get(_reference)!);
+        var name = context.Get(_image)!;
+        var text = context.Get(_reference)!;
         if (!ImageReference.TryParse(text, out var reference) || reference is { Registry: null } or { Tag: null } or { Digest: not null })
         {
             throw new SlipwayException(FailureReason.BadInput, $"'{text}' is not a registry reference")

@@ -85,7 +85,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         var spec = read.Spec?.WithArchives(path => UserPaths.Resolve(path, input.Folder)) ?? throw new BadInputException(read.Findings);
         DiagnosticsView.Write(context, read.Findings);
         var requests = await CollectAsync(context, input, spec, cancellationToken);
-        var (target, keys) = (context.FullPath(context.Get(_target)!), context.FullPath(context.Get(_keys)!));
+        var target = context.FullPath(context.Get(_target)!);
+        var keys = context.FullPath(context.Get(_keys)!);
         CheckKeys(context, requests, keys);
         if (File.Exists(target))
         {
@@ -292,7 +293,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        var (image, reference) = (request.Image, request.Image.Reference);
+        var image = request.Image;
+        var reference = request.Image.Reference;
         if (
             request.Delivery.Kind == DeliveryKind.Push
             && ImageReference.TryParse($"{request.Delivery.Place}:{request.Tag}", out var tagged)

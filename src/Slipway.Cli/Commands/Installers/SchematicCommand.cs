@@ -39,7 +39,8 @@ internal sealed class SchematicCommand : SlipwayCommand
     /// <summary>Same result as in a run: an installer named in the user's own machine configs is kept.</summary>
     private static ClusterSpec WithBaseInstallers(CommandContext context, LoadedSpec loaded)
     {
-        var (folder, findings) = (loaded.Files, new List<Diagnostic>());
+        var folder = loaded.Files;
+        var findings = new List<Diagnostic>();
         var spec = BaseInstallers.Keep(loaded.Spec, folder.ReadBaseConfigs(loaded.Spec, findings), findings);
         DiagnosticsView.WriteOrThrow(context.Output, findings);
         return spec;

@@ -28,7 +28,8 @@ internal sealed class MaskedRendering
 
     private MaskedRendering(string reference, List<string> secrets)
     {
-        (_documents, _secrets) = ([.. Split(reference)], secrets);
+        _documents = [.. Split(reference)];
+        _secrets = secrets;
         foreach (var (item, place, _) in _documents.SelectMany(Parse))
         {
             if (item is Scalar scalar)
@@ -42,7 +43,8 @@ internal sealed class MaskedRendering
     /// <param name="render">Runs helm with these values.</param>
     public static async Task<string> RenderAsync(ClusterSpec spec, Func<JsonObject, Task<string>> render)
     {
-        var (real, masked) = (CiliumValues.For(spec), CiliumValues.Explain(spec, reveal: false).Tree);
+        var real = CiliumValues.For(spec);
+        var masked = CiliumValues.Explain(spec, reveal: false).Tree;
         if (JsonNode.DeepEquals(real, masked))
         {
             return await render(real);

@@ -85,7 +85,8 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
             WarnOfRejected(context, session.Spec, others);
             networkPolicies = await ReadNetworkPoliciesAsync(session, cluster, cancellationToken);
             var seen = ClusterObservation.Nothing with { Nodes = await cluster.NodesAsync(cancellationToken) };
-            (spec, nodes) = (session.Spec, LiveLabels.AddTo(session.Spec, seen));
+            spec = session.Spec;
+            nodes = LiveLabels.AddTo(session.Spec, seen);
             forwarded = await ReadForwardedAsync(spec, cluster, seen, cancellationToken);
             if (spec.Nodes.Where(node => seen.NodeFor(node) is null).Select(node => node.Name).ToList() is { Count: > 0 } unknown)
             {
@@ -95,7 +96,9 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         else
         {
             var loaded = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
-            (spec, nodes, files) = (loaded.Spec, loaded.Spec, loaded.Files);
+            spec = loaded.Spec;
+            nodes = loaded.Spec;
+            files = loaded.Files;
             forwarded = new(spec, new(CiliumValues.For(spec)), live: null, name => name);
             context.Output.Hint(
                 "labels that nodes have in Kubernetes alone are unknown here, and so are Services and hostPorts, which bypass host "
@@ -197,7 +200,8 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 
     private async Task<IReadOnlyList<Manifest>> AddedAsync(CommandContext context, ClusterSpec spec, CancellationToken cancellationToken)
     {
-        var (added, findings) = (new List<Manifest>(), new List<Diagnostic>());
+        var added = new List<Manifest>();
+        var findings = new List<Diagnostic>();
         foreach (var file in context.Get(_add) ?? [])
         {
             var text = await TextFiles.ReadAsync(context, file, cancellationToken);
@@ -233,7 +237,8 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        var (all, own) = (new List<Manifest>(), session.Desired.Policies.Select(policy => policy.Id).ToHashSet());
+        var all = new List<Manifest>();
+        var own = session.Desired.Policies.Select(policy => policy.Id).ToHashSet();
         foreach (var (apiVersion, kind) in PolicySet.Kinds)
         {
             own.UnionWith((await cluster.OwnedAsync(apiVersion, kind, cancellationToken)).Select(owned => owned.Id));

@@ -84,7 +84,9 @@ internal abstract class LogCommand : FollowCommand
     )
     {
         await using var opened = await _nodes.OpenAsync(context, _talosconfig, cancellationToken);
-        var (nodes, fleet, past) = (opened.Nodes, opened.Fleet, context.Get(Tail));
+        var nodes = opened.Nodes;
+        var fleet = opened.Fleet;
+        var past = context.Get(Tail);
         if (!context.Get(Follow))
         {
             return await lines.PrintAsync(nodes, (node, token) => read(fleet.Node(node), past, false, token), cancellationToken);

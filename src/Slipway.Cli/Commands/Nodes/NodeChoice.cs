@@ -82,7 +82,8 @@ internal sealed class NodeChoice
 
     private IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSpec spec, bool mustName)
     {
-        var (names, all) = (Given(context, spec), (_mustName || mustName) && context.Get(_all));
+        var names = Given(context, spec);
+        var all = (_mustName || mustName) && context.Get(_all);
         if ((_mustName || mustName) && names.Length > 0 == all)
         {
             throw TextFiles.Bad("node", all ? "name nodes or say --all, not both" : "no node is named", $"{Named}, or --all");

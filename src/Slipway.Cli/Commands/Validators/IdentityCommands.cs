@@ -53,7 +53,8 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
     {
         List<Diagnostic> unread = [];
         await using var session = await ClusterSession.OpenForRescueAsync(context, unread, cancellationToken);
-        var (validator, to) = (Choose(session.Spec, context.Get(_name)), context.Get(_to));
+        var validator = Choose(session.Spec, context.Get(_name));
+        var to = context.Get(_to);
         if (to is not null && !validator.Nodes.Contains(to))
         {
             throw TextFiles.Bad(_to.Name, $"'{PlainText.Escape(to)}' is no node of {validator.Name}", string.Join(" or ", validator.Nodes));

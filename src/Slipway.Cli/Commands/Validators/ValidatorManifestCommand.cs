@@ -93,7 +93,8 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
         var findings = ValidatorFindings.Check(spec, node, request, file);
         DiagnosticsView.WriteOrThrow(context.Output, findings);
 
-        var (validators, keys) = (request.Namespace, ValidatorManifest.KeysOf(node));
+        var validators = request.Namespace;
+        var keys = ValidatorManifest.KeysOf(node);
         var command = $"kubectl create secret generic {keys} -n {validators} --from-file=identity.json";
         var objects = ValidatorManifest.Create(spec, node, request).Select(manifest => manifest.Content).ToList();
         // The manifest may go into git, so it names no path of this computer.

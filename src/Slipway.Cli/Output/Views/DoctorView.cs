@@ -159,7 +159,8 @@ internal static class DoctorView
 
     private static string Totals(Func<CheckOutcome, int> count)
     {
-        var (warnings, unknown) = (count(CheckOutcome.Warn), count(CheckOutcome.Unknown));
+        var warnings = count(CheckOutcome.Warn);
+        var unknown = count(CheckOutcome.Unknown);
         return $"{count(CheckOutcome.Pass)} ok, {warnings} {(warnings == 1 ? "warning" : "warnings")}, {count(CheckOutcome.Fail)} failed, "
             + $"{(unknown > 0 ? $"{unknown} unknown, " : "")}{count(CheckOutcome.NotApplicable)} not applicable";
     }

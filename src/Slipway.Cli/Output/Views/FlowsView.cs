@@ -43,7 +43,8 @@ internal static class FlowsView
     {
         if (gathered.Coverage is { Count: > 0 } nodes)
         {
-            var (covered, wanted) = (FlowCoverage.Describe(gathered.Covered), FlowCoverage.Describe(asked));
+            var covered = FlowCoverage.Describe(gathered.Covered);
+            var wanted = FlowCoverage.Describe(asked);
             var discarded =
                 nodes.Sum(node => node.Discarded) is > 0 and { } count ? count.ToString("N0", CultureInfo.InvariantCulture)
                 : nodes.Any(node => node.Discarded is null) ? "unknown"
@@ -78,7 +79,8 @@ internal static class FlowsView
         console.Paragraph("", $"{rows.Count} {(rows.Count == 1 ? "connection" : "connections")} {what}:", "bold");
         foreach (var row in rows.Take(MostRows))
         {
-            var (from, to) = ($"{row.Count, 7:N0}  {From(row)}", $"-> {To(row)} {row.Port}");
+            var from = $"{row.Count, 7:N0}  {From(row)}";
+            var to = $"-> {To(row)} {row.Port}";
             if (from.Length + 1 + to.Length <= Narrow.Width)
             {
                 console.Line($"{from} {to}");

@@ -16,7 +16,8 @@ public static class DraftOperators
     /// <returns>Null when NAT lies between the two, so that the machine sees another address.</returns>
     public static string? Choose(IPAddress source, int? prefix, IPAddress machine)
     {
-        var (host, own) = (Cidr.Host(source), new Cidr(source, prefix ?? Cidr.Host(source).Prefix).Network);
+        var host = Cidr.Host(source);
+        var own = new Cidr(source, prefix ?? Cidr.Host(source).Prefix).Network;
         if (host.IsPrivate && !Cidr.Host(machine).IsPrivate)
         {
             return null;

@@ -21,7 +21,8 @@ internal static class DraftProfiles
         foreach (var machine in machines.Where(machine => machine.Node is { Role: NodeRole.Worker, MissingCpuFlags.Count: 0 }))
         {
             var ofMain = machine is { IsPrivate: true, Main: { } main } ? Math.Max(main.Mtu ?? mtu, machine.FindLeastMtu(main.Name)) : mtu;
-            var (node, nic) = (machine.Node, DraftNic.Read(machine, ofMain));
+            var node = machine.Node;
+            var nic = DraftNic.Read(machine, ofMain);
             if (ProfileProposal.Suggest(node, nic) is not { } proposal)
             {
                 continue;

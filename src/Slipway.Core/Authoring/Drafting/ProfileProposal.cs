@@ -50,7 +50,8 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
 
         ProfileProposal Divide(List<int> usable, int share)
         {
-            var (housekeeping, network) = (Whole(usable.Take(share)), Whole(usable.Skip(share).Take(share)));
+            var housekeeping = Whole(usable.Take(share));
+            var network = Whole(usable.Skip(share).Take(share));
             if (network.Count == 1)
             {
                 // One CPU must not take all packets, so both share both tasks.

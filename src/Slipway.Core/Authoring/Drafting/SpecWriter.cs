@@ -190,7 +190,8 @@ public static class SpecWriter
 
     private static void WritePlatform(DraftLines lines, SpecDraft draft)
     {
-        var (nodes, isProtected) = (draft.Nodes, draft.Validator is not null);
+        var nodes = draft.Nodes;
+        var isProtected = draft.Validator is not null;
         var version = draft.Cilium ?? DraftVersions.ChooseCilium(draft.Kubernetes);
         lines.Explain(0, "cilium");
         lines.Append(0, "cilium:");

@@ -127,7 +127,8 @@ public static class InstallerNames
         var entries = map
             .Children.Select(entry => (Key: entry.Key.Text(), Start: places.Index(entry.Key.Start), End: places.End(entry.Value)))
             .ToList();
-        var (same, archive) = (entries.FindIndex(entry => entry.Key == name.Key), entries.FindIndex(entry => entry.Key == ArchiveKey));
+        var same = entries.FindIndex(entry => entry.Key == name.Key);
+        var archive = entries.FindIndex(entry => entry.Key == ArchiveKey);
         if (same >= 0 && archive >= 0 && same != archive)
         {
             // An archive beside an image goes before it.

@@ -26,7 +26,8 @@ public static class NodeStanzas
                 return null;
             }
 
-            var (start, column) = (found.Places.LineStart(dash), dash - found.Places.LineStart(dash));
+            var start = found.Places.LineStart(dash);
+            var column = dash - found.Places.LineStart(dash);
             var end = found.Places.LineEnd(found.Places.End(found.Node));
             while (end < text.Length && IsCommentBehind(text, end, column))
             {
@@ -112,7 +113,8 @@ public static class NodeStanzas
 
             var name = keys[0];
             var key = map.Children.Keys.First(key => key is YamlScalarNode scalar && scalar.Value == name);
-            var (start, end) = (places.End(key), places.End(old));
+            var start = places.End(key);
+            var end = places.End(old);
             return string.Concat(text.AsSpan(0, start), $": {value}", text.AsSpan(Math.Max(start, end)));
         }
 

@@ -171,7 +171,8 @@ public static class ClusterImport
     {
         var own = cluster.Nodes.ToDictionary(node => node.Name, node => configs.FindPatches(node, []) ?? []);
         var shared = cluster.Nodes.ToDictionary(node => node.Name, IReadOnlyList<Sensitive> (_) => []);
-        var (controlPlanes, workers) = (OfRole(NodeRole.ControlPlane), OfRole(NodeRole.Worker));
+        var controlPlanes = OfRole(NodeRole.ControlPlane);
+        var workers = OfRole(NodeRole.Worker);
         // Write shared settings only once. Those of control planes alone must not reach a worker that is added later.
         (string Name, IReadOnlyList<LiveNode> Nodes)[] groups =
         [

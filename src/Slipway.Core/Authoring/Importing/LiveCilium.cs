@@ -56,7 +56,8 @@ internal sealed class LiveCilium(JsonObject values)
     /// <summary>Says what runs beside the release, or in its place.</summary>
     public static void Report(ClusterObservation cluster, ImportOutput output)
     {
-        var (release, others) = (Release(cluster), cluster.OtherNetworking);
+        var release = Release(cluster);
+        var others = cluster.OtherNetworking;
         if (release is null && others is [{ Name: OtherNetworking.KubeProxy }] && !cluster.HasReadyAgents)
         {
             output.Note("Cilium replaces kube-proxy, whose DaemonSet you must delete first: 'slipway up' prints the steps");

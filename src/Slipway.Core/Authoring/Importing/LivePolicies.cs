@@ -41,10 +41,8 @@ internal sealed class LivePolicies
             return Tree.Map(("enabled", Tree.False), ("audit", audit ? null : Tree.False));
         }
 
-        var (plain, traffic) = (
-            new PolicySpec(),
-            Rules("slipway-validators", "ingress").Concat(Rules("slipway-validator-pods", "ingress"))
-        );
+        var plain = new PolicySpec();
+        var traffic = Rules("slipway-validators", "ingress").Concat(Rules("slipway-validator-pods", "ingress"));
         var gossip = traffic
             .Where(rule => Texts(rule["fromEntities"]) is ["all"])
             .SelectMany(Ranges)

@@ -57,7 +57,8 @@ internal static class PriorityTrial
             return fault;
         }
 
-        var (staked, strangers) = (CountLoss(trial, "Staked"), CountLoss(trial, "Unknown"));
+        var staked = CountLoss(trial, "Staked");
+        var strangers = CountLoss(trial, "Unknown");
         var both = $"staked senders lost {staked}, and strangers {strangers}";
         if (strangers.Seen <= sent / 2)
         {

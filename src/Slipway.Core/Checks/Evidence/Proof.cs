@@ -105,7 +105,8 @@ public sealed record Proof
 
     private static string Range(IReadOnlyList<double> amounts)
     {
-        var (least, most) = (Text(amounts.Min()), Text(amounts.Max()));
+        var least = Text(amounts.Min());
+        var most = Text(amounts.Max());
         return least == most ? least : $"{least} to {most}";
 
         static string Text(double amount) => amount.ToString("N0", CultureInfo.InvariantCulture);

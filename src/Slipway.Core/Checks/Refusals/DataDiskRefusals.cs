@@ -122,7 +122,8 @@ internal static class DataDiskRefusals
                 : disks.Where(disk => !disk.ReadOnly).MaxBy(disk => disk.Size);
             if (disk is not null && disk.Size < least + PartitionTable)
             {
-                var (has, needs) = (Gigabytes(disk.Size), Gigabytes(least));
+                var has = Gigabytes(disk.Size);
+                var needs = Gigabytes(least);
                 yield return new ChangeRefusal(
                     [node.Name],
                     $"the disk for the volume {volume} is too small: {disk.Device} has {has}, and the volume's minSize is {needs}",

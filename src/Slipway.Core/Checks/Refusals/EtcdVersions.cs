@@ -24,7 +24,8 @@ internal static class EtcdVersions
             .ToList();
         foreach (var node in desired.ActiveControlPlanes)
         {
-            var (wanted, talos) = (desired.Configs[node.Name], desired.Spec.TalosOf(node));
+            var wanted = desired.Configs[node.Name];
+            var talos = desired.Spec.TalosOf(node);
             if (
                 observed.Nodes.GetValueOrDefault(node.Name) is { EtcdMemberId: not null, Talos: { } runs } seen
                 && (runs > talos || seen.Config?.Reveal() != wanted.Reveal())

@@ -22,7 +22,8 @@ internal static class TaintRefusals
     {
         foreach (var taint in wanted.Except(seen?.Taints ?? []).Where(taint => taint.IsBinding))
         {
-            var (isTolerated, evicts) = (set.Tolerates(taint), taint.Evicts && seen is not null);
+            var isTolerated = set.Tolerates(taint);
+            var evicts = taint.Evicts && seen is not null;
             if (isTolerated && !(evicts && set.HasOnlyOlderPod))
             {
                 continue;

@@ -102,7 +102,8 @@ internal static class TrustRefusals
         List<string>? issuing = null;
         foreach (var node in desired.ActiveNodes)
         {
-            var (seen, wanted) = (observed.Nodes.GetValueOrDefault(node.Name), desired.Configs[node.Name]);
+            var seen = observed.Nodes.GetValueOrDefault(node.Name);
+            var wanted = desired.Configs[node.Name];
             if (seen is not ({ Mode: NodeMode.Maintenance } or { Config: not null }) || seen.Config?.Reveal() == wanted.Reveal())
             {
                 continue;

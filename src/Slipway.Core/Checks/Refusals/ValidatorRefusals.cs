@@ -128,7 +128,8 @@ internal static class ValidatorRefusals
             return null;
         }
 
-        var (validator, pair) = (set.Validator, live.Pair);
+        var validator = set.Validator;
+        var pair = live.Pair;
         var retire = pair is null
             ? $"kubectl delete statefulset -n {live.Id.Namespace} {live.Id.Name}"
             : $"slipway validator remove {pair}";
@@ -173,7 +174,8 @@ internal static class ValidatorRefusals
             );
         }
 
-        var (ledger, next) = (live.Template.Ledger, set.Wanted.Template.Ledger);
+        var ledger = live.Template.Ledger;
+        var next = set.Wanted.Template.Ledger;
 
         // The record of a stopped holder cannot be read, so only the term tells of it.
         var mayHaveHolder = (set.Pair.Voter ?? set.Pair.Recorded) is not null || (set.Live.IsStopped && set.Pair.HasHadHolder);

@@ -111,7 +111,8 @@ internal sealed class SpecSecrets
         );
         if (node is YamlScalarNode script)
         {
-            (script.Value, script.Style) = (string.Join('\n', lines), ScalarStyle.Literal);
+            script.Value = string.Join('\n', lines);
+            script.Style = ScalarStyle.Literal;
         }
         else if (node is YamlSequenceNode list && (written.HasScript || secret.Count > 0))
         {
@@ -129,7 +130,8 @@ internal sealed class SpecSecrets
             var keepsBlanks = word.Parts.Any(part => !part.Splits && part.Text.Any(char.IsWhiteSpace));
             foreach (var text in keepsBlanks ? [word.Text] : word.Pieces)
             {
-                var (read, last) = (AgaveOption.Parse([text])[0], options.LastOrDefault());
+                var read = AgaveOption.Parse([text])[0];
+                var last = options.LastOrDefault();
                 var isKnown = ValidatorSecrets.IsKnown(read) && text is ['-', '-', ..] or ['-', _];
                 var mayBeValue = word.IsQuoted || read.Written.Any(char.IsWhiteSpace) || last is { IsSwitch: false, Values.Count: 0 };
                 if (isKnown || (read.Name.Length > 0 && !mayBeValue))
@@ -170,7 +172,8 @@ internal sealed class SpecSecrets
         if (shown != value.Value)
         {
             _hidden.Add(new(value.Value!));
-            (value.Value, value.Style) = (shown, ScalarStyle.DoubleQuoted);
+            value.Value = shown;
+            value.Style = ScalarStyle.DoubleQuoted;
         }
     }
 

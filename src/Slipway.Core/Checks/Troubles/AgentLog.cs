@@ -50,7 +50,8 @@ public sealed partial class AgentLog
 
     private static CheckLine Describe(Finding finding)
     {
-        var (trouble, about) = (finding.Trouble, finding.About.Length > 0 ? finding.About : null);
+        var trouble = finding.Trouble;
+        var about = finding.About.Length > 0 ? finding.About : null;
         var outcome = LogTroubles.Survived.IsMatch(finding.Line) ? Outcome.Warning : Outcome.Failed;
         var verdict = Verdict.PassIf(false, "no failure in the agent's log", Quote(finding.Line), trouble.Fix, about, outcome);
         return CheckLine.From($"cilium.{trouble.Id}", trouble.Cause, verdict);

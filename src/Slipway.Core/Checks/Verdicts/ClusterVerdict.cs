@@ -216,7 +216,8 @@ internal sealed class ClusterVerdict
             var node = report.Node;
             if (ValidatorFault.FindTwins(report, reports) is { Count: > 1 } twins)
             {
-                var (twice, nodes) = (ValidatorFault.ForTwins(twins), twins.ConvertAll(twin => twin.Node));
+                var twice = ValidatorFault.ForTwins(twins);
+                var nodes = twins.ConvertAll(twin => twin.Node);
                 told.UnionWith(nodes);
                 yield return (
                     new(FindingKind.RunningTwice, node, twice.Cause, twice.Step) { Title = "an identity runs twice" },
@@ -279,7 +280,8 @@ internal sealed class ClusterVerdict
 
     private IEnumerable<ClusterFinding> FindInPlan()
     {
-        var (plan, cluster) = (_facts.Pending, _facts.Cluster);
+        var plan = _facts.Pending;
+        var cluster = _facts.Cluster;
         var problems = UnexplainedProblems.ToList();
         if (_facts.MissingNetwork is { } network)
         {

@@ -13,14 +13,19 @@ internal static class UpgradePath
     /// <returns>Null when the table has no further step, or does not know one of the versions.</returns>
     public static UpgradeStep? FindNext(ClusterSpec spec)
     {
-        var (table, all) = (VersionTable.Known, UsedVersion.List(spec));
+        var table = VersionTable.Known;
+        var all = UsedVersion.List(spec);
         if (all.Any(used => used.IsNewer))
         {
             return null;
         }
 
-        var (talos, kubernetes, cilium) = (Oldest(table.Talos), Oldest(table.Kubernetes), Oldest(table.Cilium));
-        var (nextTalos, nextKubernetes, nextCilium) = (Next(talos), Next(kubernetes), Next(cilium));
+        var talos = Oldest(table.Talos);
+        var kubernetes = Oldest(table.Kubernetes);
+        var cilium = Oldest(table.Cilium);
+        var nextTalos = Next(talos);
+        var nextKubernetes = Next(kubernetes);
+        var nextCilium = Next(cilium);
 
         // Each project tests its upgrades from the newest patch of the line before.
         return Patch(talos)

@@ -26,7 +26,8 @@ internal sealed record VersionReport(
 {
     public static VersionReport Create(ClusterSpec spec, RunningVersions running, DateTimeOffset now)
     {
-        var (table, used) = (VersionTable.Known, UsedVersion.List(spec));
+        var table = VersionTable.Known;
+        var used = UsedVersion.List(spec);
         var clients = spec.Validators.Select(validator => Images.VersionOf(validator.Image)).OfType<ReleaseVersion>().Distinct();
         var wanted = used.Concat(clients.Select(version => new UsedVersion(table.Agave, version, "validators")))
             .ToLookup(version => version.Product, version => version.Version);

@@ -75,7 +75,8 @@ public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
     {
         const int CurrentFolder = -2; // AT_FDCWD
         const int NoFollow = 0x20; // AT_SYMLINK_NOFOLLOW
-        var (answer, flags) = (new byte[256], followLinks ? 0 : NoFollow);
+        var answer = new byte[256];
+        var flags = followLinks ? 0 : NoFollow;
         // On Intel the plain name belongs to an older structure.
         var result =
             RuntimeInformation.ProcessArchitecture == Architecture.X64

@@ -58,7 +58,8 @@ public static class GitIgnore
     internal static bool TryRemove(string path) =>
         Try(() =>
         {
-            var (ignore, ours) = (Path.Combine(PrivateFiles.FolderOf(path), FileName), "\n" + ToLines(WithDrafts(Pattern(path))));
+            var ignore = Path.Combine(PrivateFiles.FolderOf(path), FileName);
+            var ours = "\n" + ToLines(WithDrafts(Pattern(path)));
             var text = FileStatus.IsSpecial(ignore) ? "" : "\n" + Read(ignore);
             if (!text.Contains(ours, StringComparison.Ordinal))
             {
@@ -87,7 +88,8 @@ public static class GitIgnore
 
     private static bool Add(string folder, string[] patterns)
     {
-        var (ignore, isShared) = (Path.Combine(folder, FileName), FolderOwner.Problem(folder) is not null);
+        var ignore = Path.Combine(folder, FileName);
+        var isShared = FolderOwner.Problem(folder) is not null;
         if ((isShared && FolderOwner.IsSticky(folder)) || FileStatus.IsSpecial(ignore))
         {
             return false;

@@ -21,7 +21,12 @@ public sealed class ProxySettings
     /// <summary>Null when no host bypasses the proxy, not even loopback.</summary>
     private readonly string[]? _exceptions;
 
-    private ProxySettings(string? url, string source, string[]? exceptions) => (_url, _source, _exceptions) = (url, source, exceptions);
+    private ProxySettings(string? url, string source, string[]? exceptions)
+    {
+        _url = url;
+        _source = source;
+        _exceptions = exceptions;
+    }
 
     public static ProxySettings None { get; } = new(null, "", null);
 

@@ -14,7 +14,11 @@ internal sealed class Asked
 {
     private readonly Moment _at;
 
-    private Asked(TimeProvider time) => (Time, _at) = (time, new(time));
+    private Asked(TimeProvider time)
+    {
+        Time = time;
+        _at = new(time);
+    }
 
     public TimeProvider Time { get; }
 

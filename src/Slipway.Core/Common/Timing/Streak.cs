@@ -21,7 +21,8 @@ internal sealed class Streak(TimeSpan needed)
     {
         if (!state.Equals(_state))
         {
-            (_state, _firstArrival) = (state, null);
+            _state = state;
+            _firstArrival = null;
         }
 
         return HasHeld(asked);

@@ -32,7 +32,8 @@ internal static class DiskArrays
     /// <summary>Lists the arrays on these disks, and the arrays on those, in the order in which they can be removed.</summary>
     public static List<DiskObservation> FindOn(IEnumerable<DiskObservation> disks, IReadOnlyList<DiskObservation> all)
     {
-        var (visited, found) = (new HashSet<string>(StringComparer.Ordinal), new List<DiskObservation>());
+        var visited = new HashSet<string>(StringComparer.Ordinal);
+        var found = new List<DiskObservation>();
         foreach (var disk in disks)
         {
             AddUsers(disk);

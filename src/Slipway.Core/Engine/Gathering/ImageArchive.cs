@@ -57,7 +57,10 @@ public static class ImageArchive
                         : [.. images.SelectMany(image => image.RepoTags ?? []).OfType<string>()];
                 }
 
-                names = name is Manifest or Index ? [] : names;
+                if (name is Manifest or Index)
+                {
+                    names = [];
+                }
             }
         }
         catch (Exception error) when (error is InvalidDataException or EndOfStreamException or JsonException)

@@ -24,7 +24,10 @@ internal sealed class NodeFacts(ITalosFleet fleet, DesiredState desired, FactSto
             {
                 // A wiped machine has a new key. Only its marks tell it from a stranger.
                 var blank = await fleet.Node(node with { MaintenanceFingerprint = null }).ObserveAsync(depth, token);
-                seen = blank.Mode == NodeMode.Maintenance ? seen with { Unconfirmed = blank } : seen;
+                if (blank.Mode == NodeMode.Maintenance)
+                {
+                    seen = seen with { Unconfirmed = blank };
+                }
             }
 
             latest.Nodes[node.Name] = seen;

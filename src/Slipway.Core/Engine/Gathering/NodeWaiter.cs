@@ -40,7 +40,8 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
     {
         using var deadline = new CancellationTokenSource(timeout, clock.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        var (last, backoff) = ("no answer yet", clock.StartBackoff());
+        var last = "no answer yet";
+        var backoff = clock.StartBackoff();
         var waiting = new NodeProgress(node.Name, last)
         {
             Time = default,

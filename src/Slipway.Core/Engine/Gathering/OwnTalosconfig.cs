@@ -21,8 +21,10 @@ public static partial class OwnTalosconfig
     {
         try
         {
-            var (old, next) = (RegularFile.ReadText(path), fresh.Reveal());
-            var (listed, wanted) = (ReadEndpoints(old), ReadEndpoints(next));
+            var old = RegularFile.ReadText(path);
+            var next = fresh.Reveal();
+            var listed = ReadEndpoints(old);
+            var wanted = ReadEndpoints(next);
             if (FixedText(old) != FixedText(next) || HasOwnRoute(listed, wanted) || Read(old) is not { } seen)
             {
                 return null;

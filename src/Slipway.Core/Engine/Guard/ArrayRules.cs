@@ -33,7 +33,8 @@ internal static partial class ArrayRules
     public static string DescribeRemoval(string address, NodeObservation seen, IReadOnlyList<DiskObservation> disks)
     {
         const string Rescue = "use wipefs in the hoster's rescue system";
-        var (arrays, isBlank) = (DiskArrays.FindOn(disks, seen.Disks), seen.Mode == NodeMode.Maintenance);
+        var arrays = DiskArrays.FindOn(disks, seen.Disks);
+        var isBlank = seen.Mode == NodeMode.Maintenance;
 
         // 'wipe disk --insecure' came with Talos 1.11, 'wipe md' and 'wipe vg' with 1.14. Other device-mapper volumes have no command.
         var hasCommands =

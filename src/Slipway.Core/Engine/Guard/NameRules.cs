@@ -31,7 +31,8 @@ internal static class NameRules
         }
 
         var registered = observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
-        var (uuid, addresses) = (FindUuid(registered?.SystemUuid), registered?.InternalAddresses ?? []);
+        var uuid = FindUuid(registered?.SystemUuid);
+        var addresses = registered?.InternalAddresses ?? [];
         // A machine at a lease does not show that the node's address is free. One that is not confirmed gets nothing anyway.
         var at = seen is { Mode: NodeMode.Maintenance, Lease: { } lease } ? lease : node.Address;
         var hasSameUuid = HasSameUuid(registered, node, seen);

@@ -211,7 +211,8 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
     private static NodeCondition ForBlank(ClusterSpec spec, NodeSpec node, ObservedState observed, NodeFixes fixes)
     {
-        var (cluster, local) = (observed.Cluster, observed.Local);
+        var cluster = observed.Cluster;
+        var local = observed.Local;
         var isConfirmed = BlankMachineCheck.Find(spec, [node], observed).Count == 0;
         var hadCluster = HadCluster(observed);
         var hasTakenQuorum = hadCluster && node.Role == NodeRole.ControlPlane && cluster.Etcd is not { Count: > 0 };
@@ -242,7 +243,8 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
     private static NodeCondition ForSilent(NodeSpec node, NodeObservation seen, ObservedState observed, NodeFixes fixes)
     {
-        var (registered, isLate) = (observed.Cluster.NodeFor(node), seen.Failure?.IsLate == true);
+        var registered = observed.Cluster.NodeFor(node);
+        var isLate = seen.Failure?.IsLate == true;
         // A machine that is only slow may be NotReady too, but its kubelet still reports.
         var isLost = registered is { IsLost: true } && (!isLate || registered.IsKubeletSilent);
         var mayBoot = observed.Local.IsDayZero || observed.Local.InProgress.Contains(node.Name);

@@ -58,7 +58,8 @@ internal static class SkippedNodes
         bool isPreview = false
     )
     {
-        var (names, verb) = (Names(skipped), skipped.Count == 1 ? "was" : "were");
+        var names = Names(skipped);
+        var verb = skipped.Count == 1 ? "was" : "were";
         var isFirstRun = NodeCondition
             .DecideAll(desired.Spec, desired.ActiveControlPlanes, observed)
             .All(one => one.State == NodeState.New);

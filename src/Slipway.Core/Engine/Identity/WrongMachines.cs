@@ -18,7 +18,8 @@ public static class WrongMachines
         var nodes = observed.Nodes.ToDictionary();
         foreach (var condition in NodeCondition.DecideAll(desired, observed).Where(condition => condition.IsMissing))
         {
-            var (name, machine) = (condition.Node.Name, observed.Nodes[condition.Node.Name].Machine);
+            var name = condition.Node.Name;
+            var machine = observed.Nodes[condition.Node.Name].Machine;
             var isWiped = condition.State == NodeState.Wiped;
             if (isWiped || (condition.State != NodeState.New && machine.Mode != NodeMode.Unreachable))
             {

@@ -75,7 +75,11 @@ public static class JournalReader
     {
         var path = Path.Combine(runFolder, FileJournal.FileName);
         var open = new Dictionary<int, JournalLine>();
-        var (damaged, effects, finished, succeeded, isUp) = (0, 0, false, false, false);
+        var damaged = 0;
+        var effects = 0;
+        var finished = false;
+        var succeeded = false;
+        var isUp = false;
         (DateTimeOffset First, DateTimeOffset Last)? times = null;
         foreach (var text in File.Exists(path) ? File.ReadLines(path) : [])
         {

@@ -26,7 +26,8 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     /// <exception cref="SlipwayException">The run ended before its end; the journal says where, and another run goes on.</exception>
     public async Task<RunReport> RunAsync(CancellationToken cancellationToken)
     {
-        var (started, clock) = (run.Ports.Time.GetUtcNow(), run.Clock.Now);
+        var started = run.Ports.Time.GetUtcNow();
+        var clock = run.Clock.Now;
         run.Log.Report(new RunStarted(run.Wanted.Spec.Name, run.Wanted.ActiveNodes.Count, run.Journal.Folder) { Time = started });
         try
         {
@@ -109,7 +110,8 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
 
     private async Task PhaseAsync(PhaseDefinition phase, int number, CancellationToken cancellationToken)
     {
-        var (started, before) = (run.Clock.Now, run.Effects.Done.Count);
+        var started = run.Clock.Now;
+        var before = run.Effects.Done.Count;
         run.Log.Report(
             new PhaseStarted(phase.Id, phase.Title, number, phases.All.Count)
             {

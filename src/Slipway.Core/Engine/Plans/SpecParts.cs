@@ -16,7 +16,8 @@ internal static class SpecParts
     public static IReadOnlyDictionary<string, string> Hash(DesiredState desired)
     {
         var parts = desired.Spec.Nodes.ToDictionary(node => node.Name, node => SpecChecksum.ForNode(desired, node));
-        (parts[Cilium], parts[Policies]) = (SpecChecksum.ForCilium(desired), SpecChecksum.ForPolicies(desired));
+        parts[Cilium] = SpecChecksum.ForCilium(desired);
+        parts[Policies] = SpecChecksum.ForPolicies(desired);
         if (desired.Spec.Validators.Count > 0)
         {
             parts[Validators] = SpecChecksum.Hash(desired.Spec.Validators.SelectMany(validator => validator.Describe()));

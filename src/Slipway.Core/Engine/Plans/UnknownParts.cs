@@ -32,7 +32,8 @@ public static class UnknownParts
             return new ClusterGaps { Etcd = refused, Kubernetes = refused };
         }
 
-        var (seen, gaps) = (observed.Cluster, observed.Cluster.Gaps);
+        var seen = observed.Cluster;
+        var gaps = observed.Cluster.Gaps;
         return gaps with
         {
             Etcd = seen.Etcd is { Count: > 0 } ? null : gaps.Etcd ?? "no control plane lists its members",

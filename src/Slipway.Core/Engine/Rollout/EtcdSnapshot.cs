@@ -48,7 +48,10 @@ internal sealed partial class SnapshotMarks
         foreach (Match found in Renewal().Matches(text))
         {
             var seconds = found.Groups[1].Value.Select((digit, index) => (digit & 0x7FL) << (7 * index)).Sum();
-            Newest = Newest?.ToUnixTimeSeconds() >= seconds ? Newest : DateTimeOffset.FromUnixTimeSeconds(seconds);
+            if (Newest is null || Newest.Value.ToUnixTimeSeconds() < seconds)
+            {
+                Newest = DateTimeOffset.FromUnixTimeSeconds(seconds);
+            }
         }
     }
 

@@ -47,7 +47,8 @@ internal static class QuorumRule
 
     private static string? Find(List<Member> others, int voters, bool isDead)
     {
-        var (well, needed) = (others.Count(other => other.Problem is null), (voters / 2) + 1);
+        var well = others.Count(other => other.Problem is null);
+        var needed = (voters / 2) + 1;
         return well < needed ? Join(others) ?? $"etcd has {voters} members and needs {needed} of them"
             : isDead ? null
             : Join(others.Where(other => other.IsKnown));

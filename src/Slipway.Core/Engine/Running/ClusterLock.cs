@@ -71,7 +71,8 @@ internal sealed class ClusterLock(
 
         try
         {
-            (_held, _missed) = (await AcquireLeaseAsync(cancellationToken), null);
+            _held = await AcquireLeaseAsync(cancellationToken);
+            _missed = null;
             return true;
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Unsafe)

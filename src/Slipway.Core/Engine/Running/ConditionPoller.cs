@@ -27,7 +27,11 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
             if (!done.IsCompletedSuccessfully && !stop.IsCancellationRequested)
             {
                 var error = done.Exception?.InnerException ?? new OperationCanceledException(cancellationToken);
-                failure = failure is null || (NamesNode(error) && !NamesNode(failure)) ? error : failure;
+                if (failure is null || (NamesNode(error) && !NamesNode(failure)))
+                {
+                    failure = error;
+                }
+
                 // A failure stops the others: an operator waits for nothing. When time is up they end by themselves, and one of them
                 // may know the node.
                 if (started.IsWithin(timeout))

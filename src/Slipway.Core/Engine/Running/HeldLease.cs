@@ -22,7 +22,11 @@ internal sealed class HeldLease : IAsyncDisposable
 
     private HeldLease(ILeases lease, string me, TimeSpan duration, TimeProvider time, Validity validity)
     {
-        (_lease, _me, _duration, _time, _validity) = (lease, me, duration, time, validity);
+        _lease = lease;
+        _me = me;
+        _duration = duration;
+        _time = time;
+        _validity = validity;
         _renewal = RenewAsync();
     }
 
@@ -120,7 +124,8 @@ internal sealed class HeldLease : IAsyncDisposable
         try
         {
             var wasOfFormerData = IsOfFormerData;
-            var (validity, seen) = (new Validity(_time, _duration), await _lease.LeaseAsync(cancellationToken));
+            var validity = new Validity(_time, _duration);
+            var seen = await _lease.LeaseAsync(cancellationToken);
             if (wasOfFormerData && !IsOfFormerData)
             {
                 // This answer may still tell the holder of the former data, whom another renewal has replaced.
@@ -133,7 +138,8 @@ internal sealed class HeldLease : IAsyncDisposable
             }
             else if (await _lease.TryHoldAsync(seen, _me, _duration, cancellationToken))
             {
-                (_validity, IsOfFormerData) = (validity, false);
+                _validity = validity;
+                IsOfFormerData = false;
             }
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)

@@ -26,8 +26,10 @@ internal sealed class IdentityLock(Func<string, ILeases> leases, Func<string> me
     /// <exception cref="SlipwayException">Unsafe: the other switch did not end.</exception>
     public async Task<IAsyncDisposable> AcquireAsync(string validator, CancellationToken cancellationToken)
     {
-        var (lease, started) = (leases(LeaseName(validator)), new Moment(time));
-        var (last, unrenewed) = ((SharedLease?)null, new Streak(Duration));
+        var lease = leases(LeaseName(validator));
+        var started = new Moment(time);
+        SharedLease? last = null;
+        var unrenewed = new Streak(Duration);
         while (true)
         {
             var (seen, asked) = await time.AskAsync(() => lease.LeaseAsync(cancellationToken));

@@ -105,7 +105,8 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     /// <param name="patience">How long a stream that ends is opened again.</param>
     private async Task FollowAsync(NodeSpec node, TimeSpan patience, TaskCompletionSource opened, CancellationToken cancellationToken)
     {
-        var (started, backoff) = (clock.Now, clock.StartBackoff());
+        var started = clock.Now;
+        var backoff = clock.StartBackoff();
         do
         {
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -117,7 +118,8 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
                 {
                     if (isFirst)
                     {
-                        (isFirst, kernelLog) = (false, UntilEndAsync(() => ReadKernelLogAsync(node, ended.Token)));
+                        isFirst = false;
+                        kernelLog = UntilEndAsync(() => ReadKernelLogAsync(node, ended.Token));
                         opened.TrySetResult();
                     }
 

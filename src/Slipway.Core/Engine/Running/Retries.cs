@@ -20,7 +20,12 @@ internal sealed class Backoff
     public Backoff(TimeProvider time, RunOptions options)
         : this(time, first: TimeSpan.FromMilliseconds(100), options.PollInterval) { }
 
-    private Backoff(TimeProvider time, TimeSpan first, TimeSpan interval) => (_time, _next, _interval) = (time, first, interval);
+    private Backoff(TimeProvider time, TimeSpan first, TimeSpan interval)
+    {
+        _time = time;
+        _next = first;
+        _interval = interval;
+    }
 
     /// <summary>
     /// Creates the pauses for a look at the whole cluster. They grow to ten intervals, which by default gives 22 looks in five minutes.

@@ -87,7 +87,9 @@ public sealed class RunContext
     internal RunContext WithFacts(DesiredState desired)
     {
         var copy = For(desired);
-        (copy.Facts.Cluster, copy.Facts.Local, copy.Facts.UpgradeMarks) = (Facts.Cluster, Facts.Local, Facts.UpgradeMarks);
+        copy.Facts.Cluster = Facts.Cluster;
+        copy.Facts.Local = Facts.Local;
+        copy.Facts.UpgradeMarks = Facts.UpgradeMarks;
         foreach (var (name, seen) in Facts.Nodes)
         {
             copy.Facts.Nodes[name] = seen;

@@ -44,7 +44,9 @@ internal sealed class SealedFiles(SecretsBundle secrets)
         }
 
         var plain = packed.ToArray();
-        var (nonce, tag, cipher) = (RandomNumberGenerator.GetBytes(NonceBytes), new byte[TagBytes], new byte[plain.Length]);
+        var nonce = RandomNumberGenerator.GetBytes(NonceBytes);
+        var tag = new byte[TagBytes];
+        var cipher = new byte[plain.Length];
         using var aes = new AesGcm(_key, TagBytes);
         aes.Encrypt(nonce, plain, cipher, tag, Encoding.UTF8.GetBytes(name));
         return [.. nonce, .. tag, .. cipher];

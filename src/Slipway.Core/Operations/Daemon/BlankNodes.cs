@@ -22,7 +22,9 @@ internal sealed class BlankNodes
 
     public BlankNodes(IReadOnlyList<Reinstall> found, DaemonRecord record, ClusterSpec spec, DateTimeOffset now)
     {
-        (_record, _now, _names) = (record, now, [.. found.Select(reinstall => reinstall.Node)]);
+        _record = record;
+        _now = now;
+        _names = [.. found.Select(reinstall => reinstall.Node)];
         _held.AddRange(found.OfType<Reinstall.Refused>().Select(one => new HeldRepair(one.Node, Summary, HeldKind.Operator, one.Reason)));
         foreach (var unseen in found.OfType<Reinstall.Unseen>())
         {

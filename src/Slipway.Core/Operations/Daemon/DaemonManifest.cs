@@ -179,7 +179,8 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
 
     private static JsonObject WithReaderAccounts(JsonObject pod)
     {
-        (pod["serviceAccountName"], pod["automountServiceAccountToken"]) = (Name, true);
+        pod["serviceAccountName"] = Name;
+        pod["automountServiceAccountToken"] = true;
         var container = pod["containers"]![0]!;
         container["args"]!.AsArray().Add((JsonNode)$"--service-accounts={ReaderAccounts.Folder}");
         container["volumeMounts"]!

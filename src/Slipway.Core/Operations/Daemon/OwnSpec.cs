@@ -16,7 +16,8 @@ internal sealed class OwnSpec(string checksum, bool isEdited)
     {
         if (record.Spec == checksum)
         {
-            (_known, _isEdited) = (record, false);
+            _known = record;
+            _isEdited = false;
             return record;
         }
 

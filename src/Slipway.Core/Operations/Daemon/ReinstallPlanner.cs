@@ -79,7 +79,8 @@ internal static class ReinstallPlanner
 
     private static string? FindRefusal(DesiredState desired, NodeSpec node, KubernetesNode? registered, ObservedState observed)
     {
-        var (byHand, cluster) = ($"'slipway reprovision {node.Name}'", observed.Cluster);
+        var byHand = $"'slipway reprovision {node.Name}'";
+        var cluster = observed.Cluster;
         if (cluster.Nodes is null || cluster.Etcd is not { Count: > 0 } members)
         {
             return "Kubernetes or etcd does not answer, so it is unknown what this node was";

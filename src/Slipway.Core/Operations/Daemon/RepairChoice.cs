@@ -40,7 +40,11 @@ internal sealed class RepairChoice
         DaemonProcess process
     )
     {
-        (_spec, _observed, _record, _now, _allowed) = (spec, observed, record, now, [.. pending.Actions]);
+        _spec = spec;
+        _observed = observed;
+        _record = record;
+        _now = now;
+        _allowed = [.. pending.Actions];
         _rules = new RepairRules(spec, observed, record);
         _deferral = DeferralRule.Find(spec, observed, pending.Actions);
 
@@ -64,7 +68,8 @@ internal sealed class RepairChoice
             HoldRestOfSpec();
         }
 
-        (NeedsHandOver, AppliesSpec) = (isLeftToOthers && !Disturbs, _allowed.Exists(_rules.IsChange));
+        NeedsHandOver = isLeftToOthers && !Disturbs;
+        AppliesSpec = _allowed.Exists(_rules.IsChange);
         GiveBackNodes();
         Desired = _held.Count == 0 && Disturbs ? spec : Narrow(process.InForce);
         Plan = new Plan(ReferenceEquals(Desired, spec) || !IsDue ? _allowed : Planner.Plan(Desired, observed).Actions, []);

@@ -10,7 +10,8 @@ internal static class YamlComments
     /// <returns>Null for a text that is no YAML, or that seems to have a comment inside a value, as a patch in a block has.</returns>
     public static string? TryRemove(string yaml)
     {
-        var (plain, next) = (new StringBuilder(), 0);
+        var plain = new StringBuilder();
+        var next = 0;
         try
         {
             for (var scanner = new Scanner(new StringReader(yaml), skipComments: false); scanner.MoveNext(); )

@@ -142,7 +142,8 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             yield break;
         }
 
-        var (name, member) = (departure.Node.Name, DeparturePlanner.FindMember(departure, observed));
+        var name = departure.Node.Name;
+        var member = DeparturePlanner.FindMember(departure, observed);
         var etcd = observed.Cluster.Etcd?.Count(other => other != member) switch
         {
             null => "etcd has one member less",
@@ -178,7 +179,8 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
     /// <summary>Names every other node that has the machine or the address of the one that leaves.</summary>
     private static IEnumerable<string> MachineWarnings(Departure departure, ClusterSpec spec, ObservedState observed)
     {
-        var (node, seen) = (departure.Node, observed.Nodes.GetValueOrDefault(departure.Node.Name));
+        var node = departure.Node;
+        var seen = observed.Nodes.GetValueOrDefault(departure.Node.Name);
         if (DeparturePlanner.HasLostAddress(departure, observed))
         {
             yield return $"the machine at {node.Address} is {seen!.Hostname}, not {node.Name}: it is left as it is";
@@ -207,10 +209,13 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
     /// <summary>The cluster once the nodes have left it, with those that return as blank machines.</summary>
     private static ObservedState Predict(IReadOnlyList<Departure> departures, ObservedState observed)
     {
-        var (nodes, cluster, wiped) = (observed.Nodes.ToDictionary(), observed.Cluster, observed.Local.Wiped.ToHashSet());
+        var nodes = observed.Nodes.ToDictionary();
+        var cluster = observed.Cluster;
+        var wiped = observed.Local.Wiped.ToHashSet();
         foreach (var departure in departures)
         {
-            var (member, node) = (DeparturePlanner.FindMember(departure, observed), DeparturePlanner.FindNode(departure, observed));
+            var member = DeparturePlanner.FindMember(departure, observed);
+            var node = DeparturePlanner.FindNode(departure, observed);
             cluster = cluster with
             {
                 Etcd = cluster.Etcd?.Where(other => other != member).ToList(),

@@ -17,7 +17,8 @@ internal static class FinalFirewalls
         var ofFiles = new List<Diagnostic>();
         var requests = new DesiredStateBuilder(spec, folder).Requests(folder.ReadBaseConfigs(spec, ofFiles), ofFiles);
         var lacksFile = ofFiles.Exists(finding => finding.Severity == Severity.Error);
-        var (networks, values) = (new FinalNetworks(), CiliumValues.For(spec));
+        var networks = new FinalNetworks();
+        var values = CiliumValues.For(spec);
         return new FirewallSimulation(
             spec,
             requests.ToDictionary(

@@ -77,7 +77,8 @@ internal static class BootRollback
     {
         if (EtcdVersions.FindMinor(seen.Config, former) is { } minor && EtcdVersions.HasMovedPast(minor, members))
         {
-            var (older, newer) = ($"3.{minor}", $"3.{EtcdVersions.FindMinor(seen.Config, seen.Talos!)}");
+            var older = $"3.{minor}";
+            var newer = $"3.{EtcdVersions.FindMinor(seen.Config, seen.Talos!)}";
             throw Refuse(
                 node,
                 $"Talos {former} has etcd {older}, which does not start on the data of etcd {newer}",
@@ -124,7 +125,8 @@ internal static class BootRollback
     /// <exception cref="SlipwayException">Rejected: it has booted another system than the plan named, or the same one again.</exception>
     public static bool Verify(NodeSpec node, OtherBootEntry other, NodeObservation before, NodeObservation seen)
     {
-        var (left, booted) = (BootedSystem.From(before), BootedSystem.From(seen));
+        var left = BootedSystem.From(before);
+        var booted = BootedSystem.From(seen);
         var isSame = !other.IsRunning && booted.LooksLike(left);
 
         // Up to Talos 1.11 the entries of one version have one name.

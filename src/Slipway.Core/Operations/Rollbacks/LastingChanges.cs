@@ -94,7 +94,8 @@ internal static class LastingChanges
             return null;
         }
 
-        var (command, isOtherVersion) = ($"'slipway rollback --boot {name}'", seen.Talos is { } runs && runs != version);
+        var command = $"'slipway rollback --boot {name}'";
+        var isOtherVersion = seen.Talos is { } runs && runs != version;
         var kept = isOtherVersion
             ? $"{name} keeps Talos {seen.Talos}"
             : $"{name} keeps its new boot image, with its kernel arguments and extensions";

@@ -133,9 +133,11 @@ internal static class RollbackTarget
             return live;
         }
 
-        config = IsDowngrade(config, live, node.Talos!)
-            ? new Sensitive(KubernetesImages.Replace(config.Reveal(), KubernetesImages.Compare(config.Reveal(), live.Reveal())))
-            : config;
+        if (IsDowngrade(config, live, node.Talos!))
+        {
+            config = new Sensitive(KubernetesImages.Replace(config.Reveal(), KubernetesImages.Compare(config.Reveal(), live.Reveal())));
+        }
+
         return FirewallPlanner.Open(config, live, nodes) ?? config;
     }
 

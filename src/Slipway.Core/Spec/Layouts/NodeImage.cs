@@ -79,7 +79,8 @@ public sealed partial record NodeImage
 
     public static NodeImage Select(ClusterSpec spec, NodeSpec node)
     {
-        var (layout, talos) = (NodeLayout.Create(node), spec.TalosOf(node));
+        var layout = NodeLayout.Create(node);
+        var talos = spec.TalosOf(node);
         var extensions = spec.Extensions.Union(node.Layout?.Extensions ?? []).Union(node.Extensions).Order(StringComparer.Ordinal).ToList();
         var image = new NodeImage
         {

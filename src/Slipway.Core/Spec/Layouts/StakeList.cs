@@ -103,10 +103,7 @@ public static class StakeList
 
         void Add(JsonProperty entry)
         {
-            if (
-                !IpText.TryParse(entry.Name, out var address)
-                || !IsSource(address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address)
-            )
+            if (ParseAddress(entry.Name) is not { } address || !IsSource(address))
             {
                 wrong.Add(At(entry, $"{Excerpt.Quote(entry.Name)} is not a node address"));
             }
@@ -129,6 +126,16 @@ public static class StakeList
             '}' => ": a comma or a key has no value after it",
             _ => "",
         };
+
+    private static IPAddress? ParseAddress(string text)
+    {
+        if (!IpText.TryParse(text, out var address))
+        {
+            return null;
+        }
+
+        return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+    }
 
     /// <summary>As the agent sees it (Addresses.IsSource): it refuses a list with an address that no packet can come from.</summary>
     private static bool IsSource(IPAddress address)

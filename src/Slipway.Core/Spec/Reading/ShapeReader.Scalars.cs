@@ -126,7 +126,11 @@ internal sealed partial class ShapeReader
     private static string HintForList(string text, TextFormat format)
     {
         var items = text.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
-        items = format.IsValid(text) ? [text] : items;
+        if (format.IsValid(text))
+        {
+            items = [text];
+        }
+
         return items.Length > 0 && items.All(format.IsValid) && Excerpt.Quote(text, 200) == $"'{text}'"
             ? $"write [{string.Join(", ", items.Select(YamlScalars.Write))}]"
             : $"write a list, such as [{YamlScalars.Write(format.Example)}]";

@@ -42,7 +42,8 @@ internal sealed class SpecValue(string path, ValueShape shape, YamlNode node)
     /// <exception cref="InvalidOperationException">cluster.yaml has no such key: a mistake in our own code.</exception>
     public SpecValue? Find(params ReadOnlySpan<string> keys)
     {
-        var (value, at) = (this, shape);
+        var value = this;
+        var at = shape;
         foreach (var key in keys)
         {
             at = (at as MappingShape)?.Find(key)?.Shape

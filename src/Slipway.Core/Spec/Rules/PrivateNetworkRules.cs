@@ -66,7 +66,8 @@ internal static class PrivateNetworkRules
         }
 
         var fallback = root.IntegerOf("network", "mtu") ?? new NetworkSpec().Mtu;
-        var (mtu, parentMtu) = (link.IntegerOf("mtu") ?? fallback, main.IntegerOf("mtu") ?? fallback);
+        var mtu = link.IntegerOf("mtu") ?? fallback;
+        var parentMtu = main.IntegerOf("mtu") ?? fallback;
         if ((link.Find("bond") ?? link.Find("addresses") ?? (link.IsWhole && link.Find("vlan") is null ? name : null)) is { } clash)
         {
             findings.Error(

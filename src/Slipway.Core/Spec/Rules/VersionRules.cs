@@ -11,7 +11,8 @@ internal static class VersionRules
     /// <summary>No Talos is older than Slipway speaks to, Kubernetes is one that all of them support, and none is known to fail.</summary>
     public static void CheckVersions(SpecValue root, SpecFindings findings)
     {
-        var (table, kubernetes) = (VersionTable.Known, root.Find("kubernetes", "version"));
+        var table = VersionTable.Known;
+        var kubernetes = root.Find("kubernetes", "version");
         var cilium = root.Find("cilium", "version");
         var isKnown = kubernetes is not null && !WarnIfNewer(root, kubernetes, table.Kubernetes, findings);
         var told = new HashSet<(SpecValue, KnownFailure)>();
@@ -47,7 +48,8 @@ internal static class VersionRules
             return false;
         }
 
-        var (message, expected) = ($"{product.Name} {used.Version} is newer than this Slipway knows", $"a release of {product.Range}");
+        var message = $"{product.Name} {used.Version} is newer than this Slipway knows";
+        var expected = $"a release of {product.Range}";
         if (used.FindObstacle(root.BooleanOf(UsedVersion.AllowKey) == true) is { } hint)
         {
             findings.Warning(value, $"{message}, so 'slipway up' refuses this spec", expected, hint);
@@ -129,7 +131,8 @@ internal static class VersionRules
         var image = root.Find("talos", "installer");
         foreach (var node in root.ItemsOf("nodes"))
         {
-            var (version, own) = (node.Find("talos", "version"), node.Find("talos", "installer"));
+            var version = node.Find("talos", "version");
+            var own = node.Find("talos", "installer");
             if (own is not null && Mismatch(own, version ?? root.Find("talos", "version")) is { } mismatch)
             {
                 findings.Error(

@@ -57,7 +57,8 @@ internal static partial class PlainSecrets
             return null;
         }
 
-        var (paths, values) = (Find(text), ListValues(text).ToList());
+        var paths = Find(text);
+        var values = ListValues(text).ToList();
         if (Comment().Matches(text).Any(comment => IsSecretText(comment.Value)))
         {
             paths.Add("a secret in a comment");

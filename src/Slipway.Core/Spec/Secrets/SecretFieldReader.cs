@@ -24,7 +24,8 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
         var clusterSecret = Bytes32(find("cluster.secret"));
         var bootstrapToken = Token(find("secrets.bootstraptoken"));
         // Either will do: the second is the form of clusters from before Talos 1.2.
-        var (current, old) = (find("secrets.secretboxencryptionsecret"), find("secrets.aescbcencryptionsecret"));
+        var current = find("secrets.secretboxencryptionsecret");
+        var old = find("secrets.aescbcencryptionsecret");
         var secretbox = current.Node is null && old.Node is not null ? null : Bytes32(current);
         var aescbc = old.Node is null ? null : Bytes32(old);
         var trustdToken = Token(find("trustdinfo.token"));
@@ -59,7 +60,8 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
 
     private PemPair? Pair(Func<string, SecretField> find, string path)
     {
-        var (certificate, key) = (Pem(find($"{path}.crt"), "CERTIFICATE"), Key(find($"{path}.key")));
+        var certificate = Pem(find($"{path}.crt"), "CERTIFICATE");
+        var key = Key(find($"{path}.key"));
         return certificate is null || key is null ? null : new PemPair(certificate, key);
     }
 

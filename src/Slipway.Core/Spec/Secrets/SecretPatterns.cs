@@ -35,7 +35,10 @@ public static partial class SecretPatterns
     /// <summary>In keys nearly every other character is of another kind than the one before. In words, paths and names few are.</summary>
     private static bool IsRandom(ReadOnlySpan<char> text)
     {
-        var (kinds, changes, last, isHex) = (0, 0, 0, true);
+        var kinds = 0;
+        var changes = 0;
+        var last = 0;
+        var isHex = true;
         foreach (var letter in text.TrimEnd('='))
         {
             isHex &= char.IsAsciiHexDigit(letter);
@@ -46,7 +49,8 @@ public static partial class SecretPatterns
                     : char.IsAsciiLetterUpper(letter) ? 2
                     : 4;
                 changes += kind != last ? 1 : 0;
-                (kinds, last) = (kinds | kind, kind);
+                kinds = kinds | kind;
+                last = kind;
             }
         }
 

@@ -126,10 +126,14 @@ internal sealed partial class ExpressionTyper
                 RequireType(right, left, name);
             }
 
-            left =
-                level <= 2 ? CelType.Bool
-                : left == CelType.Any ? right
-                : left;
+            if (level <= 2)
+            {
+                left = CelType.Bool;
+            }
+            else if (left == CelType.Any)
+            {
+                left = right;
+            }
         }
 
         return left;

@@ -64,7 +64,8 @@ internal static class AddressRules
     public static void Dhcp(ConfigValue dhcp)
     {
         dhcp.Require("name");
-        var (identifier, duid) = (dhcp["clientIdentifier"], dhcp["duidRaw"]);
+        var identifier = dhcp["clientIdentifier"];
+        var duid = dhcp["duidRaw"];
         if (duid.Text.Length > 0 && !identifier.Is("duid"))
         {
             duid.Error("duidRaw is used only with clientIdentifier: duid", hint: "set clientIdentifier, or take duidRaw away");

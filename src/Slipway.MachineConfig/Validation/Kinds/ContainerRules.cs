@@ -112,7 +112,8 @@ internal static class ContainerRules
             security["profile"].Error($"there is no profile {security["profile"].Text}", "restricted or privileged");
         }
 
-        var (added, dropped) = (security["capabilities"]["add"].Items, security["capabilities"]["drop"].Items);
+        var added = security["capabilities"]["add"].Items;
+        var dropped = security["capabilities"]["drop"].Items;
         foreach (var capability in added.Concat(dropped.Where(capability => capability.Text != "ALL")))
         {
             if (!s_capability.IsValid(capability.Text) || capability.Text == "ALL")

@@ -16,7 +16,8 @@ internal static class KubernetesNetworkRules
 
     public static void Check(ConfigValue network)
     {
-        var (ipv4, ipv6) = (NodeMask(network["nodeCIDRMaskSizeIPv4"], 24, 32), NodeMask(network["nodeCIDRMaskSizeIPv6"], 64, 128));
+        var ipv4 = NodeMask(network["nodeCIDRMaskSizeIPv4"], 24, 32);
+        var ipv6 = NodeMask(network["nodeCIDRMaskSizeIPv6"], 64, 128);
         Ranges(network, "podSubnets", (value, range) =>
         {
             var mask = range.IsIpv6 ? ipv6 : ipv4;

@@ -15,7 +15,8 @@ internal static class NetworkRules
 
     public static void Hostname(ConfigValue document)
     {
-        var (auto, hostname) = (document["auto"], document["hostname"]);
+        var auto = document["auto"];
+        var hostname = document["hostname"];
         if (!auto.IsSet && hostname.IsEmpty)
         {
             document.Error("neither auto nor hostname is set", "one of them");

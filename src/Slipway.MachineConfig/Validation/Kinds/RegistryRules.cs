@@ -39,7 +39,8 @@ internal static class RegistryRules
         foreach (var rule in document["rules"].Items)
         {
             rule.Require("image");
-            var (keyless, publicKey) = (rule["keyless"], rule["publicKey"]);
+            var keyless = rule["keyless"];
+            var publicKey = rule["publicKey"];
             var decisions = new[] { rule["skip"].IsTrue, rule["deny"].IsTrue, keyless.IsSet, publicKey.IsSet }.Count(isSet => isSet);
             if (decisions != 1)
             {

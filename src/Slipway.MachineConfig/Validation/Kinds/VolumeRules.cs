@@ -94,7 +94,8 @@ internal static class VolumeRules
         }
 
         CelExpressions.Check(provisioning["diskSelector"]["match"], ExpressionScope.Disk);
-        var (least, most) = (provisioning["minSize"], provisioning["maxSize"]);
+        var least = provisioning["minSize"];
+        var most = provisioning["maxSize"];
         if (!hasSize)
         {
             foreach (var field in new[] { least, most, provisioning["grow"] }.Where(field => !field.IsEmpty))

@@ -77,7 +77,8 @@ internal static class ClusterRules
 
     private static void Discovery(ConfigValue cluster)
     {
-        var (discovery, service) = (cluster["discovery"], cluster["discovery"]["registries"]["service"]);
+        var discovery = cluster["discovery"];
+        var service = cluster["discovery"]["registries"]["service"];
         if (!discovery["enabled"].IsTrue || service["disabled"].IsTrue)
         {
             return;

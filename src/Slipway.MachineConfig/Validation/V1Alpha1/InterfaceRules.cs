@@ -69,7 +69,9 @@ internal static class InterfaceRules
         var owners = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var device in devices)
         {
-            var (bond, bridge, name) = (device["bond"], device["bridge"], device["interface"].Text);
+            var bond = device["bond"];
+            var bridge = device["bridge"];
+            var name = device["interface"].Text;
             if (bond.IsSet && bridge.IsSet)
             {
                 bridge.Error("a link cannot be a bond and a bridge", "one of them");
@@ -111,7 +113,9 @@ internal static class InterfaceRules
 
     private static void Addresses(ConfigValue link, Dictionary<string, string> owners)
     {
-        var (addresses, cidr, vip) = (link["addresses"], link["cidr"], link["vip"]);
+        var addresses = link["addresses"];
+        var cidr = link["cidr"];
+        var vip = link["vip"];
         if (!addresses.HasNothing && !cidr.IsEmpty)
         {
             cidr.Error("cidr and addresses cannot be set at the same time", "addresses alone");

@@ -14,7 +14,8 @@ internal static class V1Alpha1Rules
         }
 
         var config = ConfigValue.ForDocument(context, document);
-        var (machine, cluster) = (config["machine"], config["cluster"]);
+        var machine = config["machine"];
+        var cluster = config["cluster"];
         if (!machine.IsSet || !cluster.IsSet)
         {
             config.Error($"{(machine.IsSet ? "cluster" : "machine")} is missing", "machine and cluster");
@@ -41,7 +42,8 @@ internal static class V1Alpha1Rules
     /// <summary>A machine's role, and the certificates that go with it.</summary>
     private static void CheckIdentity(ConfigValue machine, ValidationContext context)
     {
-        var (type, ca) = (machine["type"], machine["ca"]);
+        var type = machine["type"];
+        var ca = machine["ca"];
         if (!s_types.Contains(type.Text))
         {
             type.Error($"there is no machine type {type.Text}", "controlplane or worker");

@@ -86,7 +86,11 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     {
         if (_running.TryGetValue(node, out var client))
         {
-            client.StandsAt = client.Has(ClientFaults.LacksOwnBlock) ? client.StandsAt : _slot - SlotsBehind(node);
+            if (!client.Has(ClientFaults.LacksOwnBlock))
+            {
+                client.StandsAt = _slot - SlotsBehind(node);
+            }
+
             client.Faults |= faults;
         }
     }
@@ -114,8 +118,16 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     /// <param name="secretKey">The public key in its Secret; null for the one that each step expects.</param>
     public CommandResult Step(string node, IReadOnlyList<string> words, string input, string? identity, string? secretKey = null)
     {
-        identity = Has(node, ClientFaults.Frozen) ? null : identity;
-        secretKey = Has(node, ClientFaults.WrongKey) ? OtherKey : secretKey;
+        if (Has(node, ClientFaults.Frozen))
+        {
+            identity = null;
+        }
+
+        if (Has(node, ClientFaults.WrongKey))
+        {
+            secretKey = OtherKey;
+        }
+
         var unstakedKey = IsHolder(node) ? OtherKey : identity;
         return (words[0], _running.GetValueOrDefault(node)) switch
         {
@@ -131,14 +143,21 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     private static bool Kill(Client client, string record)
     {
         var canWrite = !client.Has(ClientFaults.DiskFull | ClientFaults.Locked);
-        (client.IsStaked, client.LateCall, client.Ledger.Record) = (false, null, canWrite ? record : client.Ledger.Record);
+        client.IsStaked = false;
+        client.LateCall = null;
+        if (canWrite)
+        {
+            client.Ledger.Record = record;
+        }
+
         return canWrite;
     }
 
     /// <summary>Each part returns null to go on, or the result that ends the step.</summary>
     private CommandResult? Change(Client client, IReadOnlyList<string> words, string input, string? identity, string? secretKey)
     {
-        var (ledger, staked) = (client.Ledger, words[4]);
+        var ledger = client.Ledger;
+        var staked = words[4];
         var file = $"vote_history-{staked}.bin";
         return words[0] switch
         {
@@ -199,7 +218,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
         CommandResult? Shelve()
         {
-            (ledger.Released, ledger.History) = (ledger.History ?? ledger.Released, null);
+            ledger.Released = ledger.History ?? ledger.Released;
+            ledger.History = null;
             return null;
         }
 
@@ -242,7 +262,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         }
         else
         {
-            (client.IsStaked, client.Faults) = (false, client.Faults & ~ClientFaults.LacksOwnBlock);
+            client.IsStaked = false;
+            client.Faults = client.Faults & ~ClientFaults.LacksOwnBlock;
         }
 
         return null;
@@ -250,7 +271,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
     private void CheckLeaderSlots(Client taker)
     {
-        var (node, lastHeld) = (taker.Container.Node, FindLastVote(taker.Container.VoteAccount) - VotesAhead);
+        var node = taker.Container.Node;
+        var lastHeld = FindLastVote(taker.Container.VoteAccount) - VotesAhead;
         if (LeadsBetween(_slot, _slot + PanicSlots))
         {
             harm($"{node} panics: it takes the identity at a leader slot");
@@ -290,7 +312,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
     private void Take(Client client)
     {
-        var (node, account) = (client.Container.Node, client.Container.VoteAccount);
+        var node = client.Container.Node;
+        var account = client.Container.VoteAccount;
         if (_running.Values.FirstOrDefault(other => other.IsStaked && other.Container.VoteAccount == account) is { } other)
         {
             harm($"an identity has two holders: {other.Container.Node} and {node}");

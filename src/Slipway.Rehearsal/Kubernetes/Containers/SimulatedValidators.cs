@@ -106,7 +106,10 @@ internal sealed class SimulatedValidators(
         lock (_chain)
         {
             _haltedAt ??= isHalted ? time.GetUtcNow() : null;
-            _haltedAt = hasResumed ? null : _haltedAt;
+            if (hasResumed)
+            {
+                _haltedAt = null;
+            }
         }
     }
 
@@ -154,14 +157,16 @@ internal sealed class SimulatedValidators(
 
     private double SecondsSinceRestart(string node)
     {
-        var (boot, now) = (boots?.Invoke(node) ?? 0, time.GetUtcNow());
+        var boot = boots?.Invoke(node) ?? 0;
+        var now = time.GetUtcNow();
         var (_, since) = _restarts.AddOrUpdate(node, (boot, null), (_, last) => last.Boot == boot ? last : (boot, now));
         return (now - since)?.TotalSeconds ?? double.PositiveInfinity;
     }
 
     private Ledger ReadLedger(string node, SimulatedKeys own)
     {
-        var (seconds, newest) = (SecondsSinceRestart(node), Newest);
+        var seconds = SecondsSinceRestart(node);
+        var newest = Newest;
         if (seconds >= Replayed && StartedDuringHalt(node))
         {
             return new(newest, 0);

@@ -36,7 +36,11 @@ internal sealed class ValidatorContainers
         SimulatedIdentities identities
     )
     {
-        (_store, _has, _boots, _cpus, _identities) = (store, has, boots, cpus, identities);
+        _store = store;
+        _has = has;
+        _boots = boots;
+        _cpus = cpus;
+        _identities = identities;
         Rpc = new(
             time,
             (fault, node) => boots(node) is not null && (has(fault, node) || (fault == Misconfiguration.ValidatorLeads && Answers(node))),
@@ -180,7 +184,8 @@ internal sealed class ValidatorContainers
                 Identity = keys.Identity,
             };
         List<VotingContainer> voting = [.. Pods.Select(Describe).OfType<VotingContainer>().DistinctBy(container => container.Node)];
-        var (isStarting, ordered) = (Rpc.IsStarting(node) || WaitsForSupermajority(node, pod), FindOrderedFaults(node));
+        var isStarting = Rpc.IsStarting(node) || WaitsForSupermajority(node, pod);
+        var ordered = FindOrderedFaults(node);
         lock (_identities)
         {
             _identities.Advance(Rpc.Newest, voting);

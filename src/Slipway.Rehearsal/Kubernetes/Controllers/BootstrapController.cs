@@ -23,7 +23,10 @@ internal sealed class BootstrapController : IController
 
     public BootstrapController(ObjectAccess objects, WorkQueue queue, KubernetesApiOptions options, ServiceAddresses addresses)
     {
-        (_objects, _queue, _options, _addresses) = (objects, queue, options, addresses);
+        _objects = objects;
+        _queue = queue;
+        _options = options;
+        _addresses = addresses;
         foreach (var name in (string[])["default", System, "kube-public", "kube-node-lease"])
         {
             Ensure(BuiltInResources.Namespaces, "", name, new JsonObject());

@@ -99,11 +99,9 @@ internal sealed class DeploymentController(ObjectAccess objects, WorkQueue queue
     private void WriteStatus(StoredObject deployment, StoredObject current, IReadOnlyList<StoredObject> sets)
     {
         var wanted = (int)(deployment.Json.Number("spec", "replicas") ?? 1);
-        var (all, updated, available) = (
-            sets.Sum(set => Status(set, "replicas")),
-            Status(current, "replicas"),
-            sets.Sum(set => Status(set, "availableReplicas"))
-        );
+        var all = sets.Sum(set => Status(set, "replicas"));
+        var updated = Status(current, "replicas");
+        var available = sets.Sum(set => Status(set, "availableReplicas"));
         var minimum =
             wanted - WorkloadPods.Share(deployment.Json.At("spec", "strategy", "rollingUpdate", "maxUnavailable"), wanted, roundUp: false);
         var isComplete = updated == wanted && all == wanted && available == wanted;

@@ -61,7 +61,8 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
     {
         if (Find(name) is { IsUp: true } state)
         {
-            (state.IsUp, state.DownSince) = (false, options.Time.GetUtcNow());
+            state.IsUp = false;
+            state.DownSince = options.Time.GetUtcNow();
             queue.Add(this, name, GracePeriod);
         }
     }
@@ -177,7 +178,8 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
         state.IsRefused = !state.Kubelet.ControlPlane && IsRestricted(node, wanted);
         if (!state.IsRefused)
         {
-            (node["metadata"], node["spec"]) = (wanted["metadata"]!.DeepClone(), wanted["spec"]!.DeepClone());
+            node["metadata"] = wanted["metadata"]!.DeepClone();
+            node["spec"] = wanted["spec"]!.DeepClone();
         }
 
         var spec = node.Ensure("spec");

@@ -128,7 +128,9 @@ internal sealed class PodController(
         else if (run.Boot != node.Boot || run.StartAt is null)
         {
             var takes = run.Boot == node.Boot ? StartTime : TimeAfterReboot(pod);
-            (run.Boot, run.IsStarted, run.StartAt) = (node.Boot, false, now + takes);
+            run.Boot = node.Boot;
+            run.IsStarted = false;
+            run.StartAt = now + takes;
             objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Waiting(status, pod, now));
             queue.Add(this, ObjectKey.Create(pod), takes);
         }

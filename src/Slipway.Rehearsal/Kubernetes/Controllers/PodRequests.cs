@@ -22,7 +22,8 @@ internal static class PodRequests
     /// <summary>Init containers run one at a time, before the others. Sidecars (init containers that restart) keep running.</summary>
     private static decimal Request(JsonNode? podSpec, string resource)
     {
-        var (sidecars, mostAtInit) = (0m, 0m);
+        var sidecars = 0m;
+        var mostAtInit = 0m;
         foreach (var container in podSpec.Items("initContainers"))
         {
             mostAtInit = Math.Max(mostAtInit, sidecars + Declared(container));

@@ -65,7 +65,8 @@ internal static class Scheduling
 
     private static bool Tolerates(JsonNode? podSpec, JsonObject taint, bool isDaemon)
     {
-        var (key, effect) = (taint.Text("key") ?? "", taint.Text("effect"));
+        var key = taint.Text("key") ?? "";
+        var effect = taint.Text("effect");
         return (isDaemon && DaemonTolerations.Contains(key))
             || podSpec
                 .Items("tolerations")

@@ -16,7 +16,8 @@ internal static class TalosNodeUpdate
     public static JsonObject Create(JsonObject live, RehearsedKubelet kubelet)
     {
         var node = live.Clone();
-        var (labels, wanted) = (node.Ensure("metadata").Ensure("labels"), kubelet.Taints.ToDictionary());
+        var labels = node.Ensure("metadata").Ensure("labels");
+        var wanted = kubelet.Taints.ToDictionary();
         foreach (var (key, value) in kubelet.Labels)
         {
             labels[key] = value;
@@ -55,7 +56,8 @@ internal static class TalosNodeUpdate
         var taints = node.Items("spec", "taints").Select(taint => taint.Clone()).ToList();
         foreach (var (key, text) in wanted)
         {
-            var (taint, at) = (ToTaint(key, text), taints.FindLastIndex(other => other.Text("key") == key));
+            var taint = ToTaint(key, text);
+            var at = taints.FindLastIndex(other => other.Text("key") == key);
             if (at < 0)
             {
                 taints.Add(taint);

@@ -88,7 +88,8 @@ internal sealed class StatefulSetController(ObjectAccess objects, WorkQueue queu
         }
 
         var all = pods.Render(set);
-        var (ready, updated) = (all.Count(WorkloadPods.IsReady), all.Count(pod => pod.Json.Text("metadata", "labels", HashLabel) == hash));
+        var ready = all.Count(WorkloadPods.IsReady);
+        var updated = all.Count(pod => pod.Json.Text("metadata", "labels", HashLabel) == hash);
         objects.ChangeStatus(BuiltInResources.StatefulSets, set, status =>
         {
             status["observedGeneration"] = set.Json.Number("metadata", "generation");

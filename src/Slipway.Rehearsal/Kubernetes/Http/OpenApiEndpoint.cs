@@ -35,7 +35,8 @@ internal static class OpenApiEndpoint
             return null;
         }
 
-        var (paths, schemas) = (new JsonObject(), new JsonObject());
+        var paths = new JsonObject();
+        var schemas = new JsonObject();
         foreach (var type in types)
         {
             var scope = type.Namespaced ? "/namespaces/{namespace}" : "";

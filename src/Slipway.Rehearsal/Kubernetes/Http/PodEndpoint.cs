@@ -44,7 +44,11 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
     private async Task LogAsync(ResourceRequest request)
     {
         var pod = Find(request, request.Name);
-        pod = pod.Text("status", "phase") is "Succeeded" or "Failed" ? pod : Running(request, request.Name);
+        if (pod.Text("status", "phase") is not ("Succeeded" or "Failed"))
+        {
+            pod = Running(request, request.Name);
+        }
+
         if (request.Query("previous") == "true" && !pod.Items("status", "containerStatuses").Any(one => one.Number("restartCount") > 0))
         {
             throw ApiException.BadRequest(

@@ -155,7 +155,8 @@ internal static class ProtobufBody
     private static Field Map(string name, Func<ByteString, string> read) =>
         (json, input) =>
         {
-            var (key, value) = ("", ByteString.Empty);
+            var key = "";
+            var value = ByteString.Empty;
             var fields = new Dictionary<int, Field>
             {
                 [1] = (_, entry) => key = entry.ReadString(),

@@ -71,7 +71,8 @@ internal sealed record ResourceRequest(HttpContext Http, ResourceType Type, stri
         var ns = "";
         if (rest is ["namespaces", var name, not ("status" or "finalize"), ..])
         {
-            (ns, rest) = (name, rest[2..]);
+            ns = name;
+            rest = rest[2..];
         }
 
         var isProxy = rest.Length > 3 && rest[2] == "proxy";

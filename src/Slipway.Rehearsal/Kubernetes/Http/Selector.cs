@@ -35,20 +35,24 @@ internal sealed partial class Selector
     {
         if (SetTerm().Match(term) is { Success: true } set)
         {
-            var (name, isIn) = (set.Groups[1].Value, set.Groups[2].Value == "in");
+            var name = set.Groups[1].Value;
+            var isIn = set.Groups[2].Value == "in";
             var values = set.Groups[3].Value.Split(',').Select(value => value.Trim()).ToHashSet();
             return json => (json.Text("metadata", "labels", name) is { } value && values.Contains(value)) == isIn;
         }
 
         if (EqualityTerm().Match(term) is { Success: true } equality)
         {
-            var (name, isEqual, wanted) = (equality.Groups[1].Value, equality.Groups[2].Value != "!=", equality.Groups[3].Value);
+            var name = equality.Groups[1].Value;
+            var isEqual = equality.Groups[2].Value != "!=";
+            var wanted = equality.Groups[3].Value;
             return json => (json.Text("metadata", "labels", name) == wanted) == isEqual;
         }
 
         if (NameTerm().Match(term) is { Success: true } exists)
         {
-            var (name, isWanted) = (exists.Groups[2].Value, exists.Groups[1].Length == 0);
+            var name = exists.Groups[2].Value;
+            var isWanted = exists.Groups[1].Length == 0;
             return json => (json.At("metadata", "labels", name) is not null) == isWanted;
         }
 
@@ -62,7 +66,9 @@ internal sealed partial class Selector
             throw ApiException.BadRequest($"invalid field selector '{term}'");
         }
 
-        var (path, isEqual, wanted) = (equality.Groups[1].Value.Split('.'), equality.Groups[2].Value != "!=", equality.Groups[3].Value);
+        var path = equality.Groups[1].Value.Split('.');
+        var isEqual = equality.Groups[2].Value != "!=";
+        var wanted = equality.Groups[3].Value;
         return json => (Value(json.At(path)) == wanted) == isEqual;
     }
 

@@ -108,7 +108,8 @@ internal sealed record FieldOwnership(ResourceType Type, string Manager, string 
     {
         bool Differs(string[] steps)
         {
-            var (now, then) = (steps.Aggregate((JsonNode?)live, FieldPath.Step), steps.Aggregate((JsonNode?)config, FieldPath.Step));
+            var now = steps.Aggregate((JsonNode?)live, FieldPath.Step);
+            var then = steps.Aggregate((JsonNode?)config, FieldPath.Step);
             // An element or object owned as such is no disagreement about its content.
             return !(now is JsonObject && then is JsonObject && steps[^1][0] == 'k') && !JsonNode.DeepEquals(now, then);
         }

@@ -13,7 +13,11 @@ internal sealed class FieldSet
     public static readonly FieldSet Empty = new(false, []);
     private static readonly FieldSet Leaf = new(true, []);
 
-    private FieldSet(bool self, SortedDictionary<string, FieldSet> children) => (Self, Children) = (self, children);
+    private FieldSet(bool self, SortedDictionary<string, FieldSet> children)
+    {
+        Self = self;
+        Children = children;
+    }
 
     /// <summary>The place itself is in the set, not only something below it.</summary>
     public bool Self { get; }
@@ -55,7 +59,8 @@ internal sealed class FieldSet
         fieldsAfter.Select(
             (step, field) =>
             {
-                var (old, now) = (FieldPath.Step(before, step), FieldPath.Step(after, step));
+                var old = FieldPath.Step(before, step);
+                var now = FieldPath.Step(after, step);
                 var below = Changed(field, old, now);
                 var self = field.Self && (old is null || (field.Children.Count == 0 && !JsonNode.DeepEquals(old, now)));
                 return new FieldSet(self, below.Children);
@@ -110,7 +115,8 @@ internal sealed class FieldSet
     public IEnumerable<(string Path, string[] Steps)> Members(string path = "", params string[] steps) =>
         Children.SelectMany(child =>
         {
-            var (here, below) = (path + FieldPath.Text(child.Key), (string[])[.. steps, child.Key]);
+            var here = path + FieldPath.Text(child.Key);
+            var below = (string[])[.. steps, child.Key];
             return (child.Value.Self ? [(here, below)] : Enumerable.Empty<(string, string[])>()).Concat(child.Value.Members(here, below));
         });
 

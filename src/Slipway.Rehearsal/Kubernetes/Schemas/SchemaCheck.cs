@@ -128,7 +128,8 @@ internal static class SchemaCheck
 
         if (!HasType(schema.Type, node))
         {
-            var (name, text) = (DescribeType(node), node?.ToJsonString() ?? "null");
+            var name = DescribeType(node);
+            var text = node?.ToJsonString() ?? "null";
             causes.Add(
                 new(
                     "FieldValueTypeInvalid",

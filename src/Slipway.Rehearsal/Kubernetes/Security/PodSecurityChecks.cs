@@ -151,7 +151,8 @@ internal static class PodSecurityChecks
     {
         var users = containers.Where(container => HostsOf(container).Any()).ToList();
         var hosts = containers.SelectMany(HostsOf).Distinct().Order(StringComparer.Ordinal).ToList();
-        var (uses, plural) = (users.Count == 1 ? "uses" : "use", hosts.Count == 1 ? "" : "s");
+        var uses = users.Count == 1 ? "uses" : "use";
+        var plural = hosts.Count == 1 ? "" : "s";
         return Describe("probe or lifecycle host", "container", users, $" {uses} probe or lifecycle host{plural} {Quoted(hosts)}");
 
         static IEnumerable<string> HostsOf(JsonObject container) =>
@@ -180,7 +181,8 @@ internal static class PodSecurityChecks
     {
         var users = containers.Where(container => PortsOf(container).Any()).ToList();
         var ports = containers.SelectMany(PortsOf).Distinct().ToList();
-        var (uses, plural) = (users.Count == 1 ? "uses" : "use", ports.Count == 1 ? "" : "s");
+        var uses = users.Count == 1 ? "uses" : "use";
+        var plural = ports.Count == 1 ? "" : "s";
         return Describe("hostPort", "container", users, $" {uses} hostPort{plural} {string.Join(", ", ports)}");
 
         static IEnumerable<long> PortsOf(JsonObject container) =>

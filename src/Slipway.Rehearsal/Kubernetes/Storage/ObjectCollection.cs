@@ -36,7 +36,11 @@ internal sealed class ObjectCollection
 
     public void Forget()
     {
-        Forgotten = _history.Count == 0 ? Forgotten : _history.Max(change => change.Object.Revision);
+        if (_history.Count != 0)
+        {
+            Forgotten = _history.Max(change => change.Object.Revision);
+        }
+
         _history.Clear();
     }
 

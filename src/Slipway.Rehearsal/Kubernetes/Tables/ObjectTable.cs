@@ -79,7 +79,9 @@ internal static partial class ObjectTable
     {
         foreach (Match step in Steps().Matches(path))
         {
-            var (name, key, wanted) = (step.Groups[1].Value, step.Groups[2].Value, step.Groups[3].Value);
+            var name = step.Groups[1].Value;
+            var key = step.Groups[2].Value;
+            var wanted = step.Groups[3].Value;
             node = name.Length > 0 ? node.At(name) : node.Items().FirstOrDefault(item => item.Text(key) == wanted);
         }
 

@@ -93,7 +93,9 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         out ReadOnlySpan<byte> body
     )
     {
-        (type, flags, sequence) = (0, 0, 0);
+        type = 0;
+        flags = 0;
+        sequence = 0;
         body = default;
         if (rest.Length < 16)
         {

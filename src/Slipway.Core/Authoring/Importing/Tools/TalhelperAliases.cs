@@ -31,7 +31,11 @@ internal static class TalhelperAliases
             var name = link.Find("interface").TextOrNothing();
             if (link.Find("deviceSelector") is YamlMappingNode { Children.Count: > 0 } selector)
             {
-                name = name.Length > 0 ? name : Enumerable.Range(0, links.Count).Select(index => $"{Prefix(link)}{index}").First(taken.Add);
+                if (name.Length == 0)
+                {
+                    name = Enumerable.Range(0, links.Count).Select(index => $"{Prefix(link)}{index}").First(taken.Add);
+                }
+
                 link.Put("deviceSelector", null);
                 link.Put("interface", Tree.Text(name));
                 documents.Add(Alias(name, selector));

@@ -35,9 +35,11 @@ internal static class TalhelperConfig
         string talos
     )
     {
-        var (hasNetworkDocuments, hasNodeDocument) = (ToolDraft.IsAtLeast(talos, 12), ToolDraft.IsAtLeast(talos, 14));
+        var hasNetworkDocuments = ToolDraft.IsAtLeast(talos, 12);
+        var hasNodeDocument = ToolDraft.IsAtLeast(talos, 14);
         var annotations = setting("nodeAnnotations");
-        var (servers, noSearch) = (setting("nameservers"), setting("disableSearchDomain"));
+        var servers = setting("nameservers");
+        var noSearch = setting("disableSearchDomain");
         var name = hostname is null ? null : Tree.Text(hostname);
         var network = Tree.Section(("hostname", name), ("nameservers", servers), ("disableSearchDomain", noSearch));
         var config = Tree.Map(

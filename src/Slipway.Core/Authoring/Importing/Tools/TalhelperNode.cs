@@ -21,13 +21,16 @@ internal sealed class TalhelperNode
 
     public TalhelperNode(ForeignMap node, ForeignMap group, string talos, ToolDraft draft)
     {
-        (_node, _group, _draft) = (node, group, draft);
+        _node = node;
+        _group = group;
+        _draft = draft;
         _hostname = node.Text("hostname") ?? "";
         // A variable without a value stays, so that the spec is refused with its name.
         _name = draft.MissingVariables(_hostname.Split('.')[0]).Count > 0 ? _hostname : Hostnames.NodeName(_hostname);
         IsControlPlane = node.IsTrue("controlPlane");
         var machine = new ForeignMap(Setting("machineSpec") as YamlMappingNode, $"{node.Path}machineSpec.");
-        (SecureBoot, _platform) = (machine.IsTrue("secureboot"), machine.Text("mode") ?? "metal");
+        SecureBoot = machine.IsTrue("secureboot");
+        _platform = machine.Text("mode") ?? "metal";
         var hasDocuments = ToolDraft.IsAtLeast(talos, 12);
         var arguments = machine.IsTrue("useUKI") || hasDocuments ? null : Setting("schematic").FindPath("customization.extraKernelArgs");
         // They choose the image to boot from, not the installer.
@@ -101,7 +104,8 @@ internal sealed class TalhelperNode
     /// <summary>A node's value overrides its group's, unless Go cannot tell it from an absent one.</summary>
     private YamlNode? Setting(string key)
     {
-        var (own, shared) = (_node.TakeOver(key), _group.TakeOver(key));
+        var own = _node.TakeOver(key);
+        var shared = _group.TakeOver(key);
         return key switch
         {
             "certSANs" when !_node.IsTrue("overrideMachineCertSANs") && Both() is { } both => both,
@@ -161,7 +165,8 @@ internal sealed class TalhelperNode
     /// <summary>Without an installer when the spec's own choice fits, or with a note.</summary>
     private ImportedImage Image(string talos, string factory, bool allSecureBoot)
     {
-        var (image, given) = (Setting("talosImageURL").Text(), Setting("schematic") as YamlMappingNode);
+        var image = Setting("talosImageURL").Text();
+        var given = Setting("schematic") as YamlMappingNode;
         if (image is { Length: > 0 })
         {
             return new($"{image}:{talos}");

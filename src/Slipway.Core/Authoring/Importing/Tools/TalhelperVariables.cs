@@ -23,10 +23,12 @@ internal sealed partial class TalhelperVariables
     /// <param name="substitutes">Values to use in the place of encrypted variables; null leaves a variable without a value.</param>
     public TalhelperVariables(ToolDraft draft, IReadOnlyDictionary<string, string?> substitutes)
     {
-        (_draft, _substitutes) = (draft, substitutes);
+        _draft = draft;
+        _substitutes = substitutes;
         foreach (var file in s_files)
         {
-            var (stored, findings) = (draft.Folder.Read(file) ?? "", new List<Diagnostic>());
+            var stored = draft.Folder.Read(file) ?? "";
+            var findings = new List<Diagnostic>();
             var visible = ListEntries(SopsFile.ReadDocuments(stored));
             var plain = visible.Where(entry => !SopsFile.IsCiphertext(entry.Value)).Select(entry => entry.Name).ToHashSet();
             foreach (
@@ -70,7 +72,8 @@ internal sealed partial class TalhelperVariables
     /// <summary>Returns the content of an encrypted file as the value of a variable, so that it is traced like one.</summary>
     public string InsertEncrypted(string name, string content, string file)
     {
-        (_values[name], _encrypted[name]) = (content, file);
+        _values[name] = content;
+        _encrypted[name] = file;
         return Expand($"${{{name}}}");
     }
 

@@ -30,7 +30,9 @@ internal sealed class ToolDraft
         ImportOutput output
     )
     {
-        (Folder, Output, _sops) = (folder, output, sops);
+        Folder = folder;
+        Output = output;
+        _sops = sops;
         Variables = hasVariables ? new TalhelperVariables(this, substitutes) : null;
     }
 

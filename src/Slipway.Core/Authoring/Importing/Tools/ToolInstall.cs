@@ -41,7 +41,8 @@ internal static class ToolInstall
         if (value is null)
         {
             draft.Output.NotePlaceholder($"{node}: write the serial number of its install disk; 'talosctl get disks' shows it");
-            (key, value) = ("serial", Placeholders.Disk);
+            key = "serial";
+            value = Placeholders.Disk;
         }
 
         var wipes = Scalars.IsTrue(FindLast(patches, draft, "provisioning.wipe", "wipe"));

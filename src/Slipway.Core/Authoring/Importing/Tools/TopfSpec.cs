@@ -30,7 +30,8 @@ internal static class TopfSpec
 
         // Without nodes nothing has asked for these.
         root.Ignore("data", "factory", "platform", "secureboot", "schematicId");
-        var (name, endpoint) = (root.Text("clusterName"), root.Text("clusterEndpoint"));
+        var name = root.Text("clusterName");
+        var endpoint = root.Text("clusterEndpoint");
         List<string> all = [.. draft.KeepClusterName(name, endpoint, talos), .. isShared && nodes.Count > 0 ? nodes[0].All : []];
         return Tree.Map(
             ("name", Tree.Text(SpecTree.ClusterName(name))),
@@ -91,7 +92,9 @@ internal static class TopfSpec
     /// <summary>Without an installer when the spec's own choice fits, or with a note.</summary>
     private static ImportedImage Image(Node node, ForeignMap root, string talos, ToolDraft draft)
     {
-        var (factory, platform, id) = (Text("factory") ?? ClusterSpec.PublicFactory, Text("platform") ?? "metal", Text("schematicId"));
+        var factory = Text("factory") ?? ClusterSpec.PublicFactory;
+        var platform = Text("platform") ?? "metal";
+        var id = Text("schematicId");
         var suffix = node.Entry.IsTrue("secureboot") || root.IsTrue("secureboot") ? "-secureboot" : "";
         if ((factory, platform, id, suffix) is (ClusterSpec.PublicFactory, "metal", null, ""))
         {
@@ -128,7 +131,8 @@ internal static class TopfSpec
 
         public static Node Read(ForeignMap entry, TopfPatches patches)
         {
-            var (host, isControlPlane) = (entry.Text("host") ?? "", entry.Text("role") == "control-plane");
+            var host = entry.Text("host") ?? "";
+            var isControlPlane = entry.Text("role") == "control-plane";
             var role = isControlPlane ? "control-plane" : "worker";
             return new Node(
                 entry,

@@ -54,7 +54,8 @@ public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProv
             time,
             cancellationToken
         );
-        var (server, node) = (probes.Address("server"), probes.Address("validator"));
+        var server = probes.Address("server");
+        var node = probes.Address("validator");
 
         tell("UDP to a gossip port");
         var gossip = await MeasureGossipAsync(probes, node, cancellationToken);

@@ -36,7 +36,8 @@ internal static class AddressChecks
 
             foreach (var route in link.Routes.Where(route => route.Gateway is not null))
             {
-                var (name, via) = ($"route {route.Destination}", $"via {route.Gateway}");
+                var name = $"route {route.Destination}";
+                var via = $"via {route.Gateway}";
                 var isThere = live.Links.Any(seen => seen.Routes.Contains(route));
                 yield return subject.Detail.Routes is null
                     ? Unknown("the node reports no routes", name)

@@ -138,7 +138,8 @@ internal static class KernelChecks
             : [];
         foreach (var argument in subject.Intent.KernelArguments.Except(MandatoryArguments).Distinct())
         {
-            var (name, other) = (ArgumentName(argument), there.FirstOrDefault(found => ArgumentName(found) == ArgumentName(argument)));
+            var name = ArgumentName(argument);
+            var other = there.FirstOrDefault(found => ArgumentName(found) == ArgumentName(argument));
             yield return argument.StartsWith('-')
                 ? PassIf(
                     !there.Any(found => found == argument[1..] || ArgumentName(found) == argument[1..]),
@@ -198,7 +199,8 @@ internal static class KernelChecks
     /// <summary>BPF programs run as machine code, and what hardening costs them.</summary>
     private static IEnumerable<Verdict> JudgeJit(NodeSubject subject)
     {
-        var (enable, harden) = (subject.File(JitEnable), subject.File(JitHarden));
+        var enable = subject.File(JitEnable);
+        var harden = subject.File(JitHarden);
         yield return enable.Text is { } on
             ? PassIf(on != "0", "1", on, "set net.core.bpf_jit_enable to 1", "enable")
             : subject.Unread(JitEnable, Fail("1", "the kernel has no BPF JIT", "boot Talos' own kernel", "enable"));
@@ -258,7 +260,8 @@ internal static class KernelChecks
 
     private static Verdict JudgeSysfs(NodeSubject subject, KernelSetting setting)
     {
-        var (key, wanted) = (setting.Key, setting.Value);
+        var key = setting.Key;
+        var wanted = setting.Value;
         if (subject.File(setting.Path).Text is not { } text)
         {
             return subject.Unread(setting.Path, Fail(wanted, "no such file", "check the device and the spelling of the path", key));

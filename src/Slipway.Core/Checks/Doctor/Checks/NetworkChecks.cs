@@ -158,7 +158,8 @@ internal static class NetworkChecks
     private static Verdict JudgeLinkSpeed(NodeSubject subject, LinkObservation nic)
     {
         var wanted = subject.IsValidator ? ValidatorMbit : LeastMbit;
-        var (expected, fix) = ($"{wanted} Mbit/s", "check cable, transceiver and switch port");
+        var expected = $"{wanted} Mbit/s";
+        var fix = "check cable, transceiver and switch port";
         return !nic.Up ? Fail(expected, "the link is down", fix, nic.Name)
             : nic.SpeedMbit == 0 ? NotApplicable("the driver reports no speed (normal for virtual NICs)", nic.Name)
             : nic.SpeedMbit < LeastMbit ? Fail(expected, $"{nic.SpeedMbit} Mbit/s", fix, nic.Name)
@@ -206,7 +207,8 @@ internal static class NetworkChecks
         IReadOnlyDictionary<string, string> live
     )
     {
-        var (expected, of) = (wanted[feature] ? "on" : "off", $"{nic} {feature}");
+        var expected = wanted[feature] ? "on" : "off";
+        var of = $"{nic} {feature}";
         if (!live.TryGetValue(feature, out var got))
         {
             return Fail(expected, "no such feature", Offloads.Correct(feature, live.Keys), of);

@@ -63,7 +63,8 @@ internal static class NumaCheck
 
     private static Verdict OnNode(NodeSubject subject, int wanted, CpuLayoutSpec cpus)
     {
-        var (all, expected) = (cpus.Network.Union(cpus.Workload), $"CPUs {cpus.Network.Union(cpus.Workload)} on node {wanted}");
+        var all = cpus.Network.Union(cpus.Workload);
+        var expected = $"CPUs {cpus.Network.Union(cpus.Workload)} on node {wanted}";
         if (subject.Folder(Nodes) is null)
         {
             return subject.Stage == CheckStages.BlankMachine

@@ -29,7 +29,8 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
 
     public Verification Create(CheckStages stage, string description, IReadOnlyList<NodeSpec> nodes)
     {
-        var (failing, isFirst) = (new Streak(clock.Options.CheckupTime), true);
+        var failing = new Streak(clock.Options.CheckupTime);
+        var isFirst = true;
         return nodes.Count == 0
             ? Verification.None
             : new Verification([new Condition(description, null, CheckAsync) { IsCostly = true }], clock.Options.VerifyTimeout);
@@ -50,7 +51,11 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
         async Task<IReadOnlyList<NodeCheckup>> ExamineAsync(CancellationToken cancellationToken)
         {
             // The run has just seen the nodes. A later look must not judge by what was seen before its pause.
-            await (isFirst ? Task.CompletedTask : facts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken));
+            if (!isFirst)
+            {
+                await facts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
+            }
+
             isFirst = false;
             var seen = nodes.Select(node => (node, latest.Nodes[node.Name])).ToList();
             return await Checkup.RunAsync(fleet, desired, seen, stage, cancellationToken);

@@ -59,7 +59,8 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             return Verdict.Skipped($"the endpoint is the address of {skipped.Name}, which is skipped");
         }
 
-        var (silence, observed) = (EndpointSilence.From(desired.Spec.Endpoint, error), latest.Snapshot());
+        var silence = EndpointSilence.From(desired.Spec.Endpoint, error);
+        var observed = latest.Snapshot();
         return Judge(silence, observed) switch
         {
             null => Verdict.Waiting(silence.Reason),

@@ -255,7 +255,8 @@ internal static class IptablesJudge
     public static Verdict Judge(IReadOnlyList<IptablesRule> rules, bool masquerades = false)
     {
         var bad = rules.Where(rule => IsKubeProxy(rule) || (IsNat(rule) && !masquerades)).ToList();
-        var (shown, count) = (bad.Count > 0 ? bad : rules, rules.Count.ToString(CultureInfo.InvariantCulture));
+        var shown = bad.Count > 0 ? bad : rules;
+        var count = rules.Count.ToString(CultureInfo.InvariantCulture);
         var verdict =
             bad.Count > 0
                 ? Verdict.Fail(

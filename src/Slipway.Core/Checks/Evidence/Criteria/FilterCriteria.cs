@@ -55,7 +55,8 @@ internal static class FilterCriteria
 
     private static Verdict JudgeAttached(NodeSpec node, IReadOnlyList<FilterStatus> words)
     {
-        var (links, open) = (words[^1].Guarded, words[^1].FindUnguarded(node));
+        var links = words[^1].Guarded;
+        var open = words[^1].FindUnguarded(node);
         var wrong = links.Where(link => !link.IsAsWanted).ToList();
         return links.Count == 0 ? Verdict.Fail("attached to no interface", Status)
             : open.Count > 0 ? Verdict.Fail($"not attached to {string.Join(", ", open)}", Status)
@@ -75,7 +76,8 @@ internal static class FilterCriteria
             return Verdict.Fail(blind, BlindFilter.Fix);
         }
 
-        var (before, after) = (Sum(words[0], _ => true), Sum(words[^1], _ => true));
+        var before = Sum(words[0], _ => true);
+        var after = Sum(words[^1], _ => true);
         if (after > before)
         {
             return Verdict.Counted(after - before, "packets more between two samples");

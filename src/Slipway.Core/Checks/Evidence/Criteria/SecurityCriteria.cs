@@ -96,7 +96,8 @@ internal static class SecurityCriteria
             return [Proof.From(null, Verdict.NotApplicable("policies.allowedDomains allows every name, so there is nothing to refuse"))];
         }
 
-        var (free, jupiter) = (answers.Probes!.FreeLookup, answers.Probes.JupiterLookup);
+        var free = answers.Probes!.FreeLookup;
+        var jupiter = answers.Probes.JupiterLookup;
         if (CiliumPlanner.IsAudit(answers.Desired.CiliumValues))
         {
             // Cilium's DNS proxy knows no audit mode.
@@ -141,7 +142,8 @@ internal static class SecurityCriteria
 
     public static string Describe(Flow flow)
     {
-        var (source, destination) = (flow.Source.Pod ?? flow.Source.Address, flow.Destination.Pod ?? flow.Destination.Address);
+        var source = flow.Source.Pod ?? flow.Source.Address;
+        var destination = flow.Destination.Pod ?? flow.Destination.Address;
         var verdict = flow.Verdict switch
         {
             FlowVerdict.Audit => "would be dropped",

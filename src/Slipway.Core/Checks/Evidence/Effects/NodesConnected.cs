@@ -145,7 +145,8 @@ internal sealed class NodesConnected(
         }
 
         // Read before the call: otherwise its latency moves the start earlier, and an old probe counts.
-        var (elapsed, now) = (_started!.Age, clock.Time.GetUtcNow());
+        var elapsed = _started!.Age;
+        var now = clock.Time.GetUtcNow();
         ClockReading? reading = null;
         try
         {

@@ -148,7 +148,8 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
                 };
         }
 
-        var (server, service) = (probes.Address("server"), probes.ServiceAddress("server"));
+        var server = probes.Address("server");
+        var service = probes.ServiceAddress("server");
         var podMtu = PodRouting.For(desired.Spec, desired.CiliumValues).PodMtu;
         return new ProbeAnswers
         {

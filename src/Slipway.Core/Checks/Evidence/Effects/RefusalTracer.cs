@@ -30,7 +30,8 @@ internal sealed class RefusalTracer(
     public async Task<RefusalTrace> TraceAsync(string node, AgentQueries agent, IPAddress address, CancellationToken cancellationToken)
     {
         var target = new IPEndPoint(address, Port);
-        var (shown, kept) = (await AskHubbleAsync(), await AskFileAsync());
+        var shown = await AskHubbleAsync();
+        var kept = await AskFileAsync();
         for (var attempt = 1; ; attempt++)
         {
             if (await run(ProbeCommand.Connect(address, Port, s_wait), cancellationToken) is { Value: null } failed)

@@ -160,7 +160,8 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     private static async Task<TimeSpan> MeasureBufferAsync(AgentQueries agent, CancellationToken cancellationToken)
     {
         // The newest first: the buffer moves on between the two questions.
-        var (newest, oldest) = (await AskAsync("--last"), await AskAsync("--first"));
+        var newest = await AskAsync("--last");
+        var oldest = await AskAsync("--first");
         return newest - oldest ?? TimeSpan.Zero;
 
         async Task<DateTimeOffset?> AskAsync(string end)

@@ -63,7 +63,8 @@ public static partial class AgentLogs
     {
         foreach (var path in starts)
         {
-            var (log, hasStarted) = (new AgentLog(), false);
+            var log = new AgentLog();
+            var hasStarted = false;
             await node.ReadLinesAsync(
                 path,
                 line =>

@@ -15,7 +15,8 @@ internal static class VersionFacts
 {
     public static async Task<RunningVersions> GatherAsync(RunContext run, CancellationToken cancellationToken)
     {
-        var (table, spec) = (VersionTable.Known, run.Wanted.Spec);
+        var table = VersionTable.Known;
+        var spec = run.Wanted.Spec;
         var seen = new List<(KnownProduct, ReleaseVersion)>();
         var unknown = new List<string>();
         await NodeFacts.For(run).ObserveAsync(run.Wanted.ActiveNodes, ObservationDepth.Stage, cancellationToken);

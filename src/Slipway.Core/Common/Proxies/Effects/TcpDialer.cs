@@ -41,7 +41,8 @@ public static class TcpDialer
                     ? ConnectHttpAsync(stream, proxy, host, port, cancellationToken)
                     : ConnectSocksAsync(stream, proxy, host, port, cancellationToken)
             );
-            (var tunnel, stream) = (stream, null);
+            var tunnel = stream;
+            stream = null;
             return tunnel;
         }
         catch (Exception error) when (error is SocketException or AuthenticationException or (IOException and not ProxyException))

@@ -78,7 +78,8 @@ internal sealed class DataGuard(
             return;
         }
 
-        var (planned, seen) = (FindApproved(action), await AskAsync(node, cancellationToken));
+        var planned = FindApproved(action);
+        var seen = await AskAsync(node, cancellationToken);
         var volumes =
             action.Cost == ActionCost.Install
                 ? PendingVolumes.ForInstall(node, config)
@@ -113,7 +114,8 @@ internal sealed class DataGuard(
     /// <inheritdoc cref="Refuse"/>
     public async Task CheckWipeAsync(NodeSpec node, PlannedAction action, string state, CancellationToken cancellationToken)
     {
-        var (planned, seen) = (FindApproved(action), await AskAsync(node, cancellationToken));
+        var planned = FindApproved(action);
+        var seen = await AskAsync(node, cancellationToken);
         ThrowIfRefused(
             FindStranger(node, planned, seen)
                 ?? DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot())
@@ -208,13 +210,21 @@ internal sealed class DataGuard(
             return;
         }
 
-        await (node.Role == NodeRole.ControlPlane ? nodes.ObserveEtcdAsync(cancellationToken) : Task.CompletedTask);
+        if (node.Role == NodeRole.ControlPlane)
+        {
+            await nodes.ObserveEtcdAsync(cancellationToken);
+        }
+
         // With etcd there, an API that is away comes back.
-        await (
-            node.Client.Votes() && latest.Cluster.Etcd is { Count: > 0 }
-                ? api.AwaitAsync(_ => Task.CompletedTask, cancellationToken)
-                : api.ObserveAsync(cancellationToken)
-        );
+        if (node.Client.Votes() && latest.Cluster.Etcd is { Count: > 0 })
+        {
+            await api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
+        }
+        else
+        {
+            await api.ObserveAsync(cancellationToken);
+        }
+
         var observed = latest.Snapshot();
         ThrowIfRefused(NameRules.FindHolder(node, observed) ?? NameRules.FindUnasked(node, observed), NotSent);
     }

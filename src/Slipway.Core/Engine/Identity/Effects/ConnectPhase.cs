@@ -50,7 +50,8 @@ internal sealed class ConnectPhase(RunContext run) : Phase
     /// <summary>Looks at the nodes again until each has answered or is known to be away, or until the time is up.</summary>
     private async Task AwaitConditionsAsync(UnreachableNodes progress, CancellationToken cancellationToken)
     {
-        var (awaited, connector) = (run.Wanted.ActiveNodes, NodeConnector.For(run));
+        var awaited = run.Wanted.ActiveNodes;
+        var connector = NodeConnector.For(run);
         await foreach (var _ in run.Clock.AttemptsAsync(run.Options.ConnectTimeout, cancellationToken))
         {
             await ObserveAsync(awaited, cancellationToken);
@@ -112,7 +113,8 @@ internal sealed class ConnectPhase(RunContext run) : Phase
 
     private void Report(NodeCondition condition, UnreachableNodes progress)
     {
-        var (name, isAwaited) = (condition.Node.Name, IsAwaited(condition));
+        var name = condition.Node.Name;
+        var isAwaited = IsAwaited(condition);
         var text = NodeDescription.Describe(run.Facts.Nodes[name]);
         if (!isAwaited)
         {

@@ -32,7 +32,8 @@ internal sealed class NodeConnector(
     public async Task ReachAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         NodeSpec[] all = [.. nodes];
-        var (silent, started) = (new UnreachableNodes(log, clock, all), clock.Now);
+        var silent = new UnreachableNodes(log, clock, all);
+        var started = clock.Now;
         await silent.ReportDuringAsync(
             () => Parallel.ForEachAsync(all, clock.Parallel(cancellationToken), ReachOneAsync),
             cancellationToken
@@ -77,7 +78,8 @@ internal sealed class NodeConnector(
     /// <summary>Throws for an answer that will not change by waiting: of another machine, or of one that refuses us.</summary>
     public void ThrowIfRefusing(NodeCondition condition)
     {
-        var (node, seen) = (condition.Node, latest.Nodes[condition.Node.Name]);
+        var node = condition.Node;
+        var seen = latest.Nodes[condition.Node.Name];
         if (Answers(node, seen) && NodeCondition.FindForeignMark(desired.Spec, node, seen, latest.Cluster) is { } mark)
         {
             throw OtherMachine(node, NodeIdentityCheck.Mismatches(node, seen) is [_, ..] marks ? marks : [mark], condition.Advice!.Step);

@@ -279,7 +279,9 @@ internal sealed class NodeDrain(
         CancellationToken cancellationToken
     )
     {
-        var (started, left, told) = (clock.Now, pods.ToList(), "");
+        var started = clock.Now;
+        var left = pods.ToList();
+        var told = "";
         await UntilAsync(() => left.TrueForAll(pod => pod.IsTerminating), Options.Timeout);
         await (block?.DisposeAsync() ?? ValueTask.CompletedTask);
         var granted = started.Age;
@@ -324,7 +326,8 @@ internal sealed class NodeDrain(
         CancellationToken cancellationToken
     )
     {
-        var (left, reasons) = (new List<NodePod>(), new List<string>());
+        var left = new List<NodePod>();
+        var reasons = new List<string>();
         foreach (var pod in (await kubernetes.PodsAsync(name, cancellationToken)).IntersectBy(pods.Select(pod => pod.Uid), pod => pod.Uid))
         {
             var denied = pod.IsTerminating ? null : await kubernetes.EvictAsync(pod, cancellationToken);

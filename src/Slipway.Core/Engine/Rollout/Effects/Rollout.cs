@@ -134,7 +134,11 @@ internal sealed class Rollout(
 
         // Asked again right before the effect: a machine may have been swapped, or changed by someone, since the plan.
         var before = await connector.ReachAsync(node, anyFailed);
-        before = turn.GoesDown ? await AwaitSettledAsync(node, anyFailed) : before;
+        if (turn.GoesDown)
+        {
+            before = await AwaitSettledAsync(node, anyFailed);
+        }
+
         if (await changer.BeginAsync(node, action, before, anyFailed) is not { } change)
         {
             return;
@@ -175,7 +179,10 @@ internal sealed class Rollout(
             try
             {
                 var booted = await AwaitBackAsync(node, before, change, ranEtcd, held, cancellationToken);
-                agent = restarted is var (pod, bootId) && bootId != booted.BootId ? pod : agent;
+                if (restarted is var (pod, bootId) && bootId != booted.BootId)
+                {
+                    agent = pod;
+                }
 
                 // An agent that was broken before any run took its node down may need a later phase of this very run.
                 if (agent is not null && (agent.Ready || isResumed))
@@ -194,7 +201,11 @@ internal sealed class Rollout(
                 await drain.UncordonAsync(node, cancellationToken);
             }
 
-            await (guardsEtcd ? quorum.AwaitReturnAsync(node, cancellationToken) : Task.CompletedTask);
+            if (guardsEtcd)
+            {
+                await quorum.AwaitReturnAsync(node, cancellationToken);
+            }
+
             using var stop = effects.UntilStopped(cancellationToken);
             await validators.AwaitCaughtUpAsync(node, stop.Token);
         });
@@ -277,7 +288,11 @@ internal sealed class Rollout(
             seen => HasRebooted(seen) && (seen.Ready || !wasReady) && (!ranEtcd || seen.EtcdMemberId is not null),
             cancellationToken
         );
-        await (wasReady && before.Stage == NodeStage.Running ? boot.AwaitAsync(node, cancellationToken) : Task.CompletedTask);
+        if (wasReady && before.Stage == NodeStage.Running)
+        {
+            await boot.AwaitAsync(node, cancellationToken);
+        }
+
         await (change.AwaitServing?.Invoke(cancellationToken) ?? Task.CompletedTask);
         return booted;
 

@@ -82,7 +82,8 @@ public static class SnapshotFile
             await using var file = RegularFile.Open(path);
             var written = File.GetLastWriteTimeUtc(path);
             var isCopy = mayBeCopy && file.Length % Sector == 0;
-            var (data, start) = (file.Length - (isCopy ? 0 : SHA256.HashSizeInBytes), new byte[BoltPages.MagicOffset + sizeof(uint)]);
+            var data = file.Length - (isCopy ? 0 : SHA256.HashSizeInBytes);
+            var start = new byte[BoltPages.MagicOffset + sizeof(uint)];
             if (data % Sector != 0 || data < Sector)
             {
                 throw Damaged(path, $"{file.Length:N0} bytes, which end without a checksum");
@@ -101,7 +102,9 @@ public static class SnapshotFile
 
             file.Position = 0;
             using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            var (buffer, kept, marks) = (new byte[1 << 20], 0, new SnapshotMarks());
+            var buffer = new byte[1 << 20];
+            var kept = 0;
+            var marks = new SnapshotMarks();
             for (var left = data; left > 0; )
             {
                 var read = await file.ReadAsync(buffer.AsMemory(kept, (int)Math.Min(left, buffer.Length - kept)), cancellationToken);
@@ -118,7 +121,8 @@ public static class SnapshotFile
                 pages[^kept..].CopyTo(buffer);
             }
 
-            var (found, stored) = (hash.GetHashAndReset(), new byte[file.Length - data]);
+            var found = hash.GetHashAndReset();
+            var stored = new byte[file.Length - data];
             await file.ReadExactlyAsync(stored, cancellationToken);
             if (!isCopy && !found.AsSpan().SequenceEqual(stored))
             {

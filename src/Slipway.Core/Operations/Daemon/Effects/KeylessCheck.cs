@@ -32,7 +32,8 @@ internal static class KeylessCheck
 
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, CancellationToken cancellationToken)
     {
-        var (desired, nodes) = (run.Wanted, NodeFacts.For(run));
+        var desired = run.Wanted;
+        var nodes = NodeFacts.For(run);
         await nodes.ObserveAsync(desired.ActiveNodes, ObservationDepth.Full, cancellationToken);
         await nodes.ObserveEtcdAsync(cancellationToken);
         await KubernetesFacts.For(run).ObserveAsync(cancellationToken);

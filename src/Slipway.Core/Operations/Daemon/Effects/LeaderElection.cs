@@ -127,7 +127,8 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
 
         var term = Term ?? new LeaderTerm(time);
         term.Extend(validity);
-        (_term, _lease.LastHolder) = (term, Me);
+        _term = term;
+        _lease.LastHolder = Me;
         return Me;
     }
 
@@ -169,13 +170,16 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
             var (seen, asked) = await time.AskAsync(() => lease.LeaseAsync(cancellationToken));
             if (seen != _seen)
             {
-                (HasChanged, _seen, _since) = (_seen is not null, seen, new Moment(time));
+                HasChanged = _seen is not null;
+                _seen = seen;
+                _since = new Moment(time);
             }
 
             Unchanged = asked.Since(_since);
             if (seen.Version is not null)
             {
-                (LastHolder, LastDuration) = (seen.Holder, seen.Duration);
+                LastHolder = seen.Holder;
+                LastDuration = seen.Duration;
             }
 
             return seen;

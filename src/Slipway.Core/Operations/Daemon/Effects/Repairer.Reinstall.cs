@@ -23,7 +23,8 @@ public sealed partial class Repairer
         CancellationToken cancellationToken
     )
     {
-        var (spec, now) = (check.Desired.Spec, time.GetUtcNow());
+        var spec = check.Desired.Spec;
+        var now = time.GetUtcNow();
         var blank = spec.Nodes.Where(node => check.Facts.Nodes.GetValueOrDefault(node.Name)?.IsBlank == true).ToList();
         var reason = spec.Daemon.Policy != DaemonPolicy.Manage ? "needs 'slipway reprovision', or daemon.policy: manage" : blocked;
         IReadOnlyList<Reinstall> found =
@@ -57,7 +58,8 @@ public sealed partial class Repairer
     )
     {
         // On facts of their own, so that the check goes on reporting a fingerprint in the spec that is out of date.
-        var (run, spec) = (check.WithFacts(check.Desired), check.Desired.Spec);
+        var run = check.WithFacts(check.Desired);
+        var spec = check.Desired.Spec;
         foreach (var node in blank)
         {
             run.Facts.Nodes[node.Name] = check.Facts.Nodes[node.Name].Machine;
@@ -70,7 +72,8 @@ public sealed partial class Repairer
             await facts.ObserveEtcdAsync(spec.ControlPlanes, cancellationToken);
         }
 
-        var (observed, now) = (run.Facts.Snapshot(), time.GetUtcNow());
+        var observed = run.Facts.Snapshot();
+        var now = time.GetUtcNow();
         return [.. blank.Select(node => ReinstallPlanner.Plan(check.Desired, node, observed, record, now))];
     }
 

@@ -118,7 +118,9 @@ public sealed partial class Repairer(TimeProvider time)
     /// <returns>Null when nothing is due.</returns>
     private async Task<DueRun?> DecideAsync(RunContext check, ClusterStatus seen, bool leads, CancellationToken cancellationToken)
     {
-        var (desired, observed, now) = (check.Desired, check.Facts.Snapshot(), time.GetUtcNow());
+        var desired = check.Desired;
+        var observed = check.Facts.Snapshot();
+        var now = time.GetUtcNow();
         var rest = _specRest = SpecRest.Follow(_specRest, SpecChecksum.ForWhole(desired), now);
         if (desired.Spec.Daemon.Policy == DaemonPolicy.Observe)
         {
@@ -130,16 +132,23 @@ public sealed partial class Repairer(TimeProvider time)
         }
 
         var checksum = SpecChecksum.ForAll(desired);
-        var own = _spec = _spec?.Checksum == checksum ? _spec : new OwnSpec(checksum, isEdited: _spec is not null);
+        if (_spec?.Checksum != checksum)
+        {
+            _spec = new OwnSpec(checksum, isEdited: _spec is not null);
+        }
+
+        var own = _spec;
         var gap = RepairBlocks.FindGap(desired, seen.Pending, observed);
         var record = new DaemonRecord { Pause = State.Pause, Failures = State.Failures };
         try
         {
             var records = DaemonRecords.For(check);
-            record =
-                !seen.ApiReady ? record
-                : leads ? await records.UpdateAsync(Reconcile, cancellationToken)
-                : Reconcile(await records.FindAsync(cancellationToken) ?? new());
+            if (seen.ApiReady)
+            {
+                record = leads
+                    ? await records.UpdateAsync(Reconcile, cancellationToken)
+                    : Reconcile(await records.FindAsync(cancellationToken) ?? new());
+            }
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -258,7 +267,8 @@ public sealed partial class Repairer(TimeProvider time)
 
     private async Task FinishAsync(DaemonRecords records, RunSupervisor supervisor, Exception? error, CancellationToken cancellationToken)
     {
-        var (now, message) = (time.GetUtcNow(), error is null ? null : Redact(BlankMachineCheck.HideFingerprints(error.Message)));
+        var now = time.GetUtcNow();
+        var message = error is null ? null : Redact(BlankMachineCheck.HideFingerprints(error.Message));
         var gaveWay =
             cancellationToken.IsCancellationRequested
             || error

@@ -69,8 +69,14 @@ public sealed class ObserveSwitch
     private readonly FilterMode _mode;
     private readonly IFacts _seen;
 
-    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change, FilterMode mode, IFacts seen) =>
-        (_runner, _source, _change, _mode, _seen) = (runner, source, change, mode, seen);
+    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change, FilterMode mode, IFacts seen)
+    {
+        _runner = runner;
+        _source = source;
+        _change = change;
+        _mode = mode;
+        _seen = seen;
+    }
 
     internal string ModeName => _mode.ToString().ToLowerInvariant();
 
@@ -150,7 +156,8 @@ public sealed class ObserveSwitch
 
     private async Task<(IReadOnlyDictionary<string, string>, RunReport)> SendAsync(RunContext run, CancellationToken cancellationToken)
     {
-        var (date, started) = (run.Clock.Time.GetUtcNow(), run.Clock.Now);
+        var date = run.Clock.Time.GetUtcNow();
+        var started = run.Clock.Now;
         IReadOnlyDictionary<string, string> problems;
         try
         {

@@ -40,7 +40,8 @@ public static class FilterModeOperation
     public static Operation Create(SpecSource source, FilterMode mode) =>
         async (readOnly, cancellationToken) =>
         {
-            var (spec, name) = (readOnly.Desired.Spec, mode.ToString().ToLowerInvariant());
+            var spec = readOnly.Desired.Spec;
+            var name = mode.ToString().ToLowerInvariant();
             ThrowIfImpossible(source.File, spec, mode);
             var nodes = spec.Nodes.Where(node => mode == FilterMode.Off || AgentConfigJson.IsWanted(spec, node)).ToList();
             await FilterModePhase.For(readOnly, nodes).ObserveAsync(cancellationToken);

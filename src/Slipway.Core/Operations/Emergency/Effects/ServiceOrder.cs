@@ -38,7 +38,9 @@ public static class ServiceOrder
 
         async Task<IReadOnlyList<ServiceAnswer>> AskAsync(RunContext run)
         {
-            var (answers, started, failed) = (new List<ServiceAnswer>(), run.Clock.Now, false);
+            var answers = new List<ServiceAnswer>();
+            var started = run.Clock.Now;
+            var failed = false;
             foreach (var (node, action) in nodes.Zip(plan.Actions).TakeWhile(_ => !failed))
             {
                 try

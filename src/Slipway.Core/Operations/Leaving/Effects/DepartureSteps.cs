@@ -292,7 +292,8 @@ internal sealed class DepartureSteps(
 
     private async Task WipeAsync(CancellationToken cancellationToken)
     {
-        var (running, machine) = (latest.Nodes[_node.Name], fleet.Node(_node));
+        var running = latest.Nodes[_node.Name];
+        var machine = fleet.Node(_node);
         await wayBack.KeepNetworkAsync(_node, running, cancellationToken);
         await request.SendAsync(_node, running, () => machine.ResetAsync(CancellationToken.None), cancellationToken);
         var after = await WipeWayBack.ExplainSilenceAsync(

@@ -326,7 +326,8 @@ public static class NodeOperations
     /// <summary>A dead member counts for etcd's quorum and adds nothing to it, so it may leave an even number behind.</summary>
     private static void ThrowIfEven(ClusterSpec spec, IReadOnlyList<NodeSpec> leaving, bool dead)
     {
-        var (left, gone) = (spec.ControlPlanes.Except(leaving).Count(), leaving.Where(node => node.Role == NodeRole.ControlPlane).ToList());
+        var left = spec.ControlPlanes.Except(leaving).Count();
+        var gone = leaving.Where(node => node.Role == NodeRole.ControlPlane).ToList();
         if (left == 0)
         {
             throw Bad("NAME", "0 control planes would be left", "at least one", "first add other control planes with 'slipway node add'");

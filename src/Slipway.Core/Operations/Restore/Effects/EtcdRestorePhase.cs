@@ -108,7 +108,8 @@ internal sealed class EtcdRestorePhase(
     /// <summary>Deletes etcd's data on one control plane, and waits until it has rebooted.</summary>
     private async Task WipeAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        var (before, machine) = (latest.Nodes[node.Name], fleet.Node(node));
+        var before = latest.Nodes[node.Name];
+        var machine = fleet.Node(node);
         log.Report(node, "deleting etcd's data");
         await request.SendAsync(node, before, () => machine.WipeDataAsync(CancellationToken.None), cancellationToken);
         await waiter.WaitAsync(

@@ -81,7 +81,9 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
     /// <returns>Null when the node has no database, or a damaged one, which may be the very reason for the restore.</returns>
     private async Task<EtcdSnapshot?> SaveAsync(NodeSpec node, EtcdNode member, CancellationToken cancellationToken)
     {
-        var (path, machine, saved) = (At(node.Name), fleet.Node(node), (EtcdSnapshot?)null);
+        var path = At(node.Name);
+        var machine = fleet.Node(node);
+        EtcdSnapshot? saved = null;
         try
         {
             log.Report(node, "saving its data of etcd");

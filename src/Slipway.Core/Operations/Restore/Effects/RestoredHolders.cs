@@ -21,7 +21,9 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
     /// <exception cref="SlipwayException">Unsafe: two machines would start with one identity.</exception>
     public static async Task<RestoredHolders> ReadAsync(RunContext run, CancellationToken cancellationToken)
     {
-        var (spec, terms, warnings) = (run.Desired.Spec, new List<RestoredTerm>(), new List<string>());
+        var spec = run.Desired.Spec;
+        var terms = new List<RestoredTerm>();
+        var warnings = new List<string>();
         if (spec.Workers.Any(node => node.Client != ValidatorClient.None))
         {
             warnings.Add(
@@ -137,7 +139,8 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                 select set;
             foreach (var set in others)
             {
-                var (pod, obeys) = (set.PodId, set.Template.ObeysRecord);
+                var pod = set.PodId;
+                var obeys = set.Template.ObeysRecord;
                 if (!obeys || await kubernetes.FindPodAsync(pod, cancellationToken) is { ObeysRecord: false })
                 {
                     await kubernetes.DeleteAsync(obeys ? pod : set.Id, cancellationToken);

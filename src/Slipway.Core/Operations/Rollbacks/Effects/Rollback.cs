@@ -47,7 +47,8 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             Configs = former.Configs.ToDictionary(pair => pair.Key, pair => SealedConfig.Open(run.Desired, pair.Key, pair.Value)),
         };
         await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
-        var (now, seen) = (run.Wanted, run.Facts.Snapshot());
+        var now = run.Wanted;
+        var seen = run.Facts.Snapshot();
         // Policies of the former state may be none of the spec's.
         seen = seen with
         {
@@ -57,7 +58,11 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             },
         };
         var owner = former.Release is null ? null : seen.Cluster.Release?.Owner;
-        former = owner is null ? former : former with { Release = null };
+        if (owner is not null)
+        {
+            former = former with { Release = null };
+        }
+
         var since = JournalReader.Runs(run.Folder).SkipWhile(other => other != runFolder).ToList();
         var effects = since.SelectMany(JournalReader.Effects).ToList();
         var left = Targets(effects.Where(effect => effect.Phase is DeparturePlanner.ResetId or DeparturePlanner.DeleteId));
@@ -73,13 +78,11 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             && FindTarget(last) == runFolder
                 ? last
                 : null;
-        var (desired, phases) = (
-            RollbackTarget.Create(now, seen, former),
-            CreatePhases(
-                former,
-                former.Release is { } release && seen.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, release.Values),
-                recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted)
-            )
+        var desired = RollbackTarget.Create(now, seen, former);
+        var phases = CreatePhases(
+            former,
+            former.Release is { } release && seen.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, release.Values),
+            recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted)
         );
         await ValidatorFacts.For(run).ObserveAsync(cancellationToken);
         var validators = seen with

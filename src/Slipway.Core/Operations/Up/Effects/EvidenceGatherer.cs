@@ -204,7 +204,8 @@ public static class EvidenceGatherer
             return first;
         }
 
-        var (last, patience) = (first, NodesConnected.For(run).Patience);
+        var last = first;
+        var patience = NodesConnected.For(run).Patience;
         onWait?.Invoke(reason, patience);
         await run.Ports.Time.AttemptsAsync(patience, s_poll, cancellationToken).UntilAsync(AskAgainAsync, cancellationToken);
         // By now Hubble's buffer may have lost the flows of the test pods.

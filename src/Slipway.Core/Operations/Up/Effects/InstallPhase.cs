@@ -73,7 +73,11 @@ internal sealed class InstallPhase(
             {
                 var seen = await WaitAsync(node, stop.Token);
                 // One look is many calls, and may span the reboot from the medium into the disk.
-                seen = MemoryBoot.FindSign(seen) is null ? seen : await WaitAsync(node, stop.Token);
+                if (MemoryBoot.FindSign(seen) is not null)
+                {
+                    seen = await WaitAsync(node, stop.Token);
+                }
+
                 NodeConnector.Identify(node, seen);
                 if (!seen.Ready)
                 {

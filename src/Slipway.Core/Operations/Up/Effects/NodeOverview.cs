@@ -65,7 +65,8 @@ public sealed record NodeOverview
         CancellationToken cancellationToken
     )
     {
-        var (spec, fleet) = (run.Desired.Spec, run.Ports.Fleet);
+        var spec = run.Desired.Spec;
+        var fleet = run.Ports.Fleet;
         var conditions = ObserveConditionsAsync(run, nodes, cancellationToken);
         var etcd = EtcdSurvey.AskAsync(fleet, [.. nodes.Where(node => node.Role == NodeRole.ControlPlane)], cancellationToken);
         var filters = InParallel.SelectAsync(nodes, (node, token) => FilterAsync(spec, fleet, node, token), cancellationToken);
@@ -122,7 +123,8 @@ public sealed record NodeOverview
     private static NodeOverview Describe(NodeCondition condition, IFacts facts, EtcdNode? member)
     {
         var node = condition.Node;
-        var (seen, registered) = (facts.Nodes[node.Name], facts.Cluster.NodeFor(node));
+        var seen = facts.Nodes[node.Name];
+        var registered = facts.Cluster.NodeFor(node);
         return new()
         {
             Name = node.Name,

@@ -32,9 +32,11 @@ public static class RefusedPlan
     {
         try
         {
-            await (
-                ReachesPreflight(run) ? DayZero.Preflight(WithoutSkipped(run)).PreviewAsync(plan, cancellationToken) : Task.CompletedTask
-            );
+            if (ReachesPreflight(run))
+            {
+                await DayZero.Preflight(WithoutSkipped(run)).PreviewAsync(plan, cancellationToken);
+            }
+
             return null;
         }
         catch (SlipwayException refusal) when (!cancellationToken.IsCancellationRequested)
@@ -47,7 +49,8 @@ public static class RefusedPlan
     /// <returns>The error of a run that cannot have all its nodes; null when it has them.</returns>
     internal static SlipwayException? FindEnding(RunContext run, Plan plan)
     {
-        var (desired, observed) = (run.Wanted, run.Facts.Snapshot());
+        var desired = run.Wanted;
+        var observed = run.Facts.Snapshot();
         var conditions = NodeCondition
             .DecideAll(desired, observed)
             .Where(condition => condition.IsMissing)

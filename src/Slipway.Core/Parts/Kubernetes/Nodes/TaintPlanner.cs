@@ -65,9 +65,11 @@ internal static class TaintPlanner
 
     private static PlannedAction? Plan(DesiredState desired, NodeSpec node, KubernetesNode? seen)
     {
-        var (wanted, live) = (FindWanted(desired, node), seen?.Taints.Where(taint => !taint.IsTransient).ToList() ?? []);
+        var wanted = FindWanted(desired, node);
+        var live = seen?.Taints.Where(taint => !taint.IsTransient).ToList() ?? [];
         var keys = wanted.Select(taint => taint.Key).Concat(seen?.TaintKeysOfTalos ?? []).ToHashSet();
-        var (added, removed) = (wanted.Except(live).ToList(), live.Where(taint => keys.Contains(taint.Key)).Except(wanted).ToList());
+        var added = wanted.Except(live).ToList();
+        var removed = live.Where(taint => keys.Contains(taint.Key)).Except(wanted).ToList();
         if (added.Count + removed.Count == 0)
         {
             return null;

@@ -40,7 +40,8 @@ internal static class ApiServerRestarts
     public static IEnumerable<string> Describe(ClusterSpec spec, NodeSpec node)
     {
         const string Silent = "is silent for about 40 s";
-        var (host, owners) = (spec.Endpoint.DnsSafeHost, spec.NodesWith(spec.Endpoint.DnsSafeHost));
+        var host = spec.Endpoint.DnsSafeHost;
+        var owners = spec.NodesWith(spec.Endpoint.DnsSafeHost);
         var effect =
             node.Role != NodeRole.ControlPlane ? null
             : spec.ControlPlanes.Count() == 1 ? Silent

@@ -172,7 +172,8 @@ public static class ConfigPlanner
 
         // The config is sent after the upgrade, so what it costs is up to the Talos that the node has then.
         var talos = seen.Boot is null ? seen.Talos : desired.Spec.TalosOf(node);
-        var (settings, changes) = (SettingRisks.Assess(differences, talos), differences.Select(one => one.Change).ToList());
+        var settings = SettingRisks.Assess(differences, talos);
+        var changes = differences.Select(one => one.Change).ToList();
         var rebooting = settings.Where(setting => setting.Risks.HasFlag(Risks.Reboot)).ToList();
         var cost = rebooting.Count > 0 ? ActionCost.Reboot : ActionCost.Live;
         var trial = NetworkTrial.For(changes, cost, talos, () => NetworkFirst.Select(live, wanted, talos) is not null);

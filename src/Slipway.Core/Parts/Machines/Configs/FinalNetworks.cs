@@ -52,7 +52,8 @@ internal sealed class FinalNetworks
     public FirewallChain? ReadFirewall(RenderRequest request, List<Diagnostic> findings)
     {
         var read = request.ReadBase ?? Generated(request);
-        var (own, sources) = (read.Findings.ToList(), new SourceMap(read.Places));
+        var own = read.Findings.ToList();
+        var sources = new SourceMap(read.Places);
         var documents = NodeRenderer.Patch(read, request, sources, own);
         if (own.Exists(finding => finding.Severity == Severity.Error))
         {

@@ -67,7 +67,8 @@ public static class FirewallPlanner
     {
         var peers = NodeAddresses.Collect(nodes);
         var wanted = Documents(other).Where(IsRule).ToDictionary(rule => rule.Label, Sources);
-        var (documents, isOpened) = (Documents(config), false);
+        var documents = Documents(config);
+        var isOpened = false;
         foreach (var rule in documents.Where(rule => IsRule(rule) && wanted.ContainsKey(rule.Label)))
         {
             var there = Sources(rule).DistinctBy(Text).ToDictionary(Text);

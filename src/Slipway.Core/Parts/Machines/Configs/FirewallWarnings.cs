@@ -48,7 +48,8 @@ internal static class FirewallWarnings
             .ToList();
         foreach (var rule in rules)
         {
-            var (sources, ports) = (Sources(desired.Spec, rule), Ports(rule));
+            var sources = Sources(desired.Spec, rule);
+            var ports = Ports(rule);
             var closed = guarded.Where(node => ports.Any(port => IsClosed(node.Access!, port))).ToList();
             if (closed.Count > 0)
             {

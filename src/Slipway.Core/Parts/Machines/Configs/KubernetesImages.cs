@@ -18,7 +18,8 @@ internal static class KubernetesImages
             return [];
         }
 
-        var (before, after) = (Read(Documents(live)), Read(Documents(wanted)));
+        var before = Read(Documents(live));
+        var after = Read(Documents(wanted));
         return
         [
             .. KubernetesStep

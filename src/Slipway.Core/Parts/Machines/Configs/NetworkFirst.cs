@@ -53,7 +53,8 @@ public static class NetworkFirst
     /// </summary>
     private static string WithSubnets(string config, NodeNetwork live, NetworkSettings wanted)
     {
-        var (documents, first) = (Documents(config), ReadNetwork(config));
+        var documents = Documents(config);
+        var first = ReadNetwork(config);
         if (documents.FirstOrDefault(document => document.IsLegacy)?.Root is not { } legacy)
         {
             return config;

@@ -67,7 +67,8 @@ internal static class ImageLosses
     /// <summary>One refusal with all losses; null for none.</summary>
     public static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, NodeObservation seen, BootObservation boot)
     {
-        var (image, grub) = (NodeImage.Select(spec, node), FindGrubEntry(seen, boot));
+        var image = NodeImage.Select(spec, node);
+        var grub = FindGrubEntry(seen, boot);
         (string Kind, List<string> Items, string Hint)[] all =
         [
             (

@@ -45,7 +45,8 @@ internal static class UpgradeResult
     )
     {
         var image = NodeImage.Select(spec, node);
-        var (left, missing) = (UpgradePlanner.ForNode(stage, spec, node, seen, local), KernelArgumentCheck.Describe(spec, node, seen));
+        var left = UpgradePlanner.ForNode(stage, spec, node, seen, local);
+        var missing = KernelArgumentCheck.Describe(spec, node, seen);
         var hasFallenBack = HasFallenBack(image, before, seen);
         if (!hasFallenBack && seen.Talos == image.Talos && FindLostExtensions(spec, node, image, before, seen) is { Count: > 0 } lost)
         {

@@ -79,7 +79,8 @@ internal static class UpgradeWarnings
             return null;
         }
 
-        var (image, local) = (NodeImage.Select(spec, node), observed.Local);
+        var image = NodeImage.Select(spec, node);
+        var local = observed.Local;
         if (Enum.GetValues<UpgradeStage>().Any(stage => UpgradePlanner.ForNode(stage, spec, node, seen, local) is not null))
         {
             // An upgrade replaces the boot loader too, so there is no way back to the former system.

@@ -46,7 +46,8 @@ internal static class WayBack
     /// <summary>Adds to an upgrade what it means for the node's way back.</summary>
     public static PlannedAction Judge(PlannedAction upgrade, UpgradeMark next, LastUpgrade last, LocalObservation local)
     {
-        var (loss, repeats) = (FindLoss(next, last, local), next.Repeats(last));
+        var loss = FindLoss(next, last, local);
+        var repeats = next.Repeats(last);
         var pending =
             last.Progress == UpgradeProgress.AwaitsReboot && !(repeats && last.Mark.IsWritten) && last.Seen.Talos!.IsAtLeast(1, 13)
                 ? "may reboot twice: an earlier run has called the installer, which must not run again before a reboot"

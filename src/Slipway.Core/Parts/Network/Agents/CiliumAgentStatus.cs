@@ -54,7 +54,8 @@ public sealed record CiliumAgentStatus
 
     private static CiliumAgentStatus Read(JsonAnswer status)
     {
-        var (services, masquerading) = (status["kube-proxy-replacement"], status["masquerading"]);
+        var services = status["kube-proxy-replacement"];
+        var masquerading = status["masquerading"];
         var isMasquerading =
             masquerading["enabled"].Flag == true
             || masquerading["enabledProtocols"]["ipv4"].Flag == true

@@ -62,7 +62,8 @@ public sealed record EndpointPolicy
     private static EndpointPolicy ReadEndpoint(JsonAnswer endpoint)
     {
         var status = endpoint["status"];
-        var (realized, wanted) = (status["policy"]["realized"], status["policy"]["spec"]);
+        var realized = status["policy"]["realized"];
+        var wanted = status["policy"]["spec"];
         return new EndpointPolicy
         {
             Id = endpoint["id"].Number ?? 0,

@@ -22,7 +22,8 @@ public static class FlowReader
     {
         ArgumentNullException.ThrowIfNull(text);
         var flows = new List<Flow>();
-        var (lost, damaged) = (0L, 0);
+        var lost = 0L;
+        var damaged = 0;
         foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
             switch (line.Length <= LongestLine ? JsonAnswer.Read(line, ReadLine) : null)

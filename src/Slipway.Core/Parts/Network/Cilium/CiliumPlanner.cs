@@ -63,7 +63,8 @@ public static class CiliumPlanner
             return PlanStalled(observed.Cluster);
         }
 
-        var (changes, drift) = (FindChanges(desired, live), observed.Cluster.ReleaseDrift);
+        var changes = FindChanges(desired, live);
+        var drift = observed.Cluster.ReleaseDrift;
         var upgrades = live.Status != "deployed" || changes.Count > 0;
         var due = HubbleCertificates.FindDue(desired, observed.Cluster);
         var downgrade = Downgrade.Find("Cilium", "cilium.version", live.Version, version);

@@ -47,7 +47,8 @@ internal static partial class ReleaseManifest
     /// <summary>Compares two answers of the API server, so that defaults and units are the same on both sides.</summary>
     public static IReadOnlyList<ConfigChange> FindEdits(ManifestId id, JsonObject unedited, JsonObject live)
     {
-        var (before, after) = (ToComparable(unedited), ToComparable(live));
+        var before = ToComparable(unedited);
+        var after = ToComparable(live);
         // A diff masks everything below 'data'. In a ConfigMap these are settings, which are masked like chart values.
         var settings = id.Kind == "ConfigMap" ? ValueDiff.Between(RemoveData(before), RemoveData(after)) : [];
         return

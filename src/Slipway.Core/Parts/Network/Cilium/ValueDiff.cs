@@ -23,7 +23,8 @@ public static class ValueDiff
         {
             var below = path.Length == 0 ? key : $"{path}.{key}";
             var child = field.Child(key);
-            var (had, has) = (before.TryGetPropertyValue(key, out var old), after.TryGetPropertyValue(key, out var now));
+            var had = before.TryGetPropertyValue(key, out var old);
+            var has = after.TryGetPropertyValue(key, out var now);
             if (had && has && old is JsonObject oldMap && now is JsonObject newMap)
             {
                 foreach (var change in Between(below, child, oldMap, newMap))
@@ -33,7 +34,8 @@ public static class ValueDiff
             }
             else if (had != has || !JsonNode.DeepEquals(old, now))
             {
-                var (left, right) = (had ? Node(old) : null, has ? Node(now) : null);
+                var left = had ? Node(old) : null;
+                var right = has ? Node(now) : null;
                 var (shownLeft, shownRight) = left is not null && right is not null ? OneLine.Write(left, right, child) : (null, null);
                 yield return new ConfigChange
                 {

@@ -53,7 +53,10 @@ internal sealed class HelmCheck(IHelm helm, IJournal journal, DesiredState desir
     {
         try
         {
-            await (plan.ChangesCluster ? RunAsync(cancellationToken) : Task.CompletedTask);
+            if (plan.ChangesCluster)
+            {
+                await RunAsync(cancellationToken);
+            }
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.LocalState)
         {

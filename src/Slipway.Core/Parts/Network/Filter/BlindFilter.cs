@@ -34,7 +34,8 @@ internal static class BlindFilter
 
     private static string? Find(IReadOnlyList<FilterCounter> before, IReadOnlyList<FilterCounter> after, double seconds)
     {
-        var (unread, all) = (Growth(counter => counter.Reason == "NotIp"), Growth(_ => true));
+        var unread = Growth(counter => counter.Reason == "NotIp");
+        var all = Growth(_ => true);
         return unread > LeastRate * Math.Max(seconds, LeastSeconds) && unread > LeastShare * all
             ? string.Create(
                 CultureInfo.InvariantCulture,

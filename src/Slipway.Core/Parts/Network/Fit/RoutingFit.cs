@@ -312,7 +312,8 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
     /// <summary>True when only the default route leads to a private address, and it leaves by a public link.</summary>
     private bool IsToPrivateByUplink(NodePath path)
     {
-        var (from, network) = (path.From, path.From.Network);
+        var from = path.From;
+        var network = path.From.Network;
         if (
             path.To.IsPublic
             || network.Links.SelectMany(link => link.AllRoutes).Any(way => !way.IsDefault && way.Destination.Contains(path.To.Address))

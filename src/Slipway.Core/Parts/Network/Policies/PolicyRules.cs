@@ -185,7 +185,10 @@ public static class PolicyRules
             string? hint = null;
             foreach (var (misbelief, truth) in hints)
             {
-                hint = misbelief == key ? truth : hint;
+                if (misbelief == key)
+                {
+                    hint = truth;
+                }
             }
 
             hint ??= DidYouMean.Hint(key, known);

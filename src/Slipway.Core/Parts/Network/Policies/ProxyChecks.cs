@@ -47,7 +47,8 @@ internal static class ProxyChecks
             return;
         }
 
-        var (at, layer7) = ($"{path}.rules", string.Join(" and ", rules.Select(rule => rule.Key)));
+        var at = $"{path}.rules";
+        var layer7 = string.Join(" and ", rules.Select(rule => rule.Key));
         PolicyRules.Fields(at, rules, s_kinds, findings);
         findings.Require(at, $"{layer7} rules", "enable-l7-proxy", "l7Proxy", isOnByDefault: true);
         foreach (var kind in s_removed.Where(kind => rules.ContainsKey(kind) && findings.Cilium.IsAtLeast(1, 20)))

@@ -59,7 +59,9 @@ internal static class RuleChecks
 
     private static void Selectors(string path, JsonObject rule, string direction, PolicyFindings findings)
     {
-        var (endpoints, nodes, requires) = ($"{direction}Endpoints", $"{direction}Nodes", $"{direction}Requires");
+        var endpoints = $"{direction}Endpoints";
+        var nodes = $"{direction}Nodes";
+        var requires = $"{direction}Requires";
         foreach (var field in (string[])[endpoints, nodes])
         {
             foreach (var (selector, index) in PolicyRules.Items(rule[field]))
@@ -100,7 +102,8 @@ internal static class RuleChecks
     {
         foreach (var (icmp, index) in PolicyRules.Items(rule["icmps"]))
         {
-            var (at, fields) = ($"{path}.icmps[{index}].fields", PolicyRules.Items(icmp["fields"]).ToList());
+            var at = $"{path}.icmps[{index}].fields";
+            var fields = PolicyRules.Items(icmp["fields"]).ToList();
             if (fields.Count > MaxIcmpTypes)
             {
                 findings.Error(at, $"{fields.Count} types", $"at most {MaxIcmpTypes} in one entry");

@@ -35,7 +35,8 @@ internal static class SelectorChecks
 
         foreach (var (expression, index) in PolicyRules.Items(selector["matchExpressions"]))
         {
-            var (at, word) = ($"{path}.matchExpressions[{index}]", $"{expression["operator"]}");
+            var at = $"{path}.matchExpressions[{index}]";
+            var word = $"{expression["operator"]}";
             if (!s_operators.Contains(word))
             {
                 findings.Error(

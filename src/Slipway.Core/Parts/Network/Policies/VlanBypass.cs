@@ -20,7 +20,8 @@ internal static class VlanBypass
 
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file)
     {
-        var (failure, nodes) = (FindFailure(spec), spec.Nodes.Where(node => HasVlan(spec, node)).ToList());
+        var failure = FindFailure(spec);
+        var nodes = spec.Nodes.Where(node => HasVlan(spec, node)).ToList();
         if (failure is null || nodes.Count == 0)
         {
             yield break;

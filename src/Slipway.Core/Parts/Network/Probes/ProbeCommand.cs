@@ -10,7 +10,11 @@ public sealed record ProbeCommand
 {
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(15);
 
-    private ProbeCommand(TimeSpan longest, params IReadOnlyList<string> arguments) => (Longest, Arguments) = (longest, arguments);
+    private ProbeCommand(TimeSpan longest, params IReadOnlyList<string> arguments)
+    {
+        Longest = longest;
+        Arguments = arguments;
+    }
 
     public IReadOnlyList<string> Arguments { get; }
 

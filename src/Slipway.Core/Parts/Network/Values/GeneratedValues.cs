@@ -87,7 +87,8 @@ internal static class GeneratedValues
 
     private static IEnumerable<ChartValue> Masquerading(ClusterSpec spec)
     {
-        var (nat, ebpf) = (spec.Cilium.Masquerade != MasqueradeProfile.None, spec.Cilium.Masquerade == MasqueradeProfile.Ebpf);
+        var nat = spec.Cilium.Masquerade != MasqueradeProfile.None;
+        var ebpf = spec.Cilium.Masquerade == MasqueradeProfile.Ebpf;
         var reason = $"cilium.masquerade is {spec.Cilium.Masquerade.ToString().ToLowerInvariant()}";
         return
         [

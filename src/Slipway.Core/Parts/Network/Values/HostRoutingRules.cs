@@ -14,7 +14,8 @@ internal static class HostRoutingRules
     {
         const string path = "bandwidthManager/bbr";
         const string hostOnly = "bandwidthManager/bbrHostNamespaceOnly";
-        var (bbr, isHostOnly) = (values.Flag(path), values.Flag(hostOnly) && HasHostOnly());
+        var bbr = values.Flag(path);
+        var isHostOnly = values.Flag(hostOnly) && HasHostOnly();
         if (bbr && !isHostOnly)
         {
             Require(path, "BBR", HasHostOnly() ? "false, or bbrHostNamespaceOnly: true" : "false", values, spec, findings);

@@ -84,7 +84,8 @@ internal static class SharedRules
 
     public static void Hubble(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
-        var (hubble, relay) = (values.Flag("hubble/enabled", true), values.Flag("hubble/relay/enabled"));
+        var hubble = values.Flag("hubble/enabled", true);
+        var relay = values.Flag("hubble/relay/enabled");
         if (relay && !hubble)
         {
             findings.Error("hubble/relay/enabled", "the relay needs Hubble; the chart rejects it", "hubble.enabled: true");

@@ -56,7 +56,8 @@ internal sealed class HolderProof(TimeSpan trialTime)
             return false;
         }
 
-        (_last, _firstSlot) = (now, _firstSlot ?? now.Slot);
+        _last = now;
+        _firstSlot = _firstSlot ?? now.Slot;
         _worked += passed < s_longestStep ? passed : s_longestStep;
         return true;
     }
@@ -69,24 +70,29 @@ internal sealed class HolderProof(TimeSpan trialTime)
     public void NoteCount(BlockProduction? production, long? nextLeaderSlot)
     {
         // The client's counts begin anew with each epoch.
-        _production = production?.LeaderSlots < _production?.LeaderSlots ? new(0, 0) : _production;
+        if (production?.LeaderSlots < _production?.LeaderSlots)
+        {
+            _production = new(0, 0);
+        }
+
         if (_production is { } before && production?.LeaderSlots > before.LeaderSlots)
         {
             _hasBlock = production.LeaderSlots - production.Skipped > before.LeaderSlots - before.Skipped;
             _skippedWindows += _hasBlock ? 0 : 1;
         }
 
-        (_production, _leaderSlot) = (production, nextLeaderSlot);
+        _production = production;
+        _leaderSlot = nextLeaderSlot;
         _counts++;
     }
 
     /// <summary>Takes back the last part of the proof, because the client may have crashed.</summary>
-    public void Restart() =>
-        (_worked, _firstSlot, _production, _leaderSlot, _counts) = (
-            _worked > s_doubted ? _worked - s_doubted : TimeSpan.Zero,
-            null,
-            null,
-            null,
-            0
-        );
+    public void Restart()
+    {
+        _worked = _worked > s_doubted ? _worked - s_doubted : TimeSpan.Zero;
+        _firstSlot = null;
+        _production = null;
+        _leaderSlot = null;
+        _counts = 0;
+    }
 }

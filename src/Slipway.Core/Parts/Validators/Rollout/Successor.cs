@@ -198,7 +198,8 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
 
     private decimal FindAllocatable(string resource)
     {
-        var (huge, gigantic) = (2 * Mib * (Node.Layout?.HugePages.Huge ?? 0), Gib * (Node.Layout?.HugePages.Gigantic ?? 0));
+        var huge = 2 * Mib * (Node.Layout?.HugePages.Huge ?? 0);
+        var gigantic = Gib * (Node.Layout?.HugePages.Gigantic ?? 0);
         var planned = resource switch
         {
             Cpu when Node.Layout?.Cpus is { } cpus => Math.Max(

@@ -6,7 +6,8 @@ internal static class ValidatorTies
     /// <summary>One validator stands in for another as its spare, or as a second RPC node of the same Solana cluster.</summary>
     public static bool MayStandIn(SetView one, SetView other)
     {
-        var (name, otherName) = (one.Pair, other.Pair);
+        var name = one.Pair;
+        var otherName = other.Pair;
         if (name is not null && name == otherName)
         {
             return true;

@@ -56,7 +56,8 @@ internal static class ValidatorAnswers
 
     public static StakeBalance? Stake(string body) => JsonAnswer.Read(body, answer =>
         {
-            var (current, delinquent) = (Sum(answer["result"]["current"]), Sum(answer["result"]["delinquent"]));
+            var current = Sum(answer["result"]["current"]);
+            var delinquent = Sum(answer["result"]["delinquent"]);
             return current + delinquent > 0 ? new StakeBalance(delinquent, current + delinquent) : null;
         });
 
@@ -85,7 +86,8 @@ internal static class ValidatorAnswers
     /// <returns>No values for a validator without a vote account.</returns>
     public static VoteRecord? Votes(string body, string identity) => JsonAnswer.Read(body, answer =>
         {
-            var (current, delinquent) = (answer["result"]["current"], answer["result"]["delinquent"]);
+            var current = answer["result"]["current"];
+            var delinquent = answer["result"]["delinquent"];
             var own = current.Items.Concat(delinquent.Items).Where(IsOwn).Where(IsAdmitted).Max(account => account["lastVote"].Number);
             var others = current.Items.Where(account => !IsOwn(account)).Select(account => account["lastVote"].Number).Order().ToList();
             var lag = (others.ElementAtOrDefault(others.Count / 2) ?? own) - own;
@@ -99,7 +101,8 @@ internal static class ValidatorAnswers
     /// <summary>Reads from getVoteAccounts the account with this address or, without one, the account of this identity.</summary>
     public static VoteAccount? Account(string body, string? address, string identity) => JsonAnswer.Read(body, answer =>
         {
-            var (current, delinquent) = (answer["result"]["current"], answer["result"]["delinquent"]);
+            var current = answer["result"]["current"];
+            var delinquent = answer["result"]["delinquent"];
             var found = current
                 .Items.Concat(delinquent.Items)
                 .Select(account => new VoteAccount(Key(account["votePubkey"]), Key(account["nodePubkey"]))
@@ -114,7 +117,8 @@ internal static class ValidatorAnswers
     /// <summary>Reads the identities of all accounts from getVoteAccounts.</summary>
     public static HashSet<string?>? Voters(string body) => JsonAnswer.Read(body, answer =>
         {
-            var (current, delinquent) = (answer["result"]["current"], answer["result"]["delinquent"]);
+            var current = answer["result"]["current"];
+            var delinquent = answer["result"]["delinquent"];
             return current.IsList ? current.Items.Concat(delinquent.Items).Select(account => Key(account["nodePubkey"])).ToHashSet() : null;
         });
 

@@ -225,7 +225,11 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             var isUnseen = holder is { State: ValidatorState.Silent or ValidatorState.CaughtUp, Delinquent: not true, Starting: false };
             var obstacle = members.Find(member => member.MissingIdentity is not null && FindFault(member).AwayNode is null);
             var fault = (obstacle ?? holder) is { } cause ? FindFault(cause) : FindVacancy();
-            fault = isStopped ? fault with { Step = new("to start it, run", AdvisedCommand.StartValidator(name)) } : fault;
+            if (isStopped)
+            {
+                fault = fault with { Step = new("to start it, run", AdvisedCommand.StartValidator(name)) };
+            }
+
             var step =
                 obstacle is null && members.TrueForAll(member => member is { ClusterHalted: false, Pair: not null })
                     ? FindSwitch(holder)

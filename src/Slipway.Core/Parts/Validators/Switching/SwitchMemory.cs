@@ -64,7 +64,11 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 
     public void NoteLook(PairObservation pair, string target)
     {
-        _stuck = pair.Voter?.Node == _stuck ? _stuck : null;
+        if (pair.Voter?.Node != _stuck)
+        {
+            _stuck = null;
+        }
+
         foreach (var node in _ended.Keys.Where(node => pair.Term > _endTerm || pair.On(node)?.Identity is not null).ToList())
         {
             _ended.Remove(node);

@@ -74,7 +74,8 @@ internal static class AddressFindings
 
     private static PodFinding? CheckHost(FinalPod pod, AgaveOption option, string host)
     {
-        var (network, owners) = (pod.Spec.NetworkOf(pod.Node), pod.Spec.NodesWith(host));
+        var network = pod.Spec.NetworkOf(pod.Node);
+        var owners = pod.Spec.NodesWith(host);
         if (
             !IPAddress.TryParse(host, out var address)
             || network.LinkWith(address) is not null

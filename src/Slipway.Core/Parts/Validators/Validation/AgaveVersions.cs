@@ -18,7 +18,8 @@ internal static class AgaveVersions
             yield break;
         }
 
-        var (agave, options) = (VersionTable.Known.Agave, AgaveOption.Parse(request.Arguments));
+        var agave = VersionTable.Known.Agave;
+        var options = AgaveOption.Parse(request.Arguments);
         if (agave.IsNewer(version))
         {
             yield return Warning(

@@ -240,7 +240,8 @@ internal sealed class ArgumentFindings(FinalPod pod)
     private PodFinding? CheckCpus(AgaveOption option)
     {
         const string Hint = "leave the option out: the pod then picks one of its own CPUs when it starts";
-        var (cpus, isPoh) = (_arguments.CpusOf(option.Name), option.Name == AgaveOption.PohCpu);
+        var cpus = _arguments.CpusOf(option.Name);
+        var isPoh = option.Name == AgaveOption.PohCpu;
         if (cpus.Count == 0 || (isPoh && cpus.Count > 1))
         {
             return Error(option, $"found '{option.Value}'", isPoh ? "the number of a CPU" : "CPUs such as 4-5", Hint);

@@ -175,7 +175,8 @@ internal static class PatchFindings
     /// <summary>Warns of CPUs that the node cannot give. A plan also knows what its other pods take.</summary>
     private static IEnumerable<PodFinding> CheckRoom(FinalPod pod)
     {
-        var (cpus, needed) = (pod.Node.Layout!.Cpus!, Sum(pod.Content, Cpu));
+        var cpus = pod.Node.Layout!.Cpus!;
+        var needed = Sum(pod.Content, Cpu);
         if (needed >= cpus.Workload.Count)
         {
             yield return Warning(

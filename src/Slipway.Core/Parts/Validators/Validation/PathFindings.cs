@@ -23,7 +23,8 @@ internal static class PathFindings
     /// <summary>Accounts and snapshots both make a folder 'snapshots' in theirs. Without its option, each lies with the ledger.</summary>
     public static PodFinding? CheckSharedFolder(FinalPod pod)
     {
-        var (all, arguments) = (AgaveOption.Parse(pod.CommandLine).ToLookup(option => option.Name), pod.Arguments);
+        var all = AgaveOption.Parse(pod.CommandLine).ToLookup(option => option.Name);
+        var arguments = pod.Arguments;
         var snapshots = all["--snapshots"].FirstOrDefault()?.Value ?? arguments.Ledger;
         var accounts = all["--accounts"].SelectMany(ListFolders).DefaultIfEmpty($"{arguments.Ledger}/accounts");
         return

@@ -168,7 +168,8 @@ internal static class SpecValidatorFindings
 
     private static IEnumerable<PodFinding> CheckIgnoredVariables(ValidatorSpec validator, string node)
     {
-        var (shared, own) = (validator.Arguments, validator.NodeArguments.GetValueOrDefault(node) ?? new());
+        var shared = validator.Arguments;
+        var own = validator.NodeArguments.GetValueOrDefault(node) ?? new();
         foreach (var name in shared.Locals.Concat(shared.Exports.Keys).Intersect(validator.Variables.Keys))
         {
             yield return Warning($"variables.{name}", $"the script sets {name} too, and uses its own value", "one of the two");

@@ -41,7 +41,8 @@ public static class ValidatorFindings
 
     private static IEnumerable<PodFinding> CheckDefaults(FinalPod pod)
     {
-        var (arguments, request) = (pod.Arguments, pod.Request);
+        var arguments = pod.Arguments;
+        var request = pod.Request;
         if (arguments.UsesXdp && request.HasPoh && pod.OwnCpus == 1)
         {
             yield return Error(

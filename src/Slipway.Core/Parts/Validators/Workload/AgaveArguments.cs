@@ -54,7 +54,8 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
 
     private IEnumerable<string> Defaults()
     {
-        var (gossip, policies) = (spec.Policies.Gossip, spec.Policies);
+        var gossip = spec.Policies.Gossip;
+        var policies = spec.Policies;
         yield return $"--identity={KeysFolder}/identity.json";
         foreach (var volume in ValidatorVolumes.Find(node))
         {

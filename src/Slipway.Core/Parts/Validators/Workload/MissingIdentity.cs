@@ -10,7 +10,8 @@ internal static class MissingIdentity
     /// <returns>Null when the Secret has the file, or does not exist. Only names of files leave this method.</returns>
     public static Advice? Find(PodReference file, JsonObject? secret)
     {
-        var (id, names) = (file.Id, secret.FieldKeys("data").ToList());
+        var id = file.Id;
+        var names = secret.FieldKeys("data").ToList();
         if (secret is null || names.Contains(file.Key!))
         {
             return null;

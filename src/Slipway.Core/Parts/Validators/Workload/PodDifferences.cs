@@ -21,7 +21,8 @@ internal static class PodDifferences
     /// <returns>At least one change: the caller knows from their checksums that the templates differ.</returns>
     public static IReadOnlyList<ConfigChange> Find(JsonNode? live, JsonNode wanted)
     {
-        var (before, after) = (Read(live), Read(wanted));
+        var before = Read(live);
+        var after = Read(wanted);
         List<ConfigChange> changes =
         [
             .. from path in after.Fields.Keys.Union(before.Fields.Keys)
@@ -57,7 +58,8 @@ internal static class PodDifferences
 
     private static (Dictionary<string, Field> Fields, List<string> Scripts) Read(JsonNode? template)
     {
-        var (fields, scripts) = (new Dictionary<string, Field>(), new List<string>());
+        var fields = new Dictionary<string, Field>();
+        var scripts = new List<string>();
         var rest = template is null ? null : ValidatorSettings.Rest(template);
         Add($"{Root}.metadata", "metadata", rest.Field("metadata"), null);
         Add(Root, "spec", rest.Field("spec"), null);

@@ -38,7 +38,8 @@ internal static class PodResources
     /// <param name="kind"><c>requests</c> or <c>limits</c>.</param>
     public static decimal Sum(JsonNode? pod, string resource, string kind = "requests")
     {
-        var (lasting, peak) = (0m, 0m);
+        var lasting = 0m;
+        var peak = 0m;
         foreach (var container in pod.FieldItems("initContainers"))
         {
             var amount = Read(container, resource, kind);

@@ -64,7 +64,8 @@ public static class ValidatorManifest
     /// </summary>
     private static Manifest StatefulSet(ClusterSpec spec, NodeSpec node, ValidatorRequest request)
     {
-        var (name, selector) = (NameOf(node), Selector(spec, node));
+        var name = NameOf(node);
+        var selector = Selector(spec, node);
         var pod = selector.DeepClone().AsObject();
         foreach (var (key, value) in spec.Policies.ValidatorPods)
         {

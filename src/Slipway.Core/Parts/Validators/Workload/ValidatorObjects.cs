@@ -127,7 +127,8 @@ internal static class ValidatorObjects
     /// </summary>
     private static void CopyScripts(JsonNode? from, JsonNode to)
     {
-        var (source, target) = (PodJson.FindContainer(from), PodJson.FindContainer(to)!);
+        var source = PodJson.FindContainer(from);
+        var target = PodJson.FindContainer(to)!;
         var diskCheck = (from?["initContainers"] as JsonArray)?.FirstOrDefault(other => $"{other?["name"]}" == ValidatorPod.DiskCheck);
         target["command"]![2] = (source?["command"] as JsonArray)?.ElementAtOrDefault(2)?.DeepClone();
         target["readinessProbe"]!["exec"]!["command"] = source?["readinessProbe"]?["exec"]?["command"]?.DeepClone();

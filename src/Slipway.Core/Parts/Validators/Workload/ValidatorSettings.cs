@@ -9,7 +9,8 @@ internal static class ValidatorSettings
 {
     public static IReadOnlyList<ConfigChange> Compare(JsonNode? live, JsonNode wanted)
     {
-        var (before, after) = (Read(live), Read(wanted));
+        var before = Read(live);
+        var after = Read(wanted);
         return
         [
             .. from path in after.Keys.Union(before.Keys)

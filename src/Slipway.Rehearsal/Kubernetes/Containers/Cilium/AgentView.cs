@@ -36,7 +36,8 @@ internal sealed class AgentView
             .SelectMany(type => store.List(type).Items)
             .ToList();
         var selecting = policies.FindAll(policy => !policy.IsDeleting && Selects(policy.Json, own));
-        (Revision, HostRevision) = (CountChanges(policies), CountChanges(selecting) + policies.Count - selecting.Count);
+        Revision = CountChanges(policies);
+        HostRevision = CountChanges(selecting) + policies.Count - selecting.Count;
         Policies = [.. selecting.Select(policy => policy.Name)];
         Loaded = [.. policies.Select(policy => policy.Json)];
         Start = $"{pod.Text("metadata", "uid")} {own.Text("status", "nodeInfo", "bootID")}";

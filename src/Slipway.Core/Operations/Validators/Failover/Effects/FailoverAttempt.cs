@@ -28,7 +28,8 @@ internal sealed class FailoverAttempt(
     public async Task<AttemptResult> RunAsync(PairObservation pair, VoteTally tally, CancellationToken cancellationToken)
     {
         var seenAt = new Moment(runner.Ports.Time);
-        var (history, record) = (FindLastSwitchAsync(cancellationToken), new DaemonRecords(kubernetes).FindAsync(cancellationToken));
+        var history = FindLastSwitchAsync(cancellationToken);
+        var record = new DaemonRecords(kubernetes).FindAsync(cancellationToken);
         await Task.WhenAll(history, record);
         var last = await history;
         if (FailoverRule.FindOutage(validator, pair, tally, last) is not { } outage)
@@ -111,7 +112,8 @@ internal sealed class FailoverAttempt(
 
     private async Task<bool> IsConfirmedAsync(PairObservation pair, Outage outage, CancellationToken cancellationToken)
     {
-        var (target, rpc) = (pair.On(outage.Target)!, pairs.FindRpc(pair, outage.Target));
+        var target = pair.On(outage.Target)!;
+        var rpc = pairs.FindRpc(pair, outage.Target);
         if (!target.IsLevel && await rpc.AskStatusAsync(cancellationToken) is { State: not ValidatorState.CaughtUp })
         {
             return false;

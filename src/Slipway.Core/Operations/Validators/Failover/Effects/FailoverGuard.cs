@@ -158,14 +158,17 @@ internal sealed class FailoverGuard(
 
     private async Task AwaitStallAsync(CancellationToken cancellationToken)
     {
-        var (rpc, newest, moved) = (clients.FindBriefly(first.On(outage.Target)!), 0L, new Moment(time));
+        var rpc = clients.FindBriefly(first.On(outage.Target)!);
+        var newest = 0L;
+        var moved = new Moment(time);
         while (true)
         {
             var pause = Task.Delay(s_poll * 2, time, cancellationToken);
             var (slot, asked) = await time.AskAsync(() => rpc.AskSlotAsync(cancellationToken));
             if (slot > newest)
             {
-                (newest, moved) = (slot.Value, new Moment(time));
+                newest = slot.Value;
+                moved = new Moment(time);
             }
             else if (asked.IsAfter(moved, s_stall))
             {

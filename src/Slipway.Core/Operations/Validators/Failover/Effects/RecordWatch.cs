@@ -22,7 +22,8 @@ internal sealed class RecordWatch(Action<ValidatorNews> tell)
         CancellationToken cancellationToken
     )
     {
-        var (look, fault) = (runner.ReadOnlyContext(), RecordFault.Find(pair));
+        var look = runner.ReadOnlyContext();
+        var fault = RecordFault.Find(pair);
         var lasts = _lasting.HasHeld(asked, fault is not null) || fault?.Kind == RecordFaultKind.TwoHolders;
         if (fault is null || !lasts || !MayMend(fault, pair, validator, look.Desired.Spec) || await IsLeftByFailoverAsync())
         {

@@ -41,7 +41,11 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
     /// <summary>Tells of a trouble of the daemon itself. A state that has a command is told again after it.</summary>
     public void TellAside(ValidatorNews news)
     {
-        _told = _told == Gist.Well ? _told : null;
+        if (_told != Gist.Well)
+        {
+            _told = null;
+        }
+
         tell(news);
     }
 
@@ -56,7 +60,8 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
             return;
         }
 
-        (_told, _seen) = (null, null);
+        _told = null;
+        _seen = null;
         _owesResumption |= deed.Kind != NewsKind.Mended;
         tell(deed);
     }
@@ -73,7 +78,11 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
         var gist = condition.Fault is { } fault
             ? new Gist(ChooseKind(condition, context), condition.State, fault.Step.Command, HasRemark: remark is not null)
             : Gist.Well;
-        _seen = _seen?.Gist == gist ? _seen : (gist, new Moment(time));
+        if (_seen?.Gist != gist)
+        {
+            _seen = (gist, new Moment(time));
+        }
+
         var resumes = condition.Votes && !condition.IsAtRisk && _owesResumption;
 
         // The end of a remark is no news.
@@ -86,7 +95,8 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
             return;
         }
 
-        (_told, _toldAt) = (gist, new Moment(time));
+        _told = gist;
+        _toldAt = new Moment(time);
         _owesResumption = !resumes && (_owesResumption || condition.State == VotingState.Silent);
         if (resumes || context.Attempt?.End is not (AttemptEnd.Failed or AttemptEnd.BrokenOff))
         {

@@ -62,11 +62,20 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     /// <exception cref="SlipwayException">Kubernetes has failed in the middle. The next call goes on.</exception>
     public async Task<TimeSpan> StepAsync(ValidatorSpec validator, OperationRunner runner, bool leads, CancellationToken cancellationToken)
     {
-        var (look, began) = (runner.ReadOnlyContext(), new Moment(time));
+        var look = runner.ReadOnlyContext();
+        var began = new Moment(time);
         var (sets, asked) = await time.AskAsync(() => TakePulsesAsync(validator, look, cancellationToken));
         _hasExisted |= sets is not [];
-        _lastVote = _tally.HasNewVote || !_hasExisted ? began : _lastVote;
-        _attempt = Works && _wasSuspect ? null : _attempt;
+        if (_tally.HasNewVote || !_hasExisted)
+        {
+            _lastVote = began;
+        }
+
+        if (Works && _wasSuspect)
+        {
+            _attempt = null;
+        }
+
         _wasSuspect = !Works && (_wasSuspect || _tally.IsSuspect);
         _isHistoryClosed &= leads && !_wasSuspect;
 
@@ -126,7 +135,12 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
 
         // A node that is within reach again needs no fence, so a rest after one that has failed is over.
         var outOfReach = pair.Members.Count(member => member.IsOutOfReach);
-        (_attempt, _outOfReach) = (outOfReach < _outOfReach ? null : _attempt, outOfReach);
+        if (outOfReach < _outOfReach)
+        {
+            _attempt = null;
+        }
+
+        _outOfReach = outOfReach;
         if (Resting is null && result is not null)
         {
             return true;
@@ -150,7 +164,11 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             _isHistoryClosed = await attempt.NoteRecoveryAsync(_tally, !_news.HasTold, cancellationToken);
         }
 
-        await (leads ? Records.MendAsync(validator, runner, pair, asked, cancellationToken) : Task.CompletedTask);
+        if (leads)
+        {
+            await Records.MendAsync(validator, runner, pair, asked, cancellationToken);
+        }
+
         return false;
     }
 
@@ -215,7 +233,11 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             && reports.Any(report => report is { Role: ValidatorRoles.Spare, State: ValidatorState.CaughtUp });
 
         // Only the leader knows whether a person must switch.
-        condition = mayFailOver && !leads ? condition.WithoutSwitch() : condition;
+        if (mayFailOver && !leads)
+        {
+            condition = condition.WithoutSwitch();
+        }
+
         _news.NoteState(
             condition,
             asked,

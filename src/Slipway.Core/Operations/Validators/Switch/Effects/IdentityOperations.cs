@@ -39,7 +39,11 @@ internal static class IdentityOperations
             // A holder that is stuck does not wait for a spare that is down.
             var mayStay = pair.Voter is not null && (pair.Voter.Node == target || (to is null && pair.On(target)?.Identity is null));
             var mustRetake = mayStay && await MustRetakeAsync(pairs, pair, cancellationToken);
-            target = mustRetake ? pair.Voter!.Node : target;
+            if (mustRetake)
+            {
+                target = pair.Voter!.Node;
+            }
+
             List<PairMember> silent =
             [
                 .. pair.Members.Where(member => Handover.StateOf(pair, member) == MemberState.Silent && (pair.Voter is null || mustRetake)),
@@ -50,7 +54,8 @@ internal static class IdentityOperations
                 silent.RemoveAll(member => member.Node == target);
             }
 
-            var (off, refusal) = (new List<string>(), FindRefusal(validator, pair, target, readOnly.Facts.Cluster));
+            var off = new List<string>();
+            var refusal = FindRefusal(validator, pair, target, readOnly.Facts.Cluster);
             var isVoting =
                 pair.Voter is null
                 && silent.Exists(member => member.IsOutOfSight)
@@ -166,7 +171,8 @@ internal static class IdentityOperations
 
     private static PlannedAction PlanSwitch(PairObservation pair, SwitchRequest request, RestartWindowOptions window)
     {
-        var (target, source) = (request.Target, Handover.Find(pair).Source);
+        var target = request.Target;
+        var source = Handover.Find(pair).Source;
         var summary = pair.Voter?.Node switch
         {
             _ when pair.Rival is not null => $"end one of two holders, and leave the staked identity to {target}",
@@ -254,7 +260,8 @@ internal static class IdentityOperations
         CancellationToken cancellationToken
     )
     {
-        var (unfinished, usual) = (FindUnfinished(run, validator), Handover.ChooseTarget(pair, validator.Nodes));
+        var unfinished = FindUnfinished(run, validator);
+        var usual = Handover.ChooseTarget(pair, validator.Nodes);
         if (pair.Rival is not null || (pair.Voter is null && pair.On(unfinished ?? usual) is { IsOutOfReach: true }))
         {
             return usual;

@@ -38,7 +38,8 @@ internal static class ValidatorRemoval
                 };
             }
 
-            var (account, ns) = (first.VoteAccount, first.Id.Namespace);
+            var account = first.VoteAccount;
+            var ns = first.Id.Namespace;
             var validator = new ValidatorSpec
             {
                 Name = name,

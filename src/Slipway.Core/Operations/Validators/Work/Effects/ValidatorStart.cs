@@ -161,7 +161,8 @@ internal sealed class ValidatorStart(
         CancellationToken cancellationToken
     )
     {
-        var (pair, node) = ((PairObservation?)null, started[0].Node);
+        PairObservation? pair = null;
+        var node = started[0].Node;
         await clock.RetryUntilAsync(
             Options.Timeout,
             FindReasonAsync,

@@ -71,8 +71,11 @@ internal sealed class WorkPods(ICluster kubernetes, EffectRecorder effects, RunL
     /// <returns>Why the program has failed; null when it has succeeded.</returns>
     private async Task<string?> FollowAsync(WorkTarget target, Action<string> print, CancellationToken cancellationToken)
     {
-        var (id, output) = (WorkPod.IdOf(target.Set), new PodLog(kubernetes, new(Tail: null, Follows: true)));
-        var (isOver, failure, timeout) = (false, (string?)null, clock.Options.ReadyTimeout);
+        var id = WorkPod.IdOf(target.Set);
+        var output = new PodLog(kubernetes, new(Tail: null, Follows: true));
+        var isOver = false;
+        string? failure = null;
+        var timeout = clock.Options.ReadyTimeout;
         for (var backoff = clock.StartBackoff(); ; await backoff.WaitAsync(cancellationToken))
         {
             // The program has no time limit. Only the time in which nothing is heard of it has one.

@@ -56,7 +56,8 @@ internal sealed class TaintsPhase(
         foreach (var action in actions)
         {
             var node = desired.Spec.Nodes.First(node => node.Name == action.Target);
-            var (name, taints) = (latest.Cluster.NodeFor(node)?.Name ?? node.Name, TaintPlanner.FindWanted(desired, node));
+            var name = latest.Cluster.NodeFor(node)?.Name ?? node.Name;
+            var taints = TaintPlanner.FindWanted(desired, node);
             await effects.EffectAsync(action, () =>
                 facts.AwaitAsync(token => kubernetes.SetTaintsAsync(name, taints, token), cancellationToken)
             );

@@ -127,7 +127,8 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         CancellationToken cancellationToken
     )
     {
-        var (last, steady) = ("", new CrashLoopDetector());
+        var last = "";
+        var steady = new CrashLoopDetector();
         var failing = new Streak(clock.Options.ControlPlaneFailureTime);
         return clock.RetryUntilAsync(
             clock.Options.ControlPlaneTimeout,

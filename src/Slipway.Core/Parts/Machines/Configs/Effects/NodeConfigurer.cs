@@ -91,7 +91,10 @@ internal sealed class NodeConfigurer(
             Prepare = async token =>
             {
                 log.Report(node, "sending the machine config");
-                await (trial is null ? Task.CompletedTask : ChangeNetworkAsync(node, before, wanted, trial, token));
+                if (trial is not null)
+                {
+                    await ChangeNetworkAsync(node, before, wanted, trial, token);
+                }
 
                 // Talos does not drain a node for a changed config.
                 return Takedown.Drain;
@@ -100,7 +103,10 @@ internal sealed class NodeConfigurer(
             Expected = Running,
             AwaitServing = async token =>
             {
-                await (isControlPlane ? AwaitControlPlaneAsync(node, before, podsBefore, token) : Task.CompletedTask);
+                if (isControlPlane)
+                {
+                    await AwaitControlPlaneAsync(node, before, podsBefore, token);
+                }
 
                 // After a reboot the agent starts with its file, and its trouble must not keep a validator's node cordoned.
                 if (

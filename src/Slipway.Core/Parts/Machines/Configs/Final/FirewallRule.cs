@@ -52,7 +52,9 @@ internal static class FirewallRule
         }
 
         CheckLoadBalancer(config, request, chain);
-        var (action, blocks, rules) = (DefaultAction(config), chain.Blocks, chain.Rules);
+        var action = DefaultAction(config);
+        var blocks = chain.Blocks;
+        var rules = chain.Rules;
         var dropsReplies = !blocks && request.Spec.Talos < s_passesReplies;
         foreach (var rule in rules.Where(rule => dropsReplies && !rule.Admits(Everybody) && rule.Ports.Any(TakesOwnPorts)))
         {

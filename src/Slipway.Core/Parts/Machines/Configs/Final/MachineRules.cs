@@ -182,7 +182,8 @@ internal static class MachineRules
     {
         foreach (var file in config.Value("machine.files").Items)
         {
-            var (operation, path) = (file["op"].Text, file["path"].Text);
+            var operation = file["op"].Text;
+            var path = file["path"].Text;
             if (!s_fileOperations.Contains(operation))
             {
                 file["op"]

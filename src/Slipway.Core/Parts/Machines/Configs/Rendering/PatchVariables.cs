@@ -17,7 +17,8 @@ internal static class PatchVariables
     /// <param name="link">The interface that conditions about links are for.</param>
     public static IReadOnlyDictionary<string, string> Conditions(RenderRequest request, InterfaceSpec? link)
     {
-        var (profile, layout) = (request.Node.Layout, NodeLayout.Create(request.Node));
+        var profile = request.Node.Layout;
+        var layout = NodeLayout.Create(request.Node);
         var nic = link is null ? null : profile?.Nic;
         var own = LinkVariables.Conditions(request.Node, link).Select(condition => KeyValuePair.Create(condition.Name, condition.Value));
         return new Dictionary<string, string>(own, StringComparer.Ordinal)
@@ -79,7 +80,8 @@ internal static class PatchVariables
     /// <summary>Variables from a node's profile: CPUs, NIC, /sys, the XDP agent.</summary>
     private static void AddLayout(Dictionary<string, YamlNode> values, RenderRequest request)
     {
-        var (profile, layout) = (request.Node.Layout, NodeLayout.Create(request.Node));
+        var profile = request.Node.Layout;
+        var layout = NodeLayout.Create(request.Node);
         values["sysfs"] = Tree.Map(layout.Sysfs);
         if (layout is { ReservedCpus: { } reserved, TopologyPolicy: { } topology })
         {

@@ -11,7 +11,8 @@ internal sealed partial class NodeUpgrader
     /// <returns>False when the image is written, or runs.</returns>
     private async Task<bool> NeedsInstallerAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
-        var (node, mark) = (upgrade.Node, upgrade.Mark);
+        var node = upgrade.Node;
+        var mark = upgrade.Mark;
         if (await marks.ReadAsync(upgrade.Running, cancellationToken) is not { Progress: UpgradeProgress.AwaitsReboot } last)
         {
             // An older release wrote no mark.
@@ -79,7 +80,10 @@ internal sealed partial class NodeUpgrader
                 },
             cancellationToken
         );
-        await (last.Seen.EtcdMemberId is null ? Task.CompletedTask : quorum.AwaitAsync(node, cancellationToken));
+        if (last.Seen.EtcdMemberId is not null)
+        {
+            await quorum.AwaitAsync(node, cancellationToken);
+        }
 
         // An image that is written and no longer wanted need not boot at all.
         var (step, ask) = last.Mark.IsWritten

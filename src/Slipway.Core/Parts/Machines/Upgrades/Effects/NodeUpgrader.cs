@@ -108,7 +108,8 @@ internal sealed partial class NodeUpgrader(
     /// <summary>The rest of the config follows the upgrade, but a service of the new image may hold up the boot for its document.</summary>
     private async Task SendServiceDocumentsAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
-        var (node, before) = (upgrade.Node, upgrade.Before);
+        var node = upgrade.Node;
+        var before = upgrade.Before;
         if (before is { Config: { } live, ActiveConfig: null } && ServiceDocuments.AddNew(live, desired.Configs[node.Name]) is { } config)
         {
             FormerFiles.KeepConfig(effects, desired, before);
@@ -159,7 +160,9 @@ internal sealed partial class NodeUpgrader(
     /// <summary>The only call of an installer: the rules are asked, and the Node is marked before it.</summary>
     private async Task CallInstallerAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
-        var (node, seen, mark) = (upgrade.Node, upgrade.Running, upgrade.Mark with { BootId = upgrade.Running.BootId });
+        var node = upgrade.Node;
+        var seen = upgrade.Running;
+        var mark = upgrade.Mark with { BootId = upgrade.Running.BootId };
         if (LastUpgrade.Find(seen, latest.Local) is { } last)
         {
             var unapproved = upgrade.Action.LosesWayBack ? null : WayBack.FindLoss(mark, last, latest.Local);
@@ -199,7 +202,9 @@ internal sealed partial class NodeUpgrader(
 
     private async Task CheckAsync(Upgrade upgrade, NodeObservation seen, CancellationToken cancellationToken)
     {
-        var (node, before, running) = (upgrade.Node, upgrade.Before, BootedSystem.From(seen));
+        var node = upgrade.Node;
+        var before = upgrade.Before;
+        var running = BootedSystem.From(seen);
         if (!upgrade.MayBeWritten && upgrade.Mark.FindProgress(seen) is UpgradeProgress.RunsFormer or UpgradeProgress.Unknown)
         {
             throw UpgradeResult.Restarted(node, upgrade.Image, seen);

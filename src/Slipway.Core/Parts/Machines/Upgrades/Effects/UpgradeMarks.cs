@@ -58,7 +58,11 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
     /// <summary>Writes the mark to the state folder alone.</summary>
     public void Note(UpgradeMark mark, NodeObservation seen)
     {
-        mark = mark.Revision == 0 ? Number(mark, seen) : mark;
+        if (mark.Revision == 0)
+        {
+            mark = Number(mark, seen);
+        }
+
         Note(seen.Name, new LastUpgrade(mark, mark.FindProgress(seen) ?? UpgradeProgress.Unknown, seen).Record with { Mark = mark });
     }
 

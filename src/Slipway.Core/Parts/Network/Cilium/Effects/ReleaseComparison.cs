@@ -34,7 +34,8 @@ public static class ReleaseComparison
         }
 
         var (objects, gap) = ReleaseManifest.Read(release);
-        var (edits, deleted) = (new List<ConfigChange>(), new List<ManifestId>());
+        var edits = new List<ConfigChange>();
+        var deleted = new List<ManifestId>();
         foreach (var recorded in objects)
         {
             // helm puts an object without a namespace into that of the release.

@@ -20,8 +20,11 @@ public sealed class FilterSettingsChange
 {
     private readonly Dictionary<string, (NodeObservation Before, Sensitive Config)> _nodes;
 
-    private FilterSettingsChange(Plan plan, Dictionary<string, (NodeObservation Before, Sensitive Config)> nodes) =>
-        (Plan, _nodes) = (plan, nodes);
+    private FilterSettingsChange(Plan plan, Dictionary<string, (NodeObservation Before, Sensitive Config)> nodes)
+    {
+        Plan = plan;
+        _nodes = nodes;
+    }
 
     public Plan Plan { get; }
 
@@ -63,11 +66,9 @@ public sealed class FilterSettingsChange
         Func<NodeSpec, NodeObservation, Sensitive?> change
     )
     {
-        var (nodes, actions, unknown) = (
-            new Dictionary<string, (NodeObservation, Sensitive)>(StringComparer.Ordinal),
-            new List<PlannedAction>(),
-            new List<UnknownPart>()
-        );
+        var nodes = new Dictionary<string, (NodeObservation, Sensitive)>(StringComparer.Ordinal);
+        var actions = new List<PlannedAction>();
+        var unknown = new List<UnknownPart>();
         foreach (var node in guarded)
         {
             var seen = observed.Nodes[node.Name];

@@ -115,7 +115,8 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
             async (agent, _) => (agent.Node, agent.Pod!.Name, Answer: await ask(new(kubernetes, agent.Pod, null))),
             cancellationToken
         );
-        var (late, silent) = (new List<(string Node, string Pod, string Text)>(), new List<string>());
+        var late = new List<(string Node, string Pod, string Text)>();
+        var silent = new List<string>();
         foreach (var (node, pod, answer) in answers)
         {
             if (answer.Value is null)

@@ -26,8 +26,12 @@ public sealed class EnforcementStop
     private readonly EffectRecorder _effects;
     private readonly RunClock _clock;
 
-    internal EnforcementStop(ICluster kubernetes, EffectRecorder effects, RunClock clock) =>
-        (_kubernetes, _effects, _clock) = (kubernetes, effects, clock);
+    internal EnforcementStop(ICluster kubernetes, EffectRecorder effects, RunClock clock)
+    {
+        _kubernetes = kubernetes;
+        _effects = effects;
+        _clock = clock;
+    }
 
     /// <summary>The plan to approve when this is the only change.</summary>
     public static Plan Plan { get; } =

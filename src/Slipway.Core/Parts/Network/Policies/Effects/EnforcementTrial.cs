@@ -52,7 +52,11 @@ internal sealed class EnforcementTrial(
             // The first goes alone: what cuts it off would cut off all that are like it.
             await TryAsync(alike.First().Node, alike.First().Agent, cancellationToken);
             var parallel = clock.Parallel(cancellationToken);
-            parallel.MaxDegreeOfParallelism = alike.Key.Role == NodeRole.ControlPlane ? 1 : parallel.MaxDegreeOfParallelism;
+            if (alike.Key.Role == NodeRole.ControlPlane)
+            {
+                parallel.MaxDegreeOfParallelism = 1;
+            }
+
             await Parallel.ForEachAsync(alike.Skip(1), parallel, async (pair, token) => await TryAsync(pair.Node, pair.Agent, token));
         }
     }

@@ -64,7 +64,8 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
         }
 
         var target = spec.Nodes.First(node => node.Name == destination.On);
-        var (ranges, protocol) = (AddressesOf(source, target).DefaultIfEmpty(AnyAddress).ToList(), $"{transport}");
+        var ranges = AddressesOf(source, target).DefaultIfEmpty(AnyAddress).ToList();
+        var protocol = $"{transport}";
         var isLookup = source.Kind == EndKind.Pod && port == HostDns.Port && transport != Transport.Sctp;
         if (isLookup && chain.Blocks && HostDns.ServesPods(spec, target))
         {

@@ -32,7 +32,10 @@ internal static class PeerMatch
                 return true;
             }
 
-            any = answer is null ? null : any;
+            if (answer is null)
+            {
+                any = null;
+            }
         }
 
         return any;

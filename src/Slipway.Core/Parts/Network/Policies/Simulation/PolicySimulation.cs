@@ -92,7 +92,11 @@ public sealed class PolicySimulation
             ?? sides.FirstOrDefault(side => side.Outcome == PolicyOutcome.Unknown)
             ?? sides.LastOrDefault(side => side.Policy is not null)
             ?? sides[1];
-        verdict = _audit && verdict.Outcome == PolicyOutcome.Dropped ? verdict with { Outcome = PolicyOutcome.Audited } : verdict;
+        if (_audit && verdict.Outcome == PolicyOutcome.Dropped)
+        {
+            verdict = verdict with { Outcome = PolicyOutcome.Audited };
+        }
+
         return (verdict.Outcome, Firewalls?.FindObstacle(source, destination, port, transport)) switch
         {
             (PolicyOutcome.Dropped, { Outcome: PolicyOutcome.Dropped }) => verdict with

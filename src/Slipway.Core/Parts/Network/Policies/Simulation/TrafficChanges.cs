@@ -22,7 +22,8 @@ internal static class TrafficChanges
         bool audit = false
     )
     {
-        var (was, will) = (new PolicySimulation(before, audit), new PolicySimulation(after, audit));
+        var was = new PolicySimulation(before, audit);
+        var will = new PolicySimulation(after, audit);
         if (audit)
         {
             return [.. Names(spec, [.. before, .. after], was, will)];

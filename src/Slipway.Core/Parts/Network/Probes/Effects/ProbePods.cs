@@ -39,8 +39,12 @@ public sealed class ProbePods : IAsyncDisposable
     private readonly ConcurrentDictionary<string, ClusterPod> _pods = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IPAddress> _services = new(StringComparer.Ordinal);
 
-    private ProbePods(ICluster cluster, ProbeManifests manifests, TimeProvider time) =>
-        (_cluster, _manifests, _time) = (cluster, manifests, time);
+    private ProbePods(ICluster cluster, ProbeManifests manifests, TimeProvider time)
+    {
+        _cluster = cluster;
+        _manifests = manifests;
+        _time = time;
+    }
 
     /// <summary>Returns when every pod has an address and the program, and those that serve do so.</summary>
     /// <param name="program">The executable: <see cref="ProbeProgram"/>.</param>
@@ -251,7 +255,8 @@ public sealed class ProbePods : IAsyncDisposable
 
     private async Task<ClusterPod> WaitForStartAsync(ProbePod pod, CancellationToken cancellationToken)
     {
-        var (ns, name) = (_manifests.NamespaceOf(pod), _manifests.Name(pod));
+        var ns = _manifests.NamespaceOf(pod);
+        var name = _manifests.Name(pod);
         IReadOnlyList<ClusterPod> found = [];
         var problem = await _time.AttemptsAsync(s_start, s_poll, cancellationToken).UntilAsync(LookAsync, cancellationToken);
         return problem is null

@@ -89,8 +89,12 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         CancellationToken cancellationToken
     )
     {
-        var (rpc, witness) = (pairs.FindRpc(pair, holder), pairs.FindRpc(pair, spare.Name));
-        var (missed, worked, lapse, hadAnswered) = (new Streak(s_voteDelay), clock.Now, (Moment?)null, true);
+        var rpc = pairs.FindRpc(pair, holder);
+        var witness = pairs.FindRpc(pair, spare.Name);
+        var missed = new Streak(s_voteDelay);
+        var worked = clock.Now;
+        Moment? lapse = null;
+        var hadAnswered = true;
         await foreach (var _ in clock.Time.AttemptsAsync(Options.TrialTime + Options.Timeout, s_pause, cancellationToken))
         {
             var (own, asked) = await clock.AskAsync(() => rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken));
@@ -102,7 +106,8 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
                     return proof.Fault;
                 }
 
-                (worked, hadAnswered) = (clock.Now, true);
+                worked = clock.Now;
+                hadAnswered = true;
                 missed.Break();
                 log.ReportWait(spare, $"keeping its old settings until {holder} has proven the new ones", Options.Timeout, proof.Awaited);
                 continue;

@@ -42,7 +42,8 @@ internal sealed class IdentitySecretsPhase(
 
     private async Task CreateAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
-        var (id, key) = (ValidatorObjects.SecretOf(validator), Encoding.UTF8.GetBytes(desired.Keypairs[validator.Name].Json.Reveal()));
+        var id = ValidatorObjects.SecretOf(validator);
+        var key = Encoding.UTF8.GetBytes(desired.Keypairs[validator.Name].Json.Reveal());
 
         // It lacks Slipway's label, so no apply is ever forced on it, and no list of Slipway's own Secrets fetches the key.
         var secret = new JsonObject

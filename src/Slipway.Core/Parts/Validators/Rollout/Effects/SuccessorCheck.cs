@@ -71,8 +71,15 @@ internal sealed class SuccessorCheck(
             throw refusal;
         }
 
-        await (successor is null ? Task.CompletedTask : PullAsync(successor, cancellationToken));
-        await (set is null ? Task.CompletedTask : PrepareStartAsync(set, cancellationToken));
+        if (successor is not null)
+        {
+            await PullAsync(successor, cancellationToken);
+        }
+
+        if (set is not null)
+        {
+            await PrepareStartAsync(set, cancellationToken);
+        }
     }
 
     /// <summary>Prepares the stop for a reboot. Where Kubernetes does not answer, the drain itself says so.</summary>

@@ -68,8 +68,10 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
     {
         var pod = set.Template.Json.DeepClone().AsObject();
         var metadata = pod["metadata"] ??= new JsonObject();
-        (pod["apiVersion"], pod["kind"]) = ("v1", "Pod");
-        (metadata["name"], metadata["namespace"]) = ($"{set.Id.Name}-next", set.Id.Namespace);
+        pod["apiVersion"] = "v1";
+        pod["kind"] = "Pod";
+        metadata["name"] = $"{set.Id.Name}-next";
+        metadata["namespace"] = set.Id.Namespace;
         foreach (var claim in set.Claims)
         {
             (pod.Field("spec", "volumes") as JsonArray)?.Add((JsonNode)new JsonObject { ["name"] = claim });

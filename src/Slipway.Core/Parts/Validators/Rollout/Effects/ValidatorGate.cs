@@ -45,7 +45,8 @@ internal sealed class ValidatorGate(
 
     public static ValidatorGate For(RunContext run, bool wipes = false)
     {
-        var (clients, troubles) = (ValidatorClients.For(run), TroubleWatch.For(run));
+        var clients = ValidatorClients.For(run);
+        var troubles = TroubleWatch.For(run);
         return new(
             run.Desired.Spec,
             clients,
@@ -104,7 +105,8 @@ internal sealed class ValidatorGate(
         }
 
         await pairs.EnterAsync(node, cancellationToken);
-        var (turn, wait) = (new Turn(node, clock.Now), (Wait?)null);
+        var turn = new Turn(node, clock.Now);
+        Wait? wait = null;
         await clock.RetryUntilAsync(Options.Timeout, FindReasonAsync, OutOfTime, cancellationToken);
 
         async Task<string?> FindReasonAsync(CancellationToken token)
@@ -178,7 +180,10 @@ internal sealed class ValidatorGate(
         {
             await pairs.HandOverAsync(node, isHalted, cancellationToken);
             role = await switches.CheckRoleAsync(node, cancellationToken);
-            own = isHalted ? own : await roster.AskAsync(node, cancellationToken);
+            if (!isHalted)
+            {
+                own = await roster.AskAsync(node, cancellationToken);
+            }
         }
 
         var runs = own.State is not (ValidatorState.Absent or ValidatorState.Stopped);
@@ -195,7 +200,10 @@ internal sealed class ValidatorGate(
 
         var needsWindow = runs && !isHalted && !Options.Skip && MayVote(node, role, own);
         var busy = needsWindow ? await FindWindowAsync(turn, own, cancellationToken) : null;
-        turn.Answered = busy is null ? clock.Now : turn.Answered;
+        if (busy is null)
+        {
+            turn.Answered = clock.Now;
+        }
 
         // One step, or two nodes that ask side by side would both take the last place.
         lock (_lock)
@@ -269,7 +277,11 @@ internal sealed class ValidatorGate(
             return null;
         }
 
-        turn.Answered = busy.IsSilence ? turn.Answered : clock.Now;
+        if (!busy.IsSilence)
+        {
+            turn.Answered = clock.Now;
+        }
+
         if (asked.IsAfter(turn.Answered, Options.SilenceTimeout))
         {
             throw GateTexts.Silent(node, busy.Reason);

@@ -54,7 +54,8 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
-            (Pod, IsStopped) = (null, false);
+            Pod = null;
+            IsStopped = false;
         }
     }
 

@@ -85,7 +85,9 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
     /// <returns>Signs that more waiting would not change; null when the client stops answering.</returns>
     private async Task<ReplaySigns?> WatchAsync(SlotReading first, CancellationToken cancellationToken)
     {
-        var (signs, started, moved) = (new ReplaySigns(first, first), new Moment(time), new Moment(time));
+        var signs = new ReplaySigns(first, first);
+        var started = new Moment(time);
+        var moved = new Moment(time);
         for (var pause = s_firstPause; ; pause = s_pause)
         {
             var pausing = Task.Delay(pause, time, cancellationToken);
@@ -105,7 +107,8 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
             switch (CatchUp.Judge(signs))
             {
                 case ReplayState.Unconfirmed:
-                    (signs, moved) = (signs with { Before = now }, new Moment(time));
+                    signs = signs with { Before = now };
+                    moved = new Moment(time);
                     break;
                 case ReplayState.Stands or ReplayState.GetsNoShreds when !asked.IsAfter(moved, s_stall):
                 case ReplayState.GetsNoShreds when mayBeStray && !asked.IsAfter(moved, CatchUp.SettleTime):

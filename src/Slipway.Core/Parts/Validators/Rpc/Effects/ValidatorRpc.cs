@@ -101,7 +101,8 @@ internal sealed class ValidatorRpc(
     {
         // The shred is asked for first, or a slow client would look like a lag.
         var answers = await AskAllAsync([RpcQuestion.Received, RpcQuestion.Epoch], cancellationToken);
-        var (received, epoch) = (answers.Read(RpcQuestion.Received), answers.Read(RpcQuestion.Epoch));
+        var received = answers.Read(RpcQuestion.Received);
+        var epoch = answers.Read(RpcQuestion.Epoch);
         var reading =
             received.Value is null || epoch.Value is null ? null : new SlotReading(epoch.Value.AbsoluteSlot, received.Value.Slots);
         return new(epoch.Command, reading, received.Problem ?? epoch.Problem);
@@ -256,7 +257,8 @@ internal sealed class ValidatorRpc(
             return new(own.Command, new(epoch.AbsoluteSlot, schedule, null));
         }
 
-        var (slot, slotTime) = (epoch.AbsoluteSlot, RestartWindow.LongestSlot);
+        var slot = epoch.AbsoluteSlot;
+        var slotTime = RestartWindow.LongestSlot;
         foreach (var sample in samples)
         {
             await Task.Delay(sample, time, cancellationToken);
@@ -272,7 +274,8 @@ internal sealed class ValidatorRpc(
             }
 
             slotTime = new(Math.Min(slotTime.Ticks, started.Age.Ticks / (later - slot)));
-            (slot, started) = (later, new Moment(time));
+            slot = later;
+            started = new Moment(time);
         }
 
         return new(own.Command, new(slot, schedule, slotTime));

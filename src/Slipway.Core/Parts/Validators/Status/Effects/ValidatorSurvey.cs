@@ -26,7 +26,8 @@ public static class ValidatorSurvey
             await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
         }
 
-        var (cluster, sets) = (run.Facts.Cluster, (IReadOnlyList<SetView>)[]);
+        var cluster = run.Facts.Cluster;
+        var sets = (IReadOnlyList<SetView>)[];
         var gap = cluster.Gaps.Kubernetes;
         try
         {
@@ -146,7 +147,8 @@ public static class ValidatorSurvey
     private static ValidatorStatus JudgeReplay(PairObservation pair, PairMember member, VoteProgress votes, bool stands)
     {
         var behind = pair.Members.Where(other => other.Pod?.Genesis == member.Pod?.Genesis).Max(other => other.Votes?.Newest) - votes.Slot;
-        var (isBehind, voteAge) = (!member.IsLevel && (behind > CatchUp.MostSlotsBehind || !member.IsHealthy), votes.Slot - votes.LastVote);
+        var isBehind = !member.IsLevel && (behind > CatchUp.MostSlotsBehind || !member.IsHealthy);
+        var voteAge = votes.Slot - votes.LastVote;
         return (Stands: stands && !member.IsLevel, isBehind) switch
         {
             _ when votes.Newest == 0 => ValidatorStatus.Replaying,

@@ -42,7 +42,11 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
 
         // Kubelet keeps the log of one ended container, so the kill would already displace that of a crash.
         await KeepLogAsync(member, cancellationToken);
-        await (rights.MayWork ? rights.ConfirmAsync(cancellationToken) : Task.CompletedTask);
+        if (rights.MayWork)
+        {
+            await rights.ConfirmAsync(cancellationToken);
+        }
+
         var (sign, isRevoked) = member.IsOutOfReach ? (member.Kubelet, false) : await KillAsync(pair, member, cancellationToken);
         if (isRevoked)
         {
@@ -117,7 +121,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         CancellationToken cancellationToken
     )
     {
-        var (sign, isRevoked) = (KubeletSign.None, false);
+        var sign = KubeletSign.None;
+        var isRevoked = false;
         if (HasStarted(member))
         {
             await effects.StepAsync(member.Node, "kill its client, if one runs", TryAsync);
@@ -145,7 +150,10 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             }
             catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
             {
-                sign = sign == KubeletSign.None ? KubeletSigns.Read(error) : sign;
+                if (sign == KubeletSign.None)
+                {
+                    sign = KubeletSigns.Read(error);
+                }
             }
         }
     }

@@ -150,7 +150,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             }
 
             var answers = new RpcAnswers(questions, new("", responses));
-            var (votes, isHealthy) = (answers.ReadVotes(voteAccount), answers.Read(RpcQuestion.Health).Value is { IsOk: true });
+            var votes = answers.ReadVotes(voteAccount);
+            var isHealthy = answers.Read(RpcQuestion.Health).Value is { IsOk: true };
             var blockAge = answers.ReadBlockAge(time.GetUtcNow());
             return member with
             {

@@ -49,7 +49,8 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     public void NoteMove(string node)
     {
         Fallback = node != Target ? node : Fallback ?? Target;
-        (MovedAt, Backoff) = (clock.Now, clock.StartBackoff());
+        MovedAt = clock.Now;
+        Backoff = clock.StartBackoff();
     }
 
     /// <summary>A switch that is resumed can turn back to the node that has let go.</summary>
@@ -58,7 +59,15 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     public void NotePowerCut() => Fallback = Target;
 
     /// <summary>Heads for a node that is as welcome as the target.</summary>
-    public void Choose(string node) => (Target, Fallback) = (node, Fallback == node ? Target : Fallback);
+    public void Choose(string node)
+    {
+        if (Fallback == node)
+        {
+            Fallback = Target;
+        }
+
+        Target = node;
+    }
 
     /// <summary>
     /// Counts a failure of the target. While a node has the identity, it goes back once at most, and never in a failover.
@@ -73,6 +82,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     public void TurnBack(SlipwayException failure)
     {
         FirstFailure ??= failure;
-        (Target, Fallback, MovedAt) = (Fallback!, Target, clock.Now);
+        (Target, Fallback) = (Fallback!, Target);
+        MovedAt = clock.Now;
     }
 }

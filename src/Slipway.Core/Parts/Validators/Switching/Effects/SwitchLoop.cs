@@ -280,7 +280,8 @@ internal sealed class SwitchLoop(
 
     private ValueTask UnlockAsync()
     {
-        (var held, _lock) = (_lock, null);
+        var held = _lock;
+        _lock = null;
         return held?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 }

@@ -57,7 +57,11 @@ internal sealed class SwitchMoves(
         var term = steps.NextTerm(pair);
 
         // A rescue goes on without the term, since a holder that lets go needs no revoking.
-        await (request.Failover is null && !course.HasBegun ? steps.CheckTermAsync(pair, term, cancellationToken) : Task.CompletedTask);
+        if (request.Failover is null && !course.HasBegun)
+        {
+            await steps.CheckTermAsync(pair, term, cancellationToken);
+        }
+
         await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, holder, Target), term, cancellationToken);
         var target = await steps.PrepareAsync(pair, pair.On(Target)!, term, cancellationToken);
         var isUrgent = course.FirstFailure is not null || request.Failover is not null;
@@ -72,7 +76,12 @@ internal sealed class SwitchMoves(
 
         // From here on nobody votes, so Ctrl-C must not come between the two steps.
         cancellationToken.ThrowIfCancellationRequested();
-        (_letGoAt, _firstLetGoAt) = (clock.Now, course.HasBegun ? _firstLetGoAt : clock.Now);
+        _letGoAt = clock.Now;
+        if (!course.HasBegun)
+        {
+            _firstLetGoAt = clock.Now;
+        }
+
         course.NoteMove(holder.Node);
         var (_, history) = await steps.ReleaseAsync(pair, holder, Target, term, window.ForRelease(), CancellationToken.None);
         course.Holder = null;
@@ -93,7 +102,8 @@ internal sealed class SwitchMoves(
 
         // A switch that is resumed keeps its term: that is what ties the two records together.
         var source = Handover.Find(pair).Source;
-        var (term, history) = (source?.Record?.Term ?? steps.NextTerm(pair), (IReadOnlyList<string>)[]);
+        var term = source?.Record?.Term ?? steps.NextTerm(pair);
+        var history = (IReadOnlyList<string>)[];
         pair = pair with { Identity = pair.IdentityFor(target) };
         await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, source, Target), term, cancellationToken);
         if (source != target)
@@ -105,7 +115,10 @@ internal sealed class SwitchMoves(
         {
             course.NoteSource(source.Node);
             (source, history) = await steps.ReleaseAsync(pair, source, Target, term, null, cancellationToken);
-            target = source.Node == Target ? source : target;
+            if (source.Node == Target)
+            {
+                target = source;
+            }
         }
 
         // A source may have let go only after the target was asked.
@@ -178,7 +191,10 @@ internal sealed class SwitchMoves(
         if (course.StateOf(pair, target) == MemberState.Silent)
         {
             await ConfirmAsync(pair, target, cancellationToken);
-            await (!course.HasBegun ? waits.ThrowIfVotingAsync(pair, target, other, cancellationToken) : Task.CompletedTask);
+            if (!course.HasBegun)
+            {
+                await waits.ThrowIfVotingAsync(pair, target, other, cancellationToken);
+            }
         }
 
         return await EndAsync(pair, target, cancellationToken);

@@ -125,7 +125,11 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         try
         {
             // A missing ConfigMap takes no patch, and to every reader the term 0 is a missing one.
-            await (pair.Term == 0 ? WriteTermAsync(pair, 0, "create the ConfigMap of the term", cancellationToken) : Task.CompletedTask);
+            if (pair.Term == 0)
+            {
+                await WriteTermAsync(pair, 0, "create the ConfigMap of the term", cancellationToken);
+            }
+
             await kubernetes.PatchAsync(map.Id, new() { ["data"] = map.Content["data"]!.DeepClone() }, dryRun: true, cancellationToken);
         }
         catch (SlipwayException error) when (error.Kind is ApiFault.Refused or ApiFault.WebhookDown)

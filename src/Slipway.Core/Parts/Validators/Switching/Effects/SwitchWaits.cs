@@ -46,7 +46,9 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     {
         var rpc = pairs.FindRpc(pair, target);
         var margin = isUrgent || Options.Skip ? LeaderMargin.Least : LeaderMargin.Full;
-        var (window, replayed, began) = ((SlotWindow?)null, 0L, clock.Now);
+        SlotWindow? window = null;
+        var replayed = 0L;
+        var began = clock.Now;
         while (true)
         {
             var before = replayed;
@@ -127,7 +129,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     {
         var rpc = pairs.FindRpc(pair, target);
         var first = vacancy.SilentSince ?? (vacancy.Since is { } seen ? Math.Max(seen.Slot, seen.Newest) : null);
-        var (began, replayed) = (clock.Now, 0L);
+        var began = clock.Now;
+        var replayed = 0L;
         Report(target, "making sure that nobody else votes with the identity", s_waitTimeout, null);
         while (true)
         {
@@ -157,7 +160,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
                 return "its validator does not tell its slots and the last vote";
             }
 
-            (first, replayed) = (first ?? Math.Max(votes.Slot, votes.Newest), votes.Slot);
+            first = first ?? Math.Max(votes.Slot, votes.Newest);
+            replayed = votes.Slot;
             return votes switch
             {
                 _ when votes.LastVote > first + CatchUp.LateVoteSlots => throw SwitchFailures.VotesElsewhere(pair, votes.LastVote),
@@ -227,7 +231,10 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     public async Task AwaitVotesAsync(PairObservation pair, string holder, bool canGoBack, CancellationToken cancellationToken)
     {
         var rpc = pairs.FindRpc(pair, holder);
-        var (first, hasStake, stands, limit) = ((long?)null, true, false, canGoBack ? s_firstVote : s_waitTimeout);
+        long? first = null;
+        var hasStake = true;
+        var stands = false;
+        var limit = canGoBack ? s_firstVote : s_waitTimeout;
         Report(holder, "waiting until the cluster counts its votes", limit, null);
         if (await WatchSlotsAsync(WatchAsync, () => first, limit, cancellationToken) is { } problem)
         {
@@ -252,7 +259,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             }
 
             first ??= Math.Max(votes.Slot, votes.Newest);
-            (hasStake, stands) = (votes.HasStake, votes.Slot <= first + CatchUp.LateVoteSlots);
+            hasStake = votes.HasStake;
+            stands = votes.Slot <= first + CatchUp.LateVoteSlots;
             return votes switch
             {
                 { HasStake: false } => null,

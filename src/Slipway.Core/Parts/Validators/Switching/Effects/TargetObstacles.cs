@@ -34,7 +34,8 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
     /// <exception cref="SlipwayException">It will not answer by itself.</exception>
     public async Task<string> ExplainSilenceAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
-        var (node, silence) = (target.Node, DescribeSilence(pair, target));
+        var node = target.Node;
+        var silence = DescribeSilence(pair, target);
         var (trouble, asked) = await clock.AskAsync(async () =>
             pair.Voter is not null && target.Loss is { } loss
                 ? SwitchFailures.LostSpare(pair.Name, node, loss)

@@ -49,7 +49,11 @@ internal sealed class PodLog(ICluster kubernetes, LogQuery query)
             }
             else if (string.CompareOrdinal(time, known) > 0)
             {
-                _lastTime = string.CompareOrdinal(time, _lastTime) > 0 ? time : _lastTime;
+                if (string.CompareOrdinal(time, _lastTime) > 0)
+                {
+                    _lastTime = time;
+                }
+
                 yield return text;
             }
         }
