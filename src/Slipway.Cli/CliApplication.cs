@@ -21,7 +21,7 @@ namespace Slipway.Cli;
 public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? rehearse = null)
 {
     /// <summary>How long a command may take to stop cleanly after Ctrl-C or SIGTERM.</summary>
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_stopTimeout = TimeSpan.FromSeconds(20);
 
     private readonly GlobalOptions _globals = new();
 
@@ -82,7 +82,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
             // StopSignals handles Ctrl-C; the library's handler fails at a second signal.
             ProcessTerminationTimeout = null,
         };
-        using var signals = new StopSignals(StopTimeout, cancellationToken);
+        using var signals = new StopSignals(s_stopTimeout, cancellationToken);
         try
         {
             return await parsed.InvokeAsync(invocation, signals.Token);

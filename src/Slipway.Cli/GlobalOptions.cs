@@ -41,8 +41,8 @@ public sealed class GlobalOptions
         DurationOption.Named(
             "--request-timeout",
             $"time to wait for one answer of a node or of Kubernetes (default ${RequestTimeoutSetting.Variable}, or 10s for most)",
-            RequestTimeoutSetting.Least,
-            RequestTimeoutSetting.Most
+            RequestTimeoutSetting.Min,
+            RequestTimeoutSetting.Max
         );
 
     public Option<string[]> Endpoints { get; } =

@@ -8,13 +8,13 @@ internal static class RequestTimeoutSetting
 {
     public const string Variable = "SLIPWAY_REQUEST_TIMEOUT";
 
-    public static readonly TimeSpan Least = TimeSpan.FromSeconds(1);
-    public static readonly TimeSpan Most = TimeSpan.FromHours(1);
+    public static readonly TimeSpan Min = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan Max = TimeSpan.FromHours(1);
 
     /// <returns>Null when neither is set.</returns>
     public static TimeSpan? Read(CommandContext context) =>
         context.Settings.RequestTimeout is { } given ? given
         : context.Environment.Variable(Variable) is not { Length: > 0 } text ? null
-        : DurationOption.Parse(text) is { } time && time >= Least && time <= Most ? time
+        : DurationOption.Parse(text) is { } time && time >= Min && time <= Max ? time
         : throw TextFiles.Bad(Variable, "not a duration from 1s to 1h", "for example 30s or 2m");
 }

@@ -114,9 +114,9 @@ internal sealed class ExecStream(KubernetesApiClient api, string what, TimeSpan 
             }
 
             stream?.Write(bytes.Span);
-            if (stream?.Length > KubernetesCluster.MostOutput)
+            if (stream?.Length > KubernetesCluster.MaxOutput)
             {
-                throw new SlipwayException(FailureReason.Kubernetes, $"{what} wrote more than {KubernetesCluster.MostOutput >> 20} MB");
+                throw new SlipwayException(FailureReason.Kubernetes, $"{what} wrote more than {KubernetesCluster.MaxOutput >> 20} MB");
             }
 
             if (part.EndOfMessage)

@@ -24,7 +24,7 @@ internal sealed partial class KubernetesCluster : IUrgentPods, IPodLogs
     public async Task<string> LogAsync(ClusterPod pod, string container, int lines, CancellationToken cancellationToken)
     {
         var answer = await api.GetAsync(
-            $"{PathOf(pod)}/log?container={Uri.EscapeDataString(container)}&tailLines={lines}&limitBytes={MostOutput}",
+            $"{PathOf(pod)}/log?container={Uri.EscapeDataString(container)}&tailLines={lines}&limitBytes={MaxOutput}",
             KubernetesDeadlines.Read,
             cancellationToken
         );
@@ -103,7 +103,7 @@ internal sealed partial class KubernetesCluster : IUrgentPods, IPodLogs
     }
 
     /// <summary>Bytes that are read of a log or of what a command writes.</summary>
-    internal const int MostOutput = 32 * 1024 * 1024;
+    internal const int MaxOutput = 32 * 1024 * 1024;
 
     private static string PathOf(ClusterPod pod, string port = "") =>
         $"/api/v1/namespaces/{Uri.EscapeDataString(pod.Namespace)}/pods/{Uri.EscapeDataString(pod.Name)}{port}";

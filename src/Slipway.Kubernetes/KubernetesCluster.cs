@@ -11,7 +11,7 @@ namespace Slipway.Kubernetes;
 internal sealed partial class KubernetesCluster(KubernetesApiClient api) : ICluster
 {
     /// <summary>Maximum number of objects of one kind; Kubernetes supports up to 150,000 pods.</summary>
-    private const int MostObjects = 200_000;
+    private const int MaxObjects = 200_000;
 
     private const int PageSize = 500;
 
@@ -203,7 +203,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
         var next = "";
         var version = "";
         // Also counts pages: a server can send empty ones for ever.
-        for (var page = 0; page < MostObjects / PageSize && items.Count <= MostObjects; page++)
+        for (var page = 0; page < MaxObjects / PageSize && items.Count <= MaxObjects; page++)
         {
             var answer = await api.GetAsync(
                 $"{path}?limit={PageSize}{query}{(next.Length > 0 ? $"&continue={Uri.EscapeDataString(next)}" : "")}",

@@ -195,7 +195,7 @@ internal static class KubernetesObjects
 /// <summary>Reads from a pod's status why it does not run. Leaves out restart counts and backoff times, which keep changing.</summary>
 internal static class PodProblems
 {
-    private const int MostCharacters = 300;
+    private const int MaxCharacters = 300;
 
     /// <returns>Null for a pod that is ready or has completed, and for one whose status names no reason.</returns>
     public static string? Describe(JsonObject pod)
@@ -246,7 +246,7 @@ internal static class PodProblems
         Clean(Text(holder?["message"]) is { Length: > 0 } message ? $"{Text(holder?["reason"])}: {message}" : Text(holder?["reason"]));
 
     /// <summary>One short line without control characters: containers and their owners write these texts.</summary>
-    public static string Clean(string text) => PlainText.Escape(Excerpt.KeepEnds(text, MostCharacters).ReplaceLineEndings(" ").Trim());
+    public static string Clean(string text) => PlainText.Escape(Excerpt.KeepEnds(text, MaxCharacters).ReplaceLineEndings(" ").Trim());
 
     private static string Text(JsonNode? node) => ApiErrors.Text(node);
 }

@@ -9,7 +9,7 @@ namespace Slipway.Kubernetes;
 /// </summary>
 internal sealed class UpgradeRefusals(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
-    private const int MostBytes = 16 * 1024;
+    private const int MaxBytes = 16 * 1024;
 
     /// <exception cref="UpgradeRefusedException">Any answer but 101.</exception>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -23,7 +23,7 @@ internal sealed class UpgradeRefusals(HttpMessageHandler inner) : DelegatingHand
         using (response)
         {
             var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-            var bytes = new byte[MostBytes];
+            var bytes = new byte[MaxBytes];
             var length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
             throw new UpgradeRefusedException(new ApiAnswer(response.StatusCode, Encoding.UTF8.GetString(bytes, 0, length)));
         }

@@ -11,14 +11,14 @@ public static class ReportedConfig
     /// <summary>
     /// Twenty times what a node with many links has. Each is compared by itself: 100,000 would keep an operator waiting for a minute.
     /// </summary>
-    private const int MostDocuments = 2_000;
+    private const int MaxDocuments = 2_000;
 
     /// <summary>A message of the Talos API has at most 32 MiB, and a node's answer has the config twice: as protobuf and as YAML.</summary>
-    private const int MostMessageBytes = 15 * 1024 * 1024;
+    private const int MaxMessageBytes = 15 * 1024 * 1024;
 
-    private const int MostValues = 100_000;
+    private const int MaxValues = 100_000;
 
-    private static readonly YamlLimits s_limits = new() { Nodes = MostValues };
+    private static readonly YamlLimits s_limits = new() { Nodes = MaxValues };
 
     /// <summary>Why the text is no machine config, or too large for one; null when it can be read.</summary>
     public static string? Problem(string config)
@@ -39,10 +39,10 @@ public static class ReportedConfig
     /// short to pass a limit, and are not parsed again: a value takes at least two characters.
     /// </summary>
     internal static string? FindExcess(string config) =>
-        config.Length > MostMessageBytes / 4 && Encoding.UTF8.GetByteCount(config) > MostMessageBytes
-            ? $"more than {MostMessageBytes / 1024 / 1024} MiB"
-        : config.Length > 2 * MostValues || config.AsSpan().Count("\n---") >= MostDocuments ? Problem(config)
+        config.Length > MaxMessageBytes / 4 && Encoding.UTF8.GetByteCount(config) > MaxMessageBytes
+            ? $"more than {MaxMessageBytes / 1024 / 1024} MiB"
+        : config.Length > 2 * MaxValues || config.AsSpan().Count("\n---") >= MaxDocuments ? Problem(config)
         : null;
 
-    internal static string? FindExcess(int documents) => documents > MostDocuments ? $"more than {MostDocuments:N0} documents" : null;
+    internal static string? FindExcess(int documents) => documents > MaxDocuments ? $"more than {MaxDocuments:N0} documents" : null;
 }

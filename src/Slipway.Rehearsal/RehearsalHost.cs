@@ -20,7 +20,7 @@ namespace Slipway.Rehearsal;
 public sealed class RehearsalHost : IAsyncDisposable
 {
     /// <summary>Beyond this, loopback blocks and a single Kestrel are not what one wants.</summary>
-    private const int MostNodes = 2000;
+    private const int MaxNodes = 2000;
 
     private readonly RehearsalOptions _options;
     private readonly LoopbackBlock _block;
@@ -221,10 +221,10 @@ public sealed class RehearsalHost : IAsyncDisposable
     private static void Check(RehearsalOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        if (options.ControlPlanes < 1 || options.Workers < 0 || options.ControlPlanes + options.Workers > MostNodes)
+        if (options.ControlPlanes < 1 || options.Workers < 0 || options.ControlPlanes + options.Workers > MaxNodes)
         {
             throw new ArgumentException(
-                $"a rehearsal has 1 or more control planes and at most {MostNodes} nodes, not {options.ControlPlanes} and "
+                $"a rehearsal has 1 or more control planes and at most {MaxNodes} nodes, not {options.ControlPlanes} and "
                     + $"{options.Workers} workers"
             );
         }

@@ -198,7 +198,7 @@ internal sealed partial class PairGame
         await NeedNewsAsync(NewsKind.StoppedVoting);
         var notified = Daemons.News.LastOrDefault()?.Command;
         var advised = (await ReadConditionAsync())?.Fault?.Step.Command;
-        if (_site.Clock.Elapsed - began < ChainHalt.LeastDuration && advised != notified)
+        if (_site.Clock.Elapsed - began < ChainHalt.MinDuration && advised != notified)
         {
             _story.Fault("the daemon and the status disagree about a short halt");
         }

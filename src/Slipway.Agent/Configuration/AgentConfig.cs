@@ -136,7 +136,7 @@ internal sealed record AffinityConfig
 internal sealed record QuarantineConfig
 {
     /// <summary>SLW_QUARANTINE_CPUS of bpf/solana_xdp.h.</summary>
-    public const int MostCpus = 8;
+    public const int MaxCpus = 8;
 
     public required IReadOnlyList<int> Cpus { get; init; }
 

@@ -9,7 +9,7 @@ namespace Slipway.Agent.Configuration;
 /// <summary>Sections for the agent's tasks other than filtering.</summary>
 internal static partial class ConfigReader
 {
-    private const int MostCpus = 1024;
+    private const int MaxCpus = 1024;
 
     private static StakeConfig Stake(ConfigSection section)
     {
@@ -112,9 +112,9 @@ internal static partial class ConfigReader
     {
         section.Require("cpus");
         var cpus = Cpus(section, "cpus");
-        if (cpus.Count > QuarantineConfig.MostCpus)
+        if (cpus.Count > QuarantineConfig.MaxCpus)
         {
-            section.Report($"{cpus.Count} CPUs are named", $"at most {QuarantineConfig.MostCpus}");
+            section.Report($"{cpus.Count} CPUs are named", $"at most {QuarantineConfig.MaxCpus}");
         }
 
         return new QuarantineConfig
@@ -132,9 +132,9 @@ internal static partial class ConfigReader
     {
         var isList = value.Json.ValueKind == JsonValueKind.Array;
         var text = isList ? string.Join(',', value.Json.EnumerateArray().Select(cpu => cpu.GetRawText())) : value.Text;
-        var isValid = CpuSet.TryParse(text.Trim(), out var cpus, MostCpus) || (isList && text.Length == 0);
+        var isValid = CpuSet.TryParse(text.Trim(), out var cpus, MaxCpus) || (isList && text.Length == 0);
         result = cpus.Cpus;
-        return isValid || value.Refuse($"CPUs below {MostCpus}, as \"2-3,8\" or [2, 3, 8]");
+        return isValid || value.Refuse($"CPUs below {MaxCpus}, as \"2-3,8\" or [2, 3, 8]");
     }
 
     private static MarksConfig Marks(ConfigSection section) =>

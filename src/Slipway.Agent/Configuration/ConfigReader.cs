@@ -10,7 +10,7 @@ internal sealed record ConfigResult(AgentConfig? Config, IReadOnlyList<Finding> 
 /// <summary>Reads the agent's configuration file: strict, and never stopping at the first finding.</summary>
 internal static partial class ConfigReader
 {
-    private const int MostCidrs = 4096;
+    private const int MaxCidrs = 4096;
 
     public static ConfigResult Read(ReadOnlyMemory<byte> json)
     {
@@ -50,10 +50,10 @@ internal static partial class ConfigReader
             Ports = section.List<PortConfig>("ports", 256, defaults.Ports, TryPort),
             LearnPorts = section.Boolean("learnPorts") ?? defaults.LearnPorts,
             OwnAddresses = section.List("ownAddresses", 64, defaults.OwnAddresses, TryAddress),
-            Operators = section.List("operators", MostCidrs, defaults.Operators, TryNetwork),
-            ClusterNodes = section.List("clusterNodes", MostCidrs, defaults.ClusterNodes, TryNetwork),
-            Known = section.List("known", MostCidrs, defaults.Known, TryNetwork),
-            Banned = section.List("banned", MostCidrs, defaults.Banned, TryNetwork),
+            Operators = section.List("operators", MaxCidrs, defaults.Operators, TryNetwork),
+            ClusterNodes = section.List("clusterNodes", MaxCidrs, defaults.ClusterNodes, TryNetwork),
+            Known = section.List("known", MaxCidrs, defaults.Known, TryNetwork),
+            Banned = section.List("banned", MaxCidrs, defaults.Banned, TryNetwork),
             NeverDrop = section.List<PortRange>("neverDrop", 64, defaults.NeverDrop, TryPorts),
             Limits = section.Object("limits", defaults.Limits, Limits),
             Stake = section.Object("stake", defaults.Stake, Stake),

@@ -11,7 +11,7 @@ namespace Slipway.Agent.Configuration;
 internal sealed class ConfigSection(ConfigValue place)
 {
     /// <summary>Far more than any object knows. Each finding costs a pass over the file, so their number needs a bound.</summary>
-    private const int MostKeys = 64;
+    private const int MaxKeys = 64;
 
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
     private readonly HashSet<string> _former = new(StringComparer.Ordinal);
@@ -24,9 +24,9 @@ internal sealed class ConfigSection(ConfigValue place)
             return fallback;
         }
 
-        if (value.Json.GetPropertyCount() is var count && count > MostKeys)
+        if (value.Json.GetPropertyCount() is var count && count > MaxKeys)
         {
-            value.Report($"the object has {count} keys", $"at most {MostKeys}");
+            value.Report($"the object has {count} keys", $"at most {MaxKeys}");
             return fallback;
         }
 

@@ -10,7 +10,7 @@ internal delegate bool ValueReader<T>(ConfigValue value, [MaybeNullWhen(false)] 
 /// <summary>A JSON value with its path in the file.</summary>
 internal sealed record ConfigValue(JsonElement Json, string Path, ConfigText File)
 {
-    private const int MostShown = 60;
+    private const int MaxShown = 60;
 
     /// <summary>The text of a string. Empty for any other value, so that no parser accepts it.</summary>
     public string Text => Json.ValueKind == JsonValueKind.String ? Json.GetString()! : "";
@@ -21,7 +21,7 @@ internal sealed record ConfigValue(JsonElement Json, string Path, ConfigText Fil
         {
             JsonValueKind.Object => "an object",
             JsonValueKind.Array => "a list",
-            _ when Json.GetRawText() is { Length: > MostShown } text => $"{text[..MostShown]}…",
+            _ when Json.GetRawText() is { Length: > MaxShown } text => $"{text[..MaxShown]}…",
             _ => Json.GetRawText(),
         };
 

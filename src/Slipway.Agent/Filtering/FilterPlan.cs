@@ -18,7 +18,7 @@ internal sealed record FilterPlan
     private const int HighestWeight = 7;
 
     /// <summary>SLW_OWN_MAX of bpf/solana_xdp.h, of each family.</summary>
-    private const int MostOwn = 8;
+    private const int MaxOwn = 8;
 
     public required FilterMode Mode { get; init; }
 
@@ -70,7 +70,7 @@ internal sealed record FilterPlan
                 .Where(Addresses.IsSource)
                 .Distinct()
                 .GroupBy(address => address.AddressFamily)
-                .SelectMany(family => family.Take(MostOwn)),
+                .SelectMany(family => family.Take(MaxOwn)),
         ];
 
     /// <summary>0 to 7, one less for each halving of the stake.</summary>

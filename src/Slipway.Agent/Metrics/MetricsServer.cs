@@ -12,7 +12,7 @@ namespace Slipway.Agent.Metrics;
 internal sealed class MetricsServer : IAsyncDisposable
 {
     private const int LongestRequest = 8 * 1024;
-    private const int MostConnections = 16;
+    private const int MaxConnections = 16;
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
 
     private readonly Func<string> _metrics;
@@ -68,13 +68,13 @@ internal sealed class MetricsServer : IAsyncDisposable
 
     private async Task ServeAsync()
     {
-        var connections = new Queue<(CancellationTokenSource Cut, Task Answered)>(MostConnections);
+        var connections = new Queue<(CancellationTokenSource Cut, Task Answered)>(MaxConnections);
         while (!_end.IsCancellationRequested)
         {
             try
             {
                 var client = await _listener.AcceptAsync(_end.Token);
-                if (connections.Count == MostConnections)
+                if (connections.Count == MaxConnections)
                 {
                     await CutAsync(connections.Dequeue());
                 }

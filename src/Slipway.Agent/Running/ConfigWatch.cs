@@ -11,7 +11,7 @@ namespace Slipway.Agent.Running;
 /// </summary>
 internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider time)
 {
-    private const int MostFindings = 50;
+    private const int MaxFindings = 50;
 
     private static readonly byte[] s_off = [.. """{"mode": "off"}"""u8];
 
@@ -71,7 +71,7 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
         var result = ConfigReader.Read(content);
         if (result.Config is not { } config)
         {
-            return Refuse([.. result.Findings.Take(MostFindings).Select(finding => finding.In(path))]);
+            return Refuse([.. result.Findings.Take(MaxFindings).Select(finding => finding.In(path))]);
         }
 
         _unkept = content;

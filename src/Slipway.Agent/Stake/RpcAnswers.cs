@@ -51,15 +51,15 @@ internal sealed record ClusterNode
 internal sealed class RpcList<T>(Action<T> passOn) : Collection<T>
 {
     /// <summary>The main cluster has some 6,000. With two addresses for each node, one answer fills half of a table.</summary>
-    private const int MostEntries = StakeTable.MostEntries / 4;
+    private const int MaxEntries = StakeTable.MaxEntries / 4;
 
     private int _entries;
 
     protected override void InsertItem(int index, T item)
     {
-        if (_entries++ == MostEntries)
+        if (_entries++ == MaxEntries)
         {
-            throw new StakeException($"the answer lists more than {MostEntries} entries");
+            throw new StakeException($"the answer lists more than {MaxEntries} entries");
         }
 
         passOn(item);

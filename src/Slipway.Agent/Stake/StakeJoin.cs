@@ -11,7 +11,7 @@ namespace Slipway.Agent.Stake;
 internal sealed class StakeJoin(string? identity, long minimumSol)
 {
     /// <summary>In percent. Of the main cluster's stake all but a few hundredths has an address.</summary>
-    private const int LeastLocated = 75;
+    private const int MinLocated = 75;
 
     public const ulong LamportsPerSol = 1_000_000_000;
 
@@ -83,7 +83,7 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
             Odd = _odd,
         };
         return table.Staked == 0 ? throw new StakeException("no node in the answer has both stake and an address: has that RPC caught up?")
-            : _located * 100 < _all * LeastLocated
+            : _located * 100 < _all * MinLocated
                 ? throw new StakeException(
                     $"only {(int)(_located * 100 / _all)} % of the stake has an address in its gossip: has that RPC caught up?"
                 )

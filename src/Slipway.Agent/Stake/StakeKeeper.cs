@@ -190,7 +190,7 @@ internal sealed class StakeKeeper
         foreach (var entry in table.Stakes)
         {
             var address = entry with { Lamports = 0 };
-            var room = entry.Lamports > 0 ? StakeTable.MostEntries : StakeTable.MostEntries / 2;
+            var room = entry.Lamports > 0 ? StakeTable.MaxEntries : StakeTable.MaxEntries / 2;
             if (_lamports.TryGetValue(address, out var known) || _lamports.Count < room)
             {
                 _lamports[address] = known with { Today = Math.Max(known.Today ?? 0, entry.Lamports) };

@@ -8,7 +8,7 @@ namespace Slipway.Agent.Stake;
 internal sealed record StakeTable
 {
     /// <summary>The main cluster has some 6,000; the filter's table takes 100,000.</summary>
-    public const int MostEntries = 100_000;
+    public const int MaxEntries = 100_000;
 
     public static StakeTable Empty { get; } =
         new()
@@ -45,9 +45,9 @@ internal sealed record StakeTable
     /// <exception cref="FormatException">With the entry that is wrong.</exception>
     public static IReadOnlyList<StakedAddress> Parse(Dictionary<string, ulong> lamports)
     {
-        if (lamports.Count > MostEntries)
+        if (lamports.Count > MaxEntries)
         {
-            throw new FormatException($"there are more than {MostEntries} entries");
+            throw new FormatException($"there are more than {MaxEntries} entries");
         }
 
         var stakes = new Dictionary<StakedAddress, ulong>(lamports.Count);
@@ -101,7 +101,7 @@ internal sealed record StakeTable
     {
         var here = Stakes.Select(entry => entry with { Lamports = 0 }).ToHashSet();
         var added = other.Stakes.Select(entry => entry with { Lamports = 0 }).Where(entry => !here.Contains(entry));
-        return this with { Stakes = Sorted(Stakes.Concat(added.Take(MostEntries - Stakes.Count))) };
+        return this with { Stakes = Sorted(Stakes.Concat(added.Take(MaxEntries - Stakes.Count))) };
     }
 
     /// <summary>The sum of 100,000 false entries may exceed a ulong.</summary>

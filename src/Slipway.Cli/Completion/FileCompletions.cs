@@ -7,7 +7,7 @@ namespace Slipway.Cli.Completion;
 /// <summary>Completes names of files and folders relative to the working folder.</summary>
 public static class FileCompletions
 {
-    private const int Most = 200;
+    private const int Max = 200;
 
     public static IEnumerable<CompletionItem> Folders(CompletionContext context) => Entries(context, []);
 
@@ -41,7 +41,7 @@ public static class FileCompletions
                     .Where(entry => entry is DirectoryInfo || extensions.Contains(entry.Extension, StringComparer.OrdinalIgnoreCase))
                     .Select(entry => sign + typed + entry.Name + (entry is DirectoryInfo ? "/" : ""))
                     .Order(StringComparer.Ordinal)
-                    .Take(Most)
+                    .Take(Max)
                     .Select(name => new CompletionItem(TypedLine.Encode(name))),
             ];
         }

@@ -26,7 +26,7 @@ namespace Slipway.Cli.Composition;
 public sealed partial record ClusterSession
 {
     /// <summary>Validity of the certificate for the run's own calls; longer than any run.</summary>
-    private static readonly TimeSpan RunIdentity = TimeSpan.FromDays(1);
+    private static readonly TimeSpan s_runIdentity = TimeSpan.FromDays(1);
 
     /// <summary>Validity of the operator's certificates, as in talosctl.</summary>
     internal static readonly TimeSpan OperatorIdentity = TimeSpan.FromHours(8760);
@@ -179,7 +179,7 @@ public sealed partial record ClusterSession
         context.Output.Redactor.Register([.. secrets.Secrets, .. builder.Texts, .. SecretsBeside(spec, request)]);
         DiagnosticsView.Write(context, findings);
         // A key like talosctl's: .NET's own TLS reads the system's whole trust store before its first handshake.
-        var identity = ClientIdentity.MintForTalosconfig(secrets.Os, [TalosRoles.Admin], RunIdentity, request.Time.GetUtcNow()).Pair;
+        var identity = ClientIdentity.MintForTalosconfig(secrets.Os, [TalosRoles.Admin], s_runIdentity, request.Time.GetUtcNow()).Pair;
         return (spec, CreateFleet(request, spec, secrets.Os.Certificate, identity));
     }
 
@@ -207,7 +207,7 @@ public sealed partial record ClusterSession
     )
     {
         var folder = new StateFolder(Path.Combine(request.StateFolder, desired.Spec.Name));
-        var identity = ClientIdentity.Mint(secrets.Os, [TalosRoles.Admin], RunIdentity, request.Time.GetUtcNow()).Pair;
+        var identity = ClientIdentity.Mint(secrets.Os, [TalosRoles.Admin], s_runIdentity, request.Time.GetUtcNow()).Pair;
         return new ClusterSession
         {
             Desired = desired,

@@ -25,9 +25,9 @@ internal enum FileUse
 internal sealed record FolderFile(string Path, string Text, FileUse Use)
 {
     /// <summary>Bounds the search among files that git does not list, because a spec may lie in a home folder.</summary>
-    private const int MostNearby = 2000;
+    private const int MaxNearby = 2000;
 
-    private const int MostBytes = 1024 * 1024;
+    private const int MaxBytes = 1024 * 1024;
 
     /// <summary>Passwords count only in the cluster's own files and in patches. Any other file must have a key.</summary>
     public bool HasSecret { get; } =
@@ -85,7 +85,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
         return new FileSystemEnumerable<string>(folder, (ref entry) => entry.ToFullPath(), options)
         {
             ShouldRecursePredicate = (ref entry) => !entry.IsHidden && !entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
-        }.Take(MostNearby);
+        }.Take(MaxNearby);
     }
 
     public static FolderFile? TryRead(string path, FileUse use)
@@ -96,7 +96,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
             var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
             // A pipe has the length 0. It can be read only once, and even opening it disturbs its writer.
             var length = RegularFile.IsInherited(path) || !File.Exists(target) ? 0 : new FileInfo(target).Length;
-            return length > 0 && (length <= MostBytes || use != FileUse.None) ? new(target, RegularFile.ReadText(target), use) : null;
+            return length > 0 && (length <= MaxBytes || use != FileUse.None) ? new(target, RegularFile.ReadText(target), use) : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -15,7 +15,7 @@ internal static class NetworkSearch
 
     private const int AtOnce = 128;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
 
     /// <summary>The hosts of an IPv4 network, or addresses as <see cref="NodeRange"/> reads them.</summary>
     public static IReadOnlyList<string> Expand(string text)
@@ -62,7 +62,7 @@ internal static class NetworkSearch
         await Parallel.ForEachAsync(addresses, parallel, async (address, token) =>
         {
             using var enough = CancellationTokenSource.CreateLinkedTokenSource(token);
-            enough.CancelAfter(requestTimeout / 2 ?? Patience);
+            enough.CancelAfter(requestTimeout / 2 ?? s_patience);
             try
             {
                 await using var stream = await TcpDialer.ConnectAsync(address, TalosPort, proxy, enough.Token);

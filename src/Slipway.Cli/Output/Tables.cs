@@ -24,7 +24,7 @@ internal static class Tables
     private const string Gap = "  ";
 
     /// <summary>A column of sentences is unreadable in less.</summary>
-    private const int LeastWrapped = 28;
+    private const int MinWrapped = 28;
 
     public static void Table<T>(this IAnsiConsole console, IEnumerable<T> rows, params Column<T>[] columns) =>
         console.Rows(rows, columns, heading: true);
@@ -79,7 +79,7 @@ internal static class Tables
             {
                 kept[0].Width = Narrow.Width;
             }
-            else if (widest.Width - excess >= Math.Max(LeastWrapped, widest.LongestWord))
+            else if (widest.Width - excess >= Math.Max(MinWrapped, widest.LongestWord))
             {
                 widest.Width -= excess;
             }

@@ -14,7 +14,7 @@ namespace Slipway.Cli.Reporting;
 /// </summary>
 internal sealed class LiveReporter : IReporter, IAsyncDisposable
 {
-    private static readonly TimeSpan Frame = TimeSpan.FromMilliseconds(120);
+    private static readonly TimeSpan s_frame = TimeSpan.FromMilliseconds(120);
 
     private readonly Lock _lock = new();
     private readonly RunProgress _state = new();
@@ -60,7 +60,7 @@ internal sealed class LiveReporter : IReporter, IAsyncDisposable
             .Overflow(VerticalOverflow.Crop)
             .StartAsync(async live =>
             {
-                using var timer = new PeriodicTimer(Frame, _time);
+                using var timer = new PeriodicTimer(s_frame, _time);
                 try
                 {
                     while (await timer.WaitForNextTickAsync(_stop.Token))
@@ -91,9 +91,9 @@ internal static partial class RunView
     /// <summary>Number of lines reserved for title, blank lines, conditions and actions.</summary>
     private const int Frame = 8;
 
-    private const int MostWaiting = 4;
+    private const int MaxWaiting = 4;
 
-    private static readonly string[] Spinner = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"];
+    private static readonly string[] s_spinner = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"];
 
     public static IRenderable Draw(RunProgress state, DateTimeOffset now, int height)
     {
@@ -104,14 +104,14 @@ internal static partial class RunView
             var room = Math.Max(height - state.Phases.Count(phase => !phase.WasIdle) - Frame, 3);
             rows.Add(Nodes(state, now, room));
             rows.AddRange(
-                state.Acting.Take(MostWaiting).Select(acting => Line("blue", $"  {acting.Action.Target}: {acting.Action.Summary}"))
+                state.Acting.Take(MaxWaiting).Select(acting => Line("blue", $"  {acting.Action.Target}: {acting.Action.Summary}"))
             );
             var awaited = state
                 .Nodes.Where(node => node.Awaited is not null)
                 .GroupBy(node => $"{node.Awaited} ({node.Limit})", node => node.Node)
-                .Select(nodes => $"{ShortList.Names([.. nodes], MostWaiting)}: {nodes.Key}");
+                .Select(nodes => $"{ShortList.Names([.. nodes], MaxWaiting)}: {nodes.Key}");
             rows.AddRange(
-                awaited.Concat(state.Waiting.Select(EventText.Describe)).Take(MostWaiting).Select(text => Line("grey", $"  {text}"))
+                awaited.Concat(state.Waiting.Select(EventText.Describe)).Take(MaxWaiting).Select(text => Line("grey", $"  {text}"))
             );
         }
 
@@ -131,7 +131,7 @@ internal static partial class RunView
             var (mark, color) = phase.Outcome switch
             {
                 null => (
-                    Spinner[(int)((now - phase.Since).TotalMilliseconds / 100 % Spinner.Length + Spinner.Length) % Spinner.Length],
+                    s_spinner[(int)((now - phase.Since).TotalMilliseconds / 100 % s_spinner.Length + s_spinner.Length) % s_spinner.Length],
                     "yellow"
                 ),
                 PhaseOutcome.Failed => ("✗", "red"),

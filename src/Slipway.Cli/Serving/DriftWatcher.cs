@@ -51,7 +51,7 @@ internal sealed partial class DriftWatcher(
     ILogger<DriftWatcher> log
 ) : BackgroundService
 {
-    private const int MostReasons = 3;
+    private const int MaxReasons = 3;
     private const int TimeoutMinutes = 5;
 
     private readonly ValidatorWatcher _validators = new(cluster, metrics.Validators, time);
@@ -109,7 +109,7 @@ internal sealed partial class DriftWatcher(
             _validators.AskSoon();
             if (isBlind)
             {
-                Fail(BlankMachineCheck.HideFingerprints(string.Join("; ", seen.Pending.Unknown.Take(MostReasons))));
+                Fail(BlankMachineCheck.HideFingerprints(string.Join("; ", seen.Pending.Unknown.Take(MaxReasons))));
                 return;
             }
 

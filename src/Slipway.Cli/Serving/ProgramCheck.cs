@@ -13,7 +13,7 @@ internal sealed partial class ProgramCheck(string? searchPath)
     private const int HeadLength = 256;
 
     /// <summary>The longest chain of scripts that are each other's interpreter.</summary>
-    private const int MostScripts = 5;
+    private const int MaxScripts = 5;
 
     private const string FirstLineHint = "begin the script with a line such as #!/bin/sh";
 
@@ -37,7 +37,7 @@ internal sealed partial class ProgramCheck(string? searchPath)
             {
                 [] => new("is empty", "write the script into it"),
                 [0xEF, 0xBB, 0xBF, ..] or [0xFF, 0xFE, ..] => new("begins with a byte order mark", "save it as UTF-8 without a BOM"),
-                [(byte)'#', (byte)'!', ..] when depth == MostScripts => new("is one script too many in this chain", FirstLineHint),
+                [(byte)'#', (byte)'!', ..] when depth == MaxScripts => new("is one script too many in this chain", FirstLineHint),
                 [(byte)'#', (byte)'!', ..] head => CheckScript(head, depth),
                 [0x7F, (byte)'E', (byte)'L', (byte)'F', ..] when OperatingSystem.IsLinux() => CheckElf(file),
                 [0xCF, 0xFA, 0xED, 0xFE, ..] or [0xCA, 0xFE, 0xBA, 0xBE, ..] when OperatingSystem.IsMacOS() => null,

@@ -31,8 +31,8 @@ internal sealed record StatusContent(ClusterView? View, string? Problem, RepairS
 /// <summary>The daemon's page: what needs a person comes first, and each thing is a card, so that it reads on a phone.</summary>
 internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTimeOffset now)
 {
-    private const int MostCards = 100;
-    private const int MostLines = 12;
+    private const int MaxCards = 100;
+    private const int MaxLines = 12;
 
     public CommandPrinter Commands { get; init; } = new();
 
@@ -327,17 +327,17 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     private static string Section(string id, string title, IEnumerable<string> cards, bool small = false, bool isOld = false)
     {
         var all = cards.ToList();
-        var note = $"{(all.Count > MostCards ? $"the first {MostCards} of " : "")}{all.Count}{(isOld ? ", as last seen" : "")}";
+        var note = $"{(all.Count > MaxCards ? $"the first {MaxCards} of " : "")}{all.Count}{(isOld ? ", as last seen" : "")}";
         return all.Count == 0
             ? ""
             : $"<section id=\"{id}\"{(isOld ? " class=\"old\"" : "")}><h2>{title} <small>{note}</small></h2>\n"
-                + $"<div class=\"cards{(small ? " small" : "")}\">\n{string.Concat(all.Take(MostCards))}</div></section>";
+                + $"<div class=\"cards{(small ? " small" : "")}\">\n{string.Concat(all.Take(MaxCards))}</div></section>";
     }
 
     private string Lines(IEnumerable<string?> lines, string kind = "")
     {
         var all = lines.OfType<string>().ToList();
-        var shown = all.Count > MostLines ? [.. all.Take(MostLines - 1), $"and {all.Count - MostLines + 1} more"] : all;
+        var shown = all.Count > MaxLines ? [.. all.Take(MaxLines - 1), $"and {all.Count - MaxLines + 1} more"] : all;
         return string.Concat(shown.Select(line => $"<p class=\"{kind}\">{Text(line)}</p>"));
     }
 

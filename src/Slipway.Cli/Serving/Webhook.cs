@@ -13,7 +13,7 @@ internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<
 {
     public const string Variable = "SLIPWAY_WEBHOOK_URL";
 
-    public const int MostWaiting = 32;
+    public const int MaxWaiting = 32;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
@@ -22,7 +22,7 @@ internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<
     private static readonly int[] s_retrySeconds = [2, 10, 30, 60];
 
     private readonly Channel<string> _queue = Channel.CreateBounded<string>(
-        new BoundedChannelOptions(MostWaiting) { FullMode = BoundedChannelFullMode.DropOldest },
+        new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest },
         _ => LogLost(log, "too many messages wait")
     );
 

@@ -27,9 +27,9 @@ public sealed record NetworkSpec
     /// <summary>Talos' default service CIDR (DefaultIPv4ServiceNet).</summary>
     public const string DefaultServiceCidr = "10.96.0.0/12";
 
-    internal const int LeastMtu = 1280;
+    internal const int MinMtu = 1280;
 
-    internal const int MostMtu = 9216;
+    internal const int MaxMtu = 9216;
 
     internal const string UsualIpv6PodCidr = "fd00:10:244::/48";
 

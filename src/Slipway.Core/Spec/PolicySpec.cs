@@ -20,7 +20,7 @@ public sealed record PolicySpec
     /// Agave refuses a smaller range (agave: net-utils, MINIMUM_VALIDATOR_PORT_RANGE_WIDTH; 26 since 4.1). The last port of
     /// --dynamic-port-range is not used.
     /// </summary>
-    internal const int LeastGossipPorts = 27;
+    internal const int MinGossipPorts = 27;
 
     public bool Enabled { get; init; } = true;
 

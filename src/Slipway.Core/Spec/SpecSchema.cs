@@ -11,7 +11,7 @@ namespace Slipway.Core.Spec;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecSchema
 {
-    private static readonly JsonSerializerOptions Indented = new()
+    private static readonly JsonSerializerOptions s_indented = new()
     {
         WriteIndented = true,
         NewLine = "\n",
@@ -32,7 +32,7 @@ public static class SpecSchema
             root[name] = value?.DeepClone();
         }
 
-        return root.ToJsonString(Indented) + "\n";
+        return root.ToJsonString(s_indented) + "\n";
     }
 
     private static JsonObject Render(ValueShape shape) =>

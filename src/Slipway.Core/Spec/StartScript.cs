@@ -11,9 +11,9 @@ namespace Slipway.Core.Spec;
 internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? overrides)
 {
     /// <summary>The limit of a text, and of all values that its variables bring in: a few lines can double one again and again.</summary>
-    private const int MostCharacters = 64 * 1024;
+    private const int MaxCharacters = 64 * 1024;
 
-    private const int MostWords = 2048;
+    private const int MaxWords = 2048;
 
     private const string Name = "(?<name>[A-Za-z_][A-Za-z0-9_]*)";
 
@@ -40,7 +40,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     private WrittenArguments ReadAll(YamlNode node)
     {
         List<YamlScalarNode> texts = node is YamlSequenceNode list ? [.. list.OfType<YamlScalarNode>()] : [(YamlScalarNode)node];
-        if (texts.Sum(text => text.Value!.Length) > MostCharacters)
+        if (texts.Sum(text => text.Value!.Length) > MaxCharacters)
         {
             return RefuseSize(texts[0]);
         }
@@ -62,7 +62,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             }
         }
 
-        if (_expanded > MostCharacters || _words.Sum(word => word.Pieces.Count()) > MostWords)
+        if (_expanded > MaxCharacters || _words.Sum(word => word.Pieces.Count()) > MaxWords)
         {
             return RefuseSize(texts[0]);
         }
@@ -102,7 +102,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
     private static WrittenArguments RefuseSize(YamlScalarNode text)
     {
-        var message = $"with its variables, this has more than {MostCharacters / 1024} KiB or {MostWords} words";
+        var message = $"with its variables, this has more than {MaxCharacters / 1024} KiB or {MaxWords} words";
         return new() { HasScript = true, Problems = [new(Locate(text, 0), message, "keep only the lines that start the client")] };
     }
 
@@ -181,7 +181,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             var (message, hint) = Explain(token.Value);
             _problems.Add(new(place, message, hint));
         }
-        else if (_expanded <= MostCharacters && _assigned.TryGetValue(token.Groups["name"].Value, out var value))
+        else if (_expanded <= MaxCharacters && _assigned.TryGetValue(token.Groups["name"].Value, out var value))
         {
             _used.Add(token.Groups["name"].Value);
             _inserted.Add(value.Text);

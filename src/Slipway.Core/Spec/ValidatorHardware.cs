@@ -3,7 +3,7 @@ namespace Slipway.Core.Spec;
 /// <summary>Lists what a validator needs of its CPU (docs.anza.xyz/operations/requirements).</summary>
 internal static class ValidatorHardware
 {
-    public const int LeastThreads = 24;
+    public const int MinThreads = 24;
 
     /// <summary>The flags as /proc/cpuinfo names them.</summary>
     public static IReadOnlyList<string> CpuFlags { get; } = ["sha_ni", "avx2"];

@@ -6,7 +6,7 @@ namespace Slipway.Extension.Checking;
 /// <summary>Findings about one image. Limited in number, because a malicious archive could cause a million of them.</summary>
 internal sealed class FindingList(string image)
 {
-    private const int Most = 200;
+    private const int Max = 200;
 
     private readonly List<Diagnostic> _all = [];
 
@@ -34,13 +34,13 @@ internal sealed class FindingList(string image)
 
     private void Add(Diagnostic finding)
     {
-        if (_all.Count < Most)
+        if (_all.Count < Max)
         {
             _all.Add(finding);
         }
-        else if (_all.Count == Most)
+        else if (_all.Count == Max)
         {
-            _all.Add(Diagnostic.ForFile(image, $"more than {Most} findings; the rest is omitted"));
+            _all.Add(Diagnostic.ForFile(image, $"more than {Max} findings; the rest is omitted"));
         }
     }
 

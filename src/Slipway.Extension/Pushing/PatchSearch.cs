@@ -12,7 +12,7 @@ namespace Slipway.Extension.Pushing;
 internal sealed record PatchSearch(string Registry, string Repository, string Prefix)
 {
     /// <summary>No line has had as many patches; a registry that claims them says yes to everything.</summary>
-    private const int MostPatches = 40;
+    private const int MaxPatches = 40;
 
     /// <summary>A mirror may hold a single patch. It is looked for this far above the known one.</summary>
     private const int Lookahead = 5;
@@ -27,7 +27,7 @@ internal sealed record PatchSearch(string Registry, string Repository, string Pr
     {
         var session = new RegistrySession(http, Registry, credential: null);
         ReleaseVersion? newest = null;
-        for (var patch = known.Patch; patch < known.Patch + MostPatches; patch++)
+        for (var patch = known.Patch; patch < known.Patch + MaxPatches; patch++)
         {
             var tried = new ReleaseVersion(known.Major, known.Minor, patch);
             if (!await HasAsync(session, tried, cancellationToken))

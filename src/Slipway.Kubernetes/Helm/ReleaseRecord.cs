@@ -22,10 +22,10 @@ internal static class ReleaseRecord
     private const string SecretType = "helm.sh/release.v1";
 
     /// <summary>A Secret holds up to 1 MiB, which can unpack to a thousand times as much.</summary>
-    private const int MostBytes = 16 << 20;
+    private const int MaxBytes = 16 << 20;
 
     /// <summary>Values are compared one by one, which takes far more memory than their text.</summary>
-    private const int MostValueBytes = 1 << 20;
+    private const int MaxValueBytes = 1 << 20;
 
     /// <exception cref="SlipwayException">The record is damaged or has another format (Helm).</exception>
     public static ReleaseObservation Decode(string name, HelmRevision revision, JsonObject secret)
@@ -78,9 +78,9 @@ internal static class ReleaseRecord
             : null;
 
     private static JsonNode? ReadValues(ManifestId secret, JsonElement config) =>
-        JsonMarshal.GetRawUtf8Value(config).Length <= MostValueBytes
+        JsonMarshal.GetRawUtf8Value(config).Length <= MaxValueBytes
             ? JsonSerializer.SerializeToNode(config, ValuesJson.Default.JsonElement)
-            : throw Damaged(secret, $"its values exceed {MostValueBytes >> 20} MiB");
+            : throw Damaged(secret, $"its values exceed {MaxValueBytes >> 20} MiB");
 
     /// <summary>Accepts only one short line: these texts go into plans and logs.</summary>
     private static string ReadName(JsonElement parent, string key) =>
@@ -95,9 +95,9 @@ internal static class ReleaseRecord
         var buffer = new byte[1 << 16];
         while (gzip.Read(buffer) is > 0 and var count)
         {
-            if (json.Length + count > MostBytes)
+            if (json.Length + count > MaxBytes)
             {
-                throw Damaged(secret, $"it unpacks to more than {MostBytes >> 20} MiB");
+                throw Damaged(secret, $"it unpacks to more than {MaxBytes >> 20} MiB");
             }
 
             json.Write(buffer, 0, count);

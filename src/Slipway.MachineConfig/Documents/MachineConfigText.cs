@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Documents;
 public static class MachineConfigText
 {
     /// <summary>Keys at the top of the document without a kind, by which Talos knows it.</summary>
-    private static readonly string[] LegacyKeys = ["machine", "cluster", "debug", "persist"];
+    private static readonly string[] s_legacyKeys = ["machine", "cluster", "debug", "persist"];
 
     /// <summary>
     /// The documents of a config in their order; empty ones are skipped. Findings: broken YAML, a document that is no map,
@@ -71,7 +71,7 @@ public static class MachineConfigText
         roots.All(root => new AliasExpander(file, findings).Expand(root)) ? roots : [];
 
     /// <summary>Whether a map without a kind is the v1alpha1 document.</summary>
-    internal static bool IsLegacy(YamlMappingNode map) => LegacyKeys.Any(key => map.Find(key) is not null);
+    internal static bool IsLegacy(YamlMappingNode map) => s_legacyKeys.Any(key => map.Find(key) is not null);
 
     /// <summary>Which document a map is, or null with a finding.</summary>
     internal static ConfigDocument? Identify(string file, YamlMappingNode map, ICollection<Diagnostic> findings)

@@ -8,7 +8,7 @@ internal static partial class NameFormats
     private const string Label = "[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?";
     private const string QualifiedName = "[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?";
 
-    private static readonly string[] TaintEffects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
+    private static readonly string[] s_taintEffects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 
     public static TextFormat DnsLabel { get; } =
         new("a DNS label", "lower-case letters, digits and '-', at most 63, no '-' at the ends", $"^{Label}$", "sol-1")
@@ -89,7 +89,7 @@ internal static partial class NameFormats
     private static string? TaintEffect(string text)
     {
         var effect = text[(text.LastIndexOf(':') + 1)..];
-        var known = TaintEffects.FirstOrDefault(name => name.Equals(effect, StringComparison.OrdinalIgnoreCase));
+        var known = s_taintEffects.FirstOrDefault(name => name.Equals(effect, StringComparison.OrdinalIgnoreCase));
         return known is null || known == effect ? null : $"write {known}";
     }
 

@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Patching;
 /// </summary>
 internal static class ListDuplicates
 {
-    private static readonly string[] Sets =
+    private static readonly string[] s_sets =
     [
         "certSANs",
         "certExtraSANs",
@@ -57,7 +57,7 @@ internal static class ListDuplicates
             // Nodes share the documents that nobody patched, so a list without duplicates stays untouched.
             if (
                 value is YamlSequenceNode list
-                && Sets.Contains(key.KeyText())
+                && s_sets.Contains(key.KeyText())
                 && list.Children.Distinct(NodeComparer.Instance).ToList() is var distinct
                 && distinct.Count < list.Children.Count
             )

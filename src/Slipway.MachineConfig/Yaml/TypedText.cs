@@ -7,7 +7,7 @@ namespace Slipway.MachineConfig.Yaml;
 public static class TypedText
 {
     /// <summary>A file that went through a word processor has them on every line.</summary>
-    private const int Most = 20;
+    private const int Max = 20;
 
     /// <summary>Returns a warning for each word with such a character.</summary>
     public static IReadOnlyList<Diagnostic> FindOddCharacters(string file, string text) =>
@@ -64,7 +64,7 @@ public static class TypedText
             .ExceptBy(after.Select(finding => (finding.Line, finding.Message)), error => (error.Line, error.Message))
             .Any();
 
-    private static IEnumerable<OddPlace> FirstOfWords(IEnumerable<OddPlace> places) => places.DistinctBy(place => place.Word).Take(Most);
+    private static IEnumerable<OddPlace> FirstOfWords(IEnumerable<OddPlace> places) => places.DistinctBy(place => place.Word).Take(Max);
 
     private static string Mend(string text, IEnumerable<OddPlace> places)
     {

@@ -7,7 +7,7 @@ namespace Slipway.MachineConfig.Yaml;
 internal static class YamlCharacters
 {
     // U+FFFD is what a decoder writes for bytes that are not UTF-8.
-    private static readonly SearchValues<char> Forbidden = SearchValues.Create([
+    private static readonly SearchValues<char> s_forbidden = SearchValues.Create([
         .. Enumerable.Range(0, 32).Where(c => c is not ('\t' or '\n' or '\r')).Select(c => (char)c),
         '\u007f',
         '\uFFFE',
@@ -16,7 +16,7 @@ internal static class YamlCharacters
     ]);
 
     /// <summary>Whether a writer has to escape it, for its text to be read back.</summary>
-    public static bool IsForbidden(char c) => Forbidden.Contains(c);
+    public static bool IsForbidden(char c) => s_forbidden.Contains(c);
 
     public static Diagnostic? FirstProblem(string file, string text, YamlLimits limits)
     {
@@ -32,7 +32,7 @@ internal static class YamlCharacters
             );
         }
 
-        var at = text.AsSpan().IndexOfAny(Forbidden);
+        var at = text.AsSpan().IndexOfAny(s_forbidden);
         if (at < 0)
         {
             return null;

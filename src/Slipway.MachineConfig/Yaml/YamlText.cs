@@ -13,7 +13,7 @@ namespace Slipway.MachineConfig.Yaml;
 /// </summary>
 public static class YamlText
 {
-    private const int MostKept = 64;
+    private const int MaxKept = 64;
 
     private const int LongestKept = 32 * 1024;
 
@@ -137,7 +137,7 @@ public static class YamlText
 
     private static void Keep(string text, YamlLimits limits, IReadOnlyList<ParsingEvent> events)
     {
-        if (Interlocked.Increment(ref s_kept) % MostKept == 0)
+        if (Interlocked.Increment(ref s_kept) % MaxKept == 0)
         {
             s_scanned.Clear();
         }

@@ -13,7 +13,7 @@ namespace Slipway.Probe.Commands;
 internal static class LatencyCommand
 {
     private const int Patience = 1000;
-    private const int MostFailures = 10;
+    private const int MaxFailures = 10;
     private const int HeapBytes = 24 << 20;
     private const string Health = HealthCommand.Question;
 
@@ -36,14 +36,14 @@ internal static class LatencyCommand
         var count = args.Number("--count", 1500, 1, 20_000);
         var seconds = args.Number("--seconds", 20, 1, 60);
         var wait = args.Number("--wait", 0, 0, 60);
-        args.End(seconds + wait + (MostFailures * Patience / 1000));
+        args.End(seconds + wait + (MaxFailures * Patience / 1000));
         Sockets.AwaitServer(target, wait);
         var realTime = Libc.TryRealTime();
         // No collection in the middle of a measurement.
         GC.TryStartNoGCRegion(HeapBytes);
         var times = new List<double>(count);
         var failed = 0;
-        for (var began = Stopwatch.GetTimestamp(); times.Count + failed < count && failed < MostFailures; )
+        for (var began = Stopwatch.GetTimestamp(); times.Count + failed < count && failed < MaxFailures; )
         {
             if (Stopwatch.GetElapsedTime(began).TotalSeconds > seconds)
             {

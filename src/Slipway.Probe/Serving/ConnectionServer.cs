@@ -7,7 +7,7 @@ namespace Slipway.Probe.Serving;
 /// <summary>Echoes at once, on the thread that accepts; long streams get a thread each.</summary>
 internal sealed class ConnectionServer : IDisposable
 {
-    private const int MostStreams = 64;
+    private const int MaxStreams = 64;
     private const int Patience = 1000;
 
     /// <summary>A stream holds up no other client, and its sender may pause on a busy node.</summary>
@@ -74,7 +74,7 @@ internal sealed class ConnectionServer : IDisposable
         }
 
         Count++;
-        if (kind != MessageKind.Count || Volatile.Read(ref _streams) >= MostStreams)
+        if (kind != MessageKind.Count || Volatile.Read(ref _streams) >= MaxStreams)
         {
             client.Send(message);
             return false;

@@ -11,9 +11,9 @@ internal sealed record ConfigRuleContext(NodeConfig Config, ReleaseVersion Talos
 /// <summary>The rules of <see cref="ConfigReader"/>: each gives the errors it found, none stops the others.</summary>
 internal static class ConfigRules
 {
-    private static readonly string[] RootKeys = ["version", "debug", "persist", "machine", "cluster"];
+    private static readonly string[] s_rootKeys = ["version", "debug", "persist", "machine", "cluster"];
 
-    private static readonly string[] MachineKeys =
+    private static readonly string[] s_machineKeys =
     [
         "type",
         "token",
@@ -44,7 +44,7 @@ internal static class ConfigRules
         "nodeTaints",
     ];
 
-    private static readonly string[] ClusterKeys =
+    private static readonly string[] s_clusterKeys =
     [
         "id",
         "secret",
@@ -104,9 +104,9 @@ internal static class ConfigRules
     private static IEnumerable<string> UnknownKeys(ConfigRuleContext context)
     {
         var main = context.Config.Main;
-        return Unknown(main, "", RootKeys)
-            .Concat(Unknown(main.At("machine"), "machine.", MachineKeys))
-            .Concat(Unknown(main.At("cluster"), "cluster.", ClusterKeys));
+        return Unknown(main, "", s_rootKeys)
+            .Concat(Unknown(main.At("machine"), "machine.", s_machineKeys))
+            .Concat(Unknown(main.At("cluster"), "cluster.", s_clusterKeys));
     }
 
     private static IEnumerable<string> Unknown(YamlNode? node, string prefix, string[] known) =>

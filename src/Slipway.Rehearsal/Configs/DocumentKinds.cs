@@ -9,7 +9,7 @@ namespace Slipway.Rehearsal.Configs;
 /// </summary>
 internal static class DocumentKinds
 {
-    private static readonly FrozenDictionary<string, int> Since = new (int Minor, string Kinds)[]
+    private static readonly FrozenDictionary<string, int> s_since = new (int Minor, string Kinds)[]
     {
         (
             7,
@@ -53,7 +53,7 @@ internal static class DocumentKinds
         .SelectMany(line => Split(line.Kinds).Select(kind => (kind, line.Minor)))
         .ToFrozenDictionary(pair => pair.kind, pair => pair.Minor);
 
-    private static readonly FrozenSet<string> ControlPlaneOnly = Split(
+    private static readonly FrozenSet<string> s_controlPlaneOnly = Split(
             """
             KubeAPIServerConfig KubeAdmissionControlConfig KubeAggregatorCAConfig KubeAuditPolicyConfig KubeAuthenticationConfig
             KubeAuthorizerConfig KubeControllerManagerConfig KubeCoreDNSConfig KubeEtcdEncryptionConfig KubeFlannelCNIConfig KubeProxyConfig
@@ -62,9 +62,9 @@ internal static class DocumentKinds
         )
         .ToFrozenSet();
 
-    public static bool IsKnown(string kind, ReleaseVersion talos) => Since.TryGetValue(kind, out var minor) && talos.IsAtLeast(1, minor);
+    public static bool IsKnown(string kind, ReleaseVersion talos) => s_since.TryGetValue(kind, out var minor) && talos.IsAtLeast(1, minor);
 
-    public static bool IsControlPlaneOnly(string kind) => ControlPlaneOnly.Contains(kind);
+    public static bool IsControlPlaneOnly(string kind) => s_controlPlaneOnly.Contains(kind);
 
     private static string[] Split(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
 }

@@ -12,7 +12,7 @@ namespace Slipway.Rehearsal.Configs;
 internal static class NetworkReach
 {
     /// <summary>Documents that end the implicit DHCP.</summary>
-    private static readonly string[] Ending =
+    private static readonly string[] s_ending =
     [
         "LinkConfig",
         "VLANConfig",
@@ -27,7 +27,7 @@ internal static class NetworkReach
     ];
 
     /// <summary>Documents whose links may lie on top of the first, or be another name for it.</summary>
-    private static readonly string[] OnTop = ["VLANConfig", "BondConfig", "BridgeConfig", "LinkAliasConfig"];
+    private static readonly string[] s_onTop = ["VLANConfig", "BondConfig", "BridgeConfig", "LinkAliasConfig"];
 
     private const int TalosApi = 50000;
 
@@ -44,18 +44,18 @@ internal static class NetworkReach
         var addressed = config
             .DocumentsOf("DHCPv4Config")
             .Concat(
-                Ending
+                s_ending
                     .SelectMany(config.DocumentsOf)
                     .Where(document => document.At("addresses") is YamlSequenceNode { Children.Count: > 0 })
             )
             .Select(document => document.TextAt("name"));
-        var there = OnTop.SelectMany(config.DocumentsOf).Select(document => document.TextAt("name")).Concat(first).ToHashSet();
+        var there = s_onTop.SelectMany(config.DocumentsOf).Select(document => document.TextAt("name")).Concat(first).ToHashSet();
         if (addressed.Any(there.Contains) || old.Any(item => MayBe(item, first) && HasAddress(item)))
         {
             return false;
         }
 
-        return (talos.IsAtLeast(1, 12) && Ending.SelectMany(config.DocumentsOf).Any())
+        return (talos.IsAtLeast(1, 12) && s_ending.SelectMany(config.DocumentsOf).Any())
             || old.Any(item => first.Contains(item.TextAt("interface")));
     }
 

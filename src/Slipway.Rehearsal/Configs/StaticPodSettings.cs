@@ -7,7 +7,7 @@ namespace Slipway.Rehearsal.Configs;
 internal static class StaticPodSettings
 {
     /// <summary>The component's field of v1alpha1, then the documents that are rendered into its pod or its config files.</summary>
-    private static readonly (string Pod, string Field, string[] Kinds)[] Parts =
+    private static readonly (string Pod, string Field, string[] Kinds)[] s_parts =
     [
         (
             "kube-apiserver",
@@ -26,7 +26,7 @@ internal static class StaticPodSettings
     ];
 
     public static IEnumerable<(string Pod, string Settings)> Read(NodeConfig config) =>
-        Parts.Select(part =>
+        s_parts.Select(part =>
             (
                 part.Pod,
                 string.Join(
@@ -43,7 +43,7 @@ internal static class StaticPodSettings
     /// <summary>Null where the config leaves it to Talos.</summary>
     public static string? Image(string pod, NodeConfig config)
     {
-        var part = Parts.First(part => part.Pod == pod);
+        var part = s_parts.First(part => part.Pod == pod);
         return config.Document(part.Kinds[0]).TextAt("image") ?? config.Main.TextAt("cluster", part.Field, "image");
     }
 
@@ -54,7 +54,7 @@ internal static class StaticPodSettings
     /// <summary>Null for settings that the component starts with, as far as a rehearsal knows.</summary>
     public static string? Problem(string pod, NodeConfig config)
     {
-        var part = Parts.First(part => part.Pod == pod);
+        var part = s_parts.First(part => part.Pod == pod);
         YamlNode?[] places = [config.Main.At("cluster", part.Field), config.Document(part.Kinds[0])];
         var image = Image(pod, config);
         if (VersionOf(image) is not { } version)
@@ -85,9 +85,9 @@ internal static class StaticPodSettings
 internal static class FeatureGates
 {
     public static string? FirstUnknown(ReleaseVersion kubernetes, IEnumerable<string> gates) =>
-        kubernetes is { Major: 1, Minor: 34 } ? gates.FirstOrDefault(gate => !Known.Contains(gate)) : null;
+        kubernetes is { Major: 1, Minor: 34 } ? gates.FirstOrDefault(gate => !s_known.Contains(gate)) : null;
 
-    private static readonly HashSet<string> Known =
+    private static readonly HashSet<string> s_known =
     [
         .. """
             AggregatedDiscoveryRemoveBetaType AllAlpha AllBeta AllowDNSOnlyNodeCSR AllowInsecureKubeletCertificateSigningRequests

@@ -24,9 +24,9 @@ public static partial class FaultText
         + "file:PATH[=TEXT]@NODE, misconfig:NAME@NODE, lie:LIE@NODE; "
         + "each may end with !PHASE";
 
-    private static readonly SortedDictionary<string, Misconfiguration> Misconfigurations = Names<Misconfiguration>();
+    private static readonly SortedDictionary<string, Misconfiguration> s_misconfigurations = Names<Misconfiguration>();
 
-    private static readonly SortedDictionary<string, Lie> Lies = Names<Lie>();
+    private static readonly SortedDictionary<string, Lie> s_lies = Names<Lie>();
 
     /// <exception cref="FormatException">The text is none of the forms; the message says what was expected.</exception>
     public static Fault Parse(string text)
@@ -69,12 +69,12 @@ public static partial class FaultText
             "network-cuts-off" => new Fault { Kind = FaultKind.NetworkCutsOff, Node = Node(text, rest) },
             "policies-cut-off" => new Fault { Kind = FaultKind.PoliciesCutOff, Node = Node(text, rest) },
             "file" => OfFile(text, rest),
-            "misconfig" or "ail" => Named(text, rest, "misconfig:NAME@NODE", Misconfigurations, misconfiguration => new Fault
+            "misconfig" or "ail" => Named(text, rest, "misconfig:NAME@NODE", s_misconfigurations, misconfiguration => new Fault
             {
                 Kind = FaultKind.Misconfiguration,
                 Misconfiguration = misconfiguration,
             }),
-            "lie" => Named(text, rest, "lie:LIE@NODE", Lies, lie => new Fault { Kind = FaultKind.Lie, Lie = lie }),
+            "lie" => Named(text, rest, "lie:LIE@NODE", s_lies, lie => new Fault { Kind = FaultKind.Lie, Lie = lie }),
             _ => throw Wrong(text, $"one of {Forms}"),
         };
     }

@@ -12,7 +12,7 @@ namespace Slipway.Rehearsal.Files;
 /// </summary>
 internal static class NodeTree
 {
-    private static readonly string[] EmptyFolders = ["/opt", "/sys/fs/bpf", "/sys/fs/cgroup", "/system", "/usr"];
+    private static readonly string[] s_emptyFolders = ["/opt", "/sys/fs/bpf", "/sys/fs/cgroup", "/system", "/usr"];
 
     /// <summary>Content by absolute path.</summary>
     /// <param name="wanted">The file or folder that is asked for. The many files of /sys are left out where it lies in /proc.</param>
@@ -55,7 +55,7 @@ internal static class NodeTree
         var prefix = root.TrimEnd('/') + "/";
         var found = new SortedDictionary<string, string?>(StringComparer.Ordinal);
         var files = Render(node, root).Select(file => (Path: file.Key, Content: (string?)file.Value));
-        foreach (var (path, content) in files.Concat(EmptyFolders.Select(path => (Path: path, Content: (string?)null))))
+        foreach (var (path, content) in files.Concat(s_emptyFolders.Select(path => (Path: path, Content: (string?)null))))
         {
             if (path == root || path.StartsWith(prefix, StringComparison.Ordinal))
             {

@@ -8,7 +8,7 @@ namespace Slipway.Rehearsal.Files;
 internal static class ProcFiles
 {
     /// <summary>Linux defaults, unless Talos or a config overrides them.</summary>
-    private static readonly Dictionary<string, string> Defaults = new()
+    private static readonly Dictionary<string, string> s_defaults = new()
     {
         ["/proc/sys/fs/file-max"] = "9223372036854775807",
         ["/proc/sys/fs/nr_open"] = "1048576",
@@ -23,11 +23,11 @@ internal static class ProcFiles
         ["/proc/sys/vm/swappiness"] = "60",
     };
 
-    public static string? Default(string sysctl) => Defaults.GetValueOrDefault(KernelPath.Combine("/proc/sys", sysctl));
+    public static string? Default(string sysctl) => s_defaults.GetValueOrDefault(KernelPath.Combine("/proc/sys", sysctl));
 
     public static void Add(RehearsedNode node, IDictionary<string, string> files)
     {
-        foreach (var (path, value) in Defaults)
+        foreach (var (path, value) in s_defaults)
         {
             files[path] = value + "\n";
         }

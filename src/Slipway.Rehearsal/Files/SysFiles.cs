@@ -53,7 +53,7 @@ internal static class SysFiles
         var queues = NodeLinks.Queues(node, link.Name);
         for (var queue = 0; queues != NodeLinks.DefaultQueues && queue < queues; queue++)
         {
-            var cpus = new CpuSet(Enumerable.Range(0, NodeLinks.MostQueues).Where(cpu => cpu % queues == queue));
+            var cpus = new CpuSet(Enumerable.Range(0, NodeLinks.MaxQueues).Where(cpu => cpu % queues == queue));
             files[string.Create(CultureInfo.InvariantCulture, $"/sys/class/net/{link.Name}/queues/tx-{queue}/xps_cpus")] =
                 link.IsVirtio || node.Has(Misconfiguration.SingleQueue) ? "" : cpus.ToMask() + "\n";
         }

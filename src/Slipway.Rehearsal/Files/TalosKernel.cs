@@ -6,7 +6,7 @@ namespace Slipway.Rehearsal.Files;
 internal static class TalosKernel
 {
     /// <summary>With the minor releases that have them (Talos: pkg/machinery/kernel, DefaultArgs).</summary>
-    private static readonly (string Argument, int Since, int Until)[] AllArguments =
+    private static readonly (string Argument, int Since, int Until)[] s_allArguments =
     [
         ("talos.platform=metal", 0, int.MaxValue),
         ("console=tty0", 0, int.MaxValue),
@@ -25,7 +25,7 @@ internal static class TalosKernel
     ];
 
     /// <summary>Talos' value, the kernel's, and the first release that sets it (pkg/kernel/kspp; kernel_param_defaults.go).</summary>
-    private static readonly (string Key, string Value, string Default, int Since)[] AllSysctls =
+    private static readonly (string Key, string Value, string Default, int Since)[] s_allSysctls =
     [
         ("dev.tty.ldisc_autoload", "0", "1", 12),
         ("dev.tty.legacy_tiocsti", "0", "0", 12),
@@ -64,11 +64,11 @@ internal static class TalosKernel
     ];
 
     public static IEnumerable<string> Arguments(ReleaseVersion talos) =>
-        AllArguments.Where(entry => entry.Since <= talos.Minor && talos.Minor <= entry.Until).Select(entry => entry.Argument);
+        s_allArguments.Where(entry => entry.Since <= talos.Minor && talos.Minor <= entry.Until).Select(entry => entry.Argument);
 
     public static Dictionary<string, string> Sysctls(ReleaseVersion talos) =>
-        AllSysctls.Where(entry => entry.Since <= talos.Minor).ToDictionary(entry => entry.Key, entry => entry.Value);
+        s_allSysctls.Where(entry => entry.Since <= talos.Minor).ToDictionary(entry => entry.Key, entry => entry.Value);
 
     /// <summary>The value before Talos changed it; null for a sysctl that Talos leaves alone.</summary>
-    public static string? Default(string key) => Array.Find(AllSysctls, entry => entry.Key == key).Default;
+    public static string? Default(string key) => Array.Find(s_allSysctls, entry => entry.Key == key).Default;
 }

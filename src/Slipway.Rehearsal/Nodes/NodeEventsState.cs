@@ -8,7 +8,7 @@ internal sealed class NodeEventsState(VirtualClock clock)
     private const int Kept = 100;
 
     /// <summary>Real time: it ends the wait for a listener that never comes.</summary>
-    private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(10);
 
     private readonly Queue<NodeEvent> _past = [];
     private readonly Audience<NodeEvent> _audience = new(clock);
@@ -36,7 +36,7 @@ internal sealed class NodeEventsState(VirtualClock clock)
     {
         _hold?.Dispose();
         var hold = _hold = clock.Busy();
-        _ = Task.Delay(LongestHold, TimeProvider.System, callerGone).ContinueWith(_ => hold.Dispose(), TaskScheduler.Default);
+        _ = Task.Delay(s_longestHold, TimeProvider.System, callerGone).ContinueWith(_ => hold.Dispose(), TaskScheduler.Default);
     }
 
     public Listener<NodeEvent> Listen()

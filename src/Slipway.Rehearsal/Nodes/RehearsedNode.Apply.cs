@@ -9,9 +9,9 @@ namespace Slipway.Rehearsal.Nodes;
 internal sealed partial class RehearsedNode
 {
     /// <summary>How long a config stays on trial unless the call says otherwise (Talos constants.ConfigTryTimeout).</summary>
-    private static readonly TimeSpan DefaultTrial = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_defaultTrial = TimeSpan.FromMinutes(1);
 
-    private static readonly string[] NetworkKinds =
+    private static readonly string[] s_networkKinds =
     [
         "LinkConfig",
         "LinkAliasConfig",
@@ -168,7 +168,7 @@ internal sealed partial class RehearsedNode
         Write(LedgerKind.Applied, mode.ToString());
         if (mode == ApplyMode.Try)
         {
-            StartTrial(config, trial ?? DefaultTrial);
+            StartTrial(config, trial ?? s_defaultTrial);
             return Describe(mode);
         }
 
@@ -281,7 +281,7 @@ internal sealed partial class RehearsedNode
     private static string NetworkPart(NodeConfig config) =>
         string.Join(
             '\n',
-            NetworkKinds
+            s_networkKinds
                 .SelectMany(config.DocumentsOf)
                 .Select(document => YamlPaths.Canonical(document))
                 .Order(StringComparer.Ordinal)

@@ -21,7 +21,7 @@ internal sealed partial class RehearsedNode
     public KernelLogState KernelLog => field ??= new(_simulation.Clock);
 
     /// <summary>Services with 'configuration: true' among their dependencies (siderolabs/extensions).</summary>
-    private static readonly string[] ServicesWithDocument =
+    private static readonly string[] s_servicesWithDocument =
     [
         "bird2",
         "cloudflared",
@@ -284,14 +284,14 @@ internal sealed partial class RehearsedNode
     {
         var hasDocument = _active?.DocumentsOf("ExtensionServiceConfig").Any(document => document.TextAt("name") == name) == true;
         var (state, message) =
-            hasDocument || !ServicesWithDocument.Contains(name)
+            hasDocument || !s_servicesWithDocument.Contains(name)
                 ? ("Running", $"Started task ext-{name}")
                 : ("Waiting", "Waiting for extension service config");
         Service($"ext-{name}", state, message, null);
     }
 
     private static bool AwaitsDocument(ServiceState service) =>
-        service.State == "Waiting" && ServicesWithDocument.Any(name => service.Id == $"ext-{name}");
+        service.State == "Waiting" && s_servicesWithDocument.Any(name => service.Id == $"ext-{name}");
 
     private void StartConfiguredServices()
     {

@@ -7,7 +7,7 @@ namespace Slipway.Rehearsal.Resources;
 internal static class NicFeatures
 {
     /// <summary>About as mlx5 has them at first.</summary>
-    private static readonly (string Status, string Names)[] Groups =
+    private static readonly (string Status, string Names)[] s_groups =
     [
         (
             "on",
@@ -38,7 +38,7 @@ internal static class NicFeatures
         ),
     ];
 
-    private static readonly Dictionary<string, string> Defaults = Groups
+    private static readonly Dictionary<string, string> s_defaults = s_groups
         .SelectMany(group => group.Names.Split(' ', '\n').Select(name => KeyValuePair.Create(name, group.Status)))
         .ToDictionary();
 
@@ -46,13 +46,13 @@ internal static class NicFeatures
     /// False when an EthernetConfig has a name that the kernel lacks. Talos has then set the rings, but neither features nor channels
     /// (controllers/network/ethernet_spec.go).
     /// </summary>
-    public static bool AreKnown(YamlNode? config) => config.MapAt("features").Keys.All(Defaults.ContainsKey);
+    public static bool AreKnown(YamlNode? config) => config.MapAt("features").Keys.All(s_defaults.ContainsKey);
 
     /// <summary>The kernel silently ignores a wish for a fixed feature.</summary>
     public static IEnumerable<(string Name, string Status)> List(YamlNode? config)
     {
         var wanted = AreKnown(config) ? config : null;
-        return Defaults.Select(feature =>
+        return s_defaults.Select(feature =>
             feature.Value is "on" or "off" && wanted.At("features", feature.Key) is { } wish
                 ? (feature.Key, wish.FlagAt() ? "on" : "off")
                 : (feature.Key, feature.Value)

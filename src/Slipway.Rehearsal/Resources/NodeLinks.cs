@@ -14,9 +14,9 @@ internal static class NodeLinks
     public const int DefaultQueues = 32;
 
     /// <summary>As many as the NIC has interrupt vectors.</summary>
-    public const int MostQueues = 63;
+    public const int MaxQueues = 63;
 
-    private static readonly string[] KindsWithMtu = ["LinkConfig", "VLANConfig", "BondConfig", "BridgeConfig"];
+    private static readonly string[] s_kindsWithMtu = ["LinkConfig", "VLANConfig", "BondConfig", "BridgeConfig"];
 
     /// <summary>As a document or the old interfaces list asks for it by the link's name; 1500 when nobody does.</summary>
     public static int Mtu(RehearsedNode node, string link)
@@ -50,7 +50,7 @@ internal static class NodeLinks
     /// <summary>The documents and the items of the old interfaces list, each with the name of its link.</summary>
     public static IEnumerable<(string Name, YamlNode Settings)> Settings(RehearsedNode node) =>
         [
-            .. KindsWithMtu
+            .. s_kindsWithMtu
                 .SelectMany(kind => node.Active?.DocumentsOf(kind) ?? [])
                 .Select(document => (Resolve(node, document.TextAt("name")) ?? "", (YamlNode)document)),
             .. Interfaces(node),
@@ -73,7 +73,7 @@ internal static class NodeLinks
         var config = Ethernet(node, link);
         var obeys = NicFeatures.AreKnown(config) && !node.AreQueuesLocked;
         return obeys && int.TryParse(config.TextAt("channels", "combined"), CultureInfo.InvariantCulture, out var combined)
-            ? Math.Clamp(combined, 1, MostQueues)
+            ? Math.Clamp(combined, 1, MaxQueues)
             : DefaultQueues;
     }
 

@@ -9,7 +9,7 @@ namespace Slipway.Rehearsal.Resources;
 /// </summary>
 internal static class ResourceColumns
 {
-    private static readonly string Table = """
+    private static readonly string s_table = """
         ResourceDefinitions.meta.cosi.dev | api-resources | Aliases={.aliases[:]}
         Disks.block.talos.dev | | Size={.pretty_size}; Read Only={.readonly}; Transport={.transport}; Rotational={.rotational};
             WWID={.wwid}; Model={.model}; Serial={.serial}
@@ -62,13 +62,13 @@ internal static class ResourceColumns
         Services.v1alpha1.talos.dev | svc | Running={.running}; Healthy={.healthy}; Health Unknown={.unknown}
         """.Replace("\n    ", " ", StringComparison.Ordinal);
 
-    private static readonly FrozenDictionary<string, (string[] Aliases, (string Name, string Path)[] Columns)> ByType = Table
+    private static readonly FrozenDictionary<string, (string[] Aliases, (string Name, string Path)[] Columns)> s_byType = s_table
         .Split('\n')
         .Select(Parse)
         .ToFrozenDictionary(line => line.Type, line => (line.Aliases, line.Columns));
 
     public static (string[] Aliases, (string Name, string Path)[] Columns) Find(string type) =>
-        ByType.TryGetValue(type, out var found) ? found : ([], []);
+        s_byType.TryGetValue(type, out var found) ? found : ([], []);
 
     private static (string Type, string[] Aliases, (string Name, string Path)[] Columns) Parse(string line)
     {

@@ -163,7 +163,7 @@ internal static partial class ResourceRendering
                     features:
                     {string.Join('\n', NicFeatures.List(wanted).Select(feature => $"    {feature.Name}: {Quote(feature.Status)}"))}
                     channels:
-                        combined-max: {(node.IsNicInSafeMode || link.IsVirtio ? 1 : NodeLinks.MostQueues)}
+                        combined-max: {(node.IsNicInSafeMode || link.IsVirtio ? 1 : NodeLinks.MaxQueues)}
                         combined: {NodeLinks.Queues(node, link.Name)}
 
                     """

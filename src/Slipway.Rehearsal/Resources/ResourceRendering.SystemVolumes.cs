@@ -16,7 +16,7 @@ internal static partial class ResourceRendering
     /// <summary>Mode 0700.</summary>
     private const int PrivateMode = 448;
 
-    private static readonly (string Path, string Label)[] Overlays =
+    private static readonly (string Path, string Label)[] s_overlays =
     [
         ("/etc/cni", "cni_conf_t"),
         ("/etc/kubernetes", "k8s_conf_t"),
@@ -24,7 +24,7 @@ internal static partial class ResourceRendering
         ("/usr/libexec/kubernetes", "k8s_plugin_t"),
     ];
 
-    private static readonly (string Path, int Mode, string Label, string More)[] Folders =
+    private static readonly (string Path, int Mode, string Label, string More)[] s_folders =
     [
         ("/var/lib", PrivateMode, "ephemeral_t", ""),
         ("/var/lib/cni", PrivateMode, "cni_state_t", ", recursiveRelabel: true"),
@@ -56,7 +56,7 @@ internal static partial class ResourceRendering
             "EPHEMERAL" => (
                 node.Volumes.Find(label)?.Size ?? disk.Size - VolumePartitions.ReservedBytes,
                 Mount("/var", OpenMode, "ephemeral_t", hasQuota: true),
-                [.. Overlays.Select(overlay => "block.VolumeManagerController-" + overlay.Path), Mounted]
+                [.. s_overlays.Select(overlay => "block.VolumeManagerController-" + overlay.Path), Mounted]
             ),
             _ => (1L << 30, "", (string[])[Mounted]),
         };
@@ -83,11 +83,11 @@ internal static partial class ResourceRendering
 
         (string Id, string Spec)[] volumes =
         [
-            .. Overlays.Select(overlay =>
+            .. s_overlays.Select(overlay =>
                 (overlay.Path, $"type: overlay\nparentID: EPHEMERAL\n{Mount(overlay.Path, OpenMode, overlay.Label)}")
             ),
             ("/var/run", $"type: symlink\nsymlink: {{symlinkTargetPath: /run, force: true}}\n{Mount("/var/run", 0, null)}"),
-            .. Folders.Select(folder =>
+            .. s_folders.Select(folder =>
             {
                 var more = $", parentId: {VolumeId(node, Path.GetDirectoryName(folder.Path)!)}{folder.More}";
                 return (

@@ -6,12 +6,12 @@ namespace Slipway.Rehearsal.Resources;
 internal static partial class ResourceRendering
 {
     /// <summary>A node knows a type by its renderer.</summary>
-    public static IEnumerable<ResourceType> Types => Renderers.Keys;
+    public static IEnumerable<ResourceType> Types => s_renderers.Keys;
 
     public static IEnumerable<ResourceBody> Render(RehearsedNode node, ResourceType type) =>
-        Renderers[type](node).Select(body => body with { Yaml = OmittedFields.Drop(type, body.Yaml) });
+        s_renderers[type](node).Select(body => body with { Yaml = OmittedFields.Drop(type, body.Yaml) });
 
-    private static readonly Dictionary<ResourceType, Func<RehearsedNode, IEnumerable<ResourceBody>>> Renderers = new()
+    private static readonly Dictionary<ResourceType, Func<RehearsedNode, IEnumerable<ResourceBody>>> s_renderers = new()
     {
         [ResourceTypes.ResourceDefinition] = Definitions,
         [ResourceTypes.Namespace] = _ => ResourceTypes.Namespaces.Select(name => new ResourceBody(name, $"description: \"\"\n")),
@@ -83,9 +83,9 @@ internal static partial class ResourceRendering
     }
 
     /// <summary>A JSON string is a YAML double-quoted scalar too.</summary>
-    private static string Quote(string text) => System.Text.Json.JsonSerializer.Serialize(text, Relaxed);
+    private static string Quote(string text) => System.Text.Json.JsonSerializer.Serialize(text, s_relaxed);
 
-    private static readonly System.Text.Json.JsonSerializerOptions Relaxed = new()
+    private static readonly System.Text.Json.JsonSerializerOptions s_relaxed = new()
     {
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
@@ -97,7 +97,7 @@ internal static partial class ResourceRendering
 /// </summary>
 internal static class OmittedFields
 {
-    private static readonly Dictionary<ResourceType, string[]> Tagged = new()
+    private static readonly Dictionary<ResourceType, string[]> s_tagged = new()
     {
         [ResourceTypes.SecurityState] =
         [
@@ -116,11 +116,11 @@ internal static class OmittedFields
     };
 
     /// <summary>The zero of an enumeration has a name, and is left out as well: <c>pending</c> is the first phase of an install.</summary>
-    private static readonly HashSet<string> Zeros = ["", "false", "0", "\"\"", "[]", "{}", "pending"];
+    private static readonly HashSet<string> s_zeros = ["", "false", "0", "\"\"", "[]", "{}", "pending"];
 
     /// <param name="yaml">A spec whose fields at the top have a line each.</param>
     public static string Drop(ResourceType type, string yaml) =>
-        Tagged.TryGetValue(type, out var fields)
+        s_tagged.TryGetValue(type, out var fields)
             ? string.Concat(
                 yaml.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !IsDropped(line, fields)).Select(line => line + "\n")
             )
@@ -130,5 +130,5 @@ internal static class OmittedFields
             : yaml;
 
     private static bool IsDropped(string line, string[] fields) =>
-        line.Split(':', 2) is [var name, var value] && fields.Contains(name) && Zeros.Contains(value.Trim());
+        line.Split(':', 2) is [var name, var value] && fields.Contains(name) && s_zeros.Contains(value.Trim());
 }

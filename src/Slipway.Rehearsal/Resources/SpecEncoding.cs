@@ -14,9 +14,9 @@ namespace Slipway.Rehearsal.Resources;
 /// </summary>
 internal static class SpecEncoding
 {
-    private static readonly string[] MachineTypes = ["unknown", "init", "controlplane", "worker"];
+    private static readonly string[] s_machineTypes = ["unknown", "init", "controlplane", "worker"];
 
-    private static readonly string[] Stages =
+    private static readonly string[] s_stages =
     [
         "unknown",
         "booting",
@@ -29,12 +29,12 @@ internal static class SpecEncoding
         "upgrading",
     ];
 
-    private static readonly Dictionary<ResourceType, Field[]> Specs = new()
+    private static readonly Dictionary<ResourceType, Field[]> s_specs = new()
     {
-        [ResourceTypes.MachineType] = [new(1, "", Choice(MachineTypes))],
+        [ResourceTypes.MachineType] = [new(1, "", Choice(s_machineTypes))],
         [ResourceTypes.MachineStatus] =
         [
-            new(1, "stage", Choice(Stages)),
+            new(1, "stage", Choice(s_stages)),
             new(
                 2,
                 "status",
@@ -61,7 +61,7 @@ internal static class SpecEncoding
             new(1, "nodeId", Text),
             new(2, "addresses", Prefix),
             new(3, "hostname", Text),
-            new(4, "machineType", Choice(MachineTypes)),
+            new(4, "machineType", Choice(s_machineTypes)),
             new(5, "operatingSystem", Text),
         ],
         [ResourceTypes.StaticPod] = InOrder(Tree, ""),
@@ -76,7 +76,7 @@ internal static class SpecEncoding
 
     public static ResourceBody AddProto(ResourceType type, ResourceBody body)
     {
-        if (!Specs.TryGetValue(type, out var fields))
+        if (!s_specs.TryGetValue(type, out var fields))
         {
             return body;
         }

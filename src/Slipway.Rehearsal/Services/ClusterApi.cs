@@ -12,7 +12,7 @@ namespace Slipway.Rehearsal.Services;
 /// </summary>
 internal sealed class ClusterApi : ClusterService.ClusterServiceBase
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
     private static readonly (string Condition, Func<RehearsedCluster, string?> Problem)[] s_checks =
     [
@@ -51,7 +51,7 @@ internal sealed class ClusterApi : ClusterService.ClusterServiceBase
 
                 try
                 {
-                    await Task.Delay(Interval, clock, either.Token);
+                    await Task.Delay(s_interval, clock, either.Token);
                 }
                 catch (OperationCanceledException)
                 {

@@ -18,10 +18,10 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
     private const string DryRun = "DryRun";
 
     /// <summary>Real time. Kestrel drops the answer without a word when the client gives up on a call that is just completed.</summary>
-    private static readonly TimeSpan SendingTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_sendingTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>These wait for what happens in virtual time, so time must not wait for them.</summary>
-    private static readonly string[] Waiting =
+    private static readonly string[] s_waiting =
     [
         "/machine.MachineService/Events",
         "/machine.MachineService/Logs",
@@ -147,7 +147,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
     /// <summary>Time stands until the answer is sent, or the node could go down before it.</summary>
     private static void Hold(NodeConnection connection, ServerCallContext context, HttpContext http)
     {
-        if (Waiting.Contains(context.Method))
+        if (s_waiting.Contains(context.Method))
         {
             return;
         }
@@ -160,7 +160,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
             using (busy)
             using (abandoned)
             {
-                await sent.WaitAsync(SendingTimeout, TimeProvider.System, abandoned.Token)
+                await sent.WaitAsync(s_sendingTimeout, TimeProvider.System, abandoned.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         });
@@ -280,11 +280,11 @@ internal sealed class ServedCall : ServerCallContext, IDisposable
 /// <param name="Roles">The caller's.</param>
 internal sealed record NodeCall(RehearsedNode Node, IReadOnlyList<string> Roles)
 {
-    private static readonly object Slot = new();
+    private static readonly object s_slot = new();
 
     public bool IsAdmin => Roles.Contains(CallPolicy.Admin);
 
-    public static NodeCall Create(ServerCallContext context) => (NodeCall)context.UserState[Slot];
+    public static NodeCall Create(ServerCallContext context) => (NodeCall)context.UserState[s_slot];
 
     /// <summary>Asks the called node under the world's lock.</summary>
     public static T Ask<T>(ServerCallContext context, Func<RehearsedNode, T> question)
@@ -304,5 +304,5 @@ internal sealed record NodeCall(RehearsedNode Node, IReadOnlyList<string> Roles)
         }
     }
 
-    public void AttachTo(ServerCallContext context) => context.UserState[Slot] = this;
+    public void AttachTo(ServerCallContext context) => context.UserState[s_slot] = this;
 }

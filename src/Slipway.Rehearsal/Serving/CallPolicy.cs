@@ -15,7 +15,7 @@ internal static class CallPolicy
     public const string MetaWriter = "os:meta:writer";
     public const string ImageVerifier = "os:image:verifier";
 
-    private static readonly FrozenDictionary<string, string[]> Extra = new Dictionary<string, string[]>
+    private static readonly FrozenDictionary<string, string[]> s_extra = new Dictionary<string, string[]>
     {
         // The handler itself looks at the role, because in maintenance anybody may.
         ["ApplyConfiguration"] = [Reader, Operator],
@@ -38,7 +38,7 @@ internal static class CallPolicy
         ["ImageService/Verify"] = [Operator, Reader, ImageVerifier],
     }.ToFrozenDictionary();
 
-    private static readonly FrozenSet<string> Readers = new[]
+    private static readonly FrozenSet<string> s_readers = new[]
     {
         "Version",
         "Hostname",
@@ -74,7 +74,7 @@ internal static class CallPolicy
     }.ToFrozenSet();
 
     /// <summary>Methods open to anyone in maintenance mode since 1.13, besides reads.</summary>
-    private static readonly FrozenSet<string> InMaintenance = new[]
+    private static readonly FrozenSet<string> s_inMaintenance = new[]
     {
         "ApplyConfiguration",
         "BlockDeviceWipe",
@@ -82,7 +82,7 @@ internal static class CallPolicy
     }.ToFrozenSet();
 
     /// <summary>All methods that the maintenance server up to 1.12 offers to peers outside SideroLink.</summary>
-    private static readonly FrozenSet<string> InOldMaintenance = new[]
+    private static readonly FrozenSet<string> s_inOldMaintenance = new[]
     {
         "ApplyConfiguration",
         "Disks",
@@ -92,16 +92,16 @@ internal static class CallPolicy
         "State/Watch",
     }.ToFrozenSet();
 
-    public static bool IsServedInOldMaintenance(string service, string method) => InOldMaintenance.Contains(Key(service, method));
+    public static bool IsServedInOldMaintenance(string service, string method) => s_inOldMaintenance.Contains(Key(service, method));
 
-    public static bool IsOpenInMaintenance(string service, string method) => InMaintenance.Contains(Key(service, method));
+    public static bool IsOpenInMaintenance(string service, string method) => s_inMaintenance.Contains(Key(service, method));
 
     public static bool IsAllowed(string service, string method, IReadOnlyList<string> roles)
     {
         var key = Key(service, method);
         return roles.Contains(Admin)
-            || (Readers.Contains(key) && (roles.Contains(Reader) || roles.Contains(Operator)))
-            || (Extra.TryGetValue(key, out var others) && others.Any(roles.Contains));
+            || (s_readers.Contains(key) && (roles.Contains(Reader) || roles.Contains(Operator)))
+            || (s_extra.TryGetValue(key, out var others) && others.Any(roles.Contains));
     }
 
     /// <summary>Methods of these services share names with MachineService's, so the service belongs to the key.</summary>

@@ -9,7 +9,7 @@ namespace Slipway.Rehearsal.Serving;
 /// </summary>
 internal static class CallRouting
 {
-    private static readonly string[] OneToMany =
+    private static readonly string[] s_oneToMany =
     [
         "machine.MachineService",
         "cluster.ClusterService",
@@ -42,7 +42,7 @@ internal static class CallRouting
             return null;
         }
 
-        return !OneToMany.Any(service => method.StartsWith($"/{service}/", StringComparison.Ordinal))
+        return !s_oneToMany.Any(service => method.StartsWith($"/{service}/", StringComparison.Ordinal))
                 ? throw new Refusal(RefusalCode.InvalidArgument, $"one-2-many proxying is not supported for method {method}")
             : self.IsControlPlane ? many
             : throw NoForwarding();

@@ -13,7 +13,7 @@ namespace Slipway.Rehearsal.Serving;
 internal sealed class NodeCertificates(RehearsedNode node)
 {
     /// <summary>Talos renews at half the lifetime.</summary>
-    private static readonly TimeSpan RenewAfter = TimeSpan.FromHours(12);
+    private static readonly TimeSpan s_renewAfter = TimeSpan.FromHours(12);
 
     private readonly Lock _gate = new();
     private BcTlsServerOptions? _current;
@@ -51,7 +51,7 @@ internal sealed class NodeCertificates(RehearsedNode node)
             var isStruck =
                 _current is not null && !_renewedByFault && node.Simulation.FaultOn(FaultKind.NewKey, node.Info.Name) is not null;
             var cas = api == ApiPresence.Cluster ? (ca?.Certificate, node.Active?.AcceptedCas) : default;
-            if (_current is null || _generation != generation || _cas != cas || ageTime - _made > RenewAfter || isStruck)
+            if (_current is null || _generation != generation || _cas != cas || ageTime - _made > s_renewAfter || isStruck)
             {
                 _renewedByFault |= isStruck;
                 _current = Make(api, ca, now);

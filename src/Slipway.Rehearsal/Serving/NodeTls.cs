@@ -13,7 +13,7 @@ namespace Slipway.Rehearsal.Serving;
 internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
 {
     /// <summary>A peer that opens a connection and says nothing may not keep it for ever. Real time: it guards real sockets.</summary>
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_handshakeTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<SocketStream, bool> _open = new();
 
@@ -77,7 +77,7 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
     {
         using var busy = node.Simulation.Clock.Busy();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(HandshakeTimeout);
+        limit.CancelAfter(s_handshakeTimeout);
         try
         {
             return await BcTlsStream.AuthenticateAsServerAsync(socket, options, limit.Token);

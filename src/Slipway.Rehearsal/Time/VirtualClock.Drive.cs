@@ -6,24 +6,24 @@ namespace Slipway.Rehearsal;
 public sealed partial class VirtualClock
 {
     /// <summary>How long nothing may have happened before time jumps.</summary>
-    private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan s_quiet = TimeSpan.FromMilliseconds(2);
 
     /// <summary>The same while some pool thread is occupied: it may be at work for us, or be blocked for good.</summary>
-    private static readonly TimeSpan QuietBeside = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_quietBeside = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A pool that others keep busy for ever must not hold time for ever.</summary>
-    private static readonly TimeSpan QuietAtMost = TimeSpan.FromMilliseconds(60);
+    private static readonly TimeSpan s_quietAtMost = TimeSpan.FromMilliseconds(60);
 
     /// <summary>
     /// A leap this far is nearly always over a limit that somebody set before beginning to work, and a loaded machine may keep
     /// them from beginning for a while.
     /// </summary>
-    private static readonly long FarLeap = TimeSpan.FromMinutes(2).Ticks;
+    private static readonly long s_farLeap = TimeSpan.FromMinutes(2).Ticks;
 
-    private static readonly TimeSpan QuietBeforeFarLeap = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_quietBeforeFarLeap = TimeSpan.FromSeconds(1);
 
     /// <summary>A user that runs may be blocked until a timer fires. This is longer than a busy machine stalls a thread.</summary>
-    private static readonly TimeSpan QuietBesideUser = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_quietBesideUser = TimeSpan.FromSeconds(30);
 
     /// <summary>Raised after timers have fired, while time still stands. Watching costs no leaps, unlike polling.</summary>
     internal event Action? Fired;
@@ -89,20 +89,20 @@ public sealed partial class VirtualClock
         }
 
         var untouched = Stopwatch.GetElapsedTime(_touched);
-        if (_users.Rested < Quiet)
+        if (_users.Rested < s_quiet)
         {
-            return untouched >= QuietBesideUser;
+            return untouched >= s_quietBesideUser;
         }
 
-        if (leap >= FarLeap)
+        if (leap >= s_farLeap)
         {
-            return untouched >= QuietBeforeFarLeap;
+            return untouched >= s_quietBeforeFarLeap;
         }
 
         var idle = Stopwatch.GetElapsedTime(Math.Max(_touched, _poolChanged));
         ThreadPool.GetMaxThreads(out var most, out _);
         ThreadPool.GetAvailableThreads(out var free, out _);
-        return idle >= (free == most ? Quiet : QuietBeside) || untouched >= QuietAtMost;
+        return idle >= (free == most ? s_quiet : s_quietBeside) || untouched >= s_quietAtMost;
     }
 
     private void FireDue()
@@ -110,7 +110,7 @@ public sealed partial class VirtualClock
         var now = _now;
         if (_timers.Min!.Due > now)
         {
-            now = (_timers.Min.Due + Grain - 1) / Grain * Grain;
+            now = (_timers.Min.Due + s_grain - 1) / s_grain * s_grain;
             _now = now;
             Interlocked.Increment(ref _leaps);
         }

@@ -16,7 +16,7 @@ namespace Slipway.Rehearsal;
 public sealed partial class VirtualClock : TimeProvider, IDisposable
 {
     /// <summary>Timers due within one grain fire together, so that many pollers do not each cost a pause of their own.</summary>
-    private static readonly long Grain = TimeSpan.FromMilliseconds(100).Ticks;
+    private static readonly long s_grain = TimeSpan.FromMilliseconds(100).Ticks;
 
     private readonly object _gate = new();
     private readonly SortedSet<VirtualTimer> _timers = new(VirtualTimer.Order);

@@ -9,7 +9,7 @@ namespace Slipway.Talos.Api;
 /// <summary>Streams events of a node.</summary>
 public sealed class EventsApi(TalosConnection connection)
 {
-    private static readonly Dictionary<string, MessageParser> Parsers = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, MessageParser> s_parsers = new(StringComparer.Ordinal)
     {
         [MachineStatusEvent.Descriptor.FullName] = MachineStatusEvent.Parser,
         [SequenceEvent.Descriptor.FullName] = SequenceEvent.Parser,
@@ -42,7 +42,7 @@ public sealed class EventsApi(TalosConnection connection)
             // The first event is empty. Compare only the part of the type after the slash.
             if (
                 wire.Data is { } data
-                && Parsers.TryGetValue(data.TypeUrl[(data.TypeUrl.LastIndexOf('/') + 1)..], out var parser)
+                && s_parsers.TryGetValue(data.TypeUrl[(data.TypeUrl.LastIndexOf('/') + 1)..], out var parser)
                 && TryParse(parser, data.Value) is { } payload
             )
             {

@@ -6,91 +6,91 @@ namespace Slipway.Talos.Connections;
 /// </summary>
 public static class RpcDeadlines
 {
-    private static readonly TimeSpan Quick = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Moderate = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Transfer = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan Install = TimeSpan.FromMinutes(30);
-    private static readonly TimeSpan Follow = TimeSpan.FromHours(1);
+    private static readonly TimeSpan s_quick = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_moderate = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_long = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_transfer = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan s_install = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan s_follow = TimeSpan.FromHours(1);
 
-    private static readonly Dictionary<string, TimeSpan> Table = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, TimeSpan> s_table = new(StringComparer.Ordinal)
     {
         // The node validates and (outside maintenance mode) applies the config before it answers.
         ["/machine.MachineService/ApplyConfiguration"] = TimeSpan.FromMinutes(1),
-        ["/machine.MachineService/GenerateClientConfiguration"] = Quick,
+        ["/machine.MachineService/GenerateClientConfiguration"] = s_quick,
         // The node waits up to 5 s for its NTP server.
-        ["/machine.MachineService/Bootstrap"] = Moderate,
-        ["/machine.MachineService/EtcdMemberList"] = Quick,
-        ["/machine.MachineService/EtcdStatus"] = Quick,
-        ["/machine.MachineService/EtcdSnapshot"] = Transfer,
-        ["/machine.MachineService/EtcdRecover"] = Transfer,
-        ["/machine.MachineService/EtcdRemoveMemberByID"] = Moderate,
-        ["/machine.MachineService/EtcdLeaveCluster"] = Long,
-        ["/machine.MachineService/EtcdForfeitLeadership"] = Moderate,
-        ["/machine.MachineService/EtcdAlarmList"] = Quick,
-        ["/machine.MachineService/EtcdAlarmDisarm"] = Quick,
-        ["/machine.MachineService/EtcdDefragment"] = Long,
-        ["/machine.MachineService/Reboot"] = Moderate,
+        ["/machine.MachineService/Bootstrap"] = s_moderate,
+        ["/machine.MachineService/EtcdMemberList"] = s_quick,
+        ["/machine.MachineService/EtcdStatus"] = s_quick,
+        ["/machine.MachineService/EtcdSnapshot"] = s_transfer,
+        ["/machine.MachineService/EtcdRecover"] = s_transfer,
+        ["/machine.MachineService/EtcdRemoveMemberByID"] = s_moderate,
+        ["/machine.MachineService/EtcdLeaveCluster"] = s_long,
+        ["/machine.MachineService/EtcdForfeitLeadership"] = s_moderate,
+        ["/machine.MachineService/EtcdAlarmList"] = s_quick,
+        ["/machine.MachineService/EtcdAlarmDisarm"] = s_quick,
+        ["/machine.MachineService/EtcdDefragment"] = s_long,
+        ["/machine.MachineService/Reboot"] = s_moderate,
         // Drains the node first, unless forced.
         ["/machine.MachineService/Shutdown"] = TimeSpan.FromMinutes(10),
         ["/machine.MachineService/Reset"] = TimeSpan.FromMinutes(10),
-        ["/machine.MachineService/Rollback"] = Moderate,
-        ["/machine.MachineService/Upgrade"] = Install,
-        ["/machine.MachineService/MetaWrite"] = Quick,
-        ["/machine.MachineService/MetaDelete"] = Quick,
-        ["/machine.MachineService/ServiceList"] = Quick,
-        ["/machine.MachineService/ServiceRestart"] = Long,
-        ["/machine.MachineService/ServiceStart"] = Long,
-        ["/machine.MachineService/ServiceStop"] = Long,
-        ["/machine.MachineService/Restart"] = Long,
-        ["/machine.MachineService/Logs"] = Follow,
-        ["/machine.MachineService/LogsContainers"] = Quick,
-        ["/machine.MachineService/Dmesg"] = Follow,
-        ["/machine.MachineService/Events"] = Follow,
-        ["/machine.MachineService/Read"] = Long,
-        ["/machine.MachineService/Copy"] = Transfer,
-        ["/machine.MachineService/List"] = Long,
-        ["/machine.MachineService/DiskUsage"] = Long,
-        ["/machine.MachineService/Kubeconfig"] = Moderate,
-        ["/machine.MachineService/Version"] = Quick,
-        ["/machine.MachineService/Hostname"] = Quick,
-        ["/machine.MachineService/Mounts"] = Quick,
-        ["/machine.MachineService/NetworkDeviceStats"] = Quick,
-        ["/machine.MachineService/CPUInfo"] = Quick,
-        ["/machine.MachineService/Memory"] = Quick,
-        ["/machine.MachineService/LoadAvg"] = Quick,
-        ["/machine.MachineService/SystemStat"] = Quick,
-        ["/machine.MachineService/Processes"] = Quick,
-        ["/machine.MachineService/Containers"] = Quick,
-        ["/machine.MachineService/Stats"] = Quick,
-        ["/machine.MachineService/Netstat"] = Quick,
-        ["/machine.MachineService/ImageList"] = Moderate,
-        ["/machine.MachineService/ImagePull"] = Transfer,
-        ["/machine.LifecycleService/Install"] = Install,
-        ["/machine.LifecycleService/Upgrade"] = Install,
-        ["/machine.ImageService/List"] = Moderate,
-        ["/machine.ImageService/Pull"] = Transfer,
-        ["/machine.ImageService/Import"] = Transfer,
-        ["/machine.ImageService/Remove"] = Moderate,
-        ["/machine.ImageService/Verify"] = Moderate,
-        ["/machine.MDService/Destroy"] = Transfer,
-        ["/storage.StorageService/Disks"] = Quick,
-        ["/storage.StorageService/BlockDeviceWipe"] = Transfer,
-        ["/time.TimeService/Time"] = Moderate,
-        ["/time.TimeService/TimeCheck"] = Moderate,
-        ["/cluster.ClusterService/HealthCheck"] = Install,
-        ["/cosi.resource.State/Get"] = Quick,
-        ["/cosi.resource.State/List"] = Moderate,
-        ["/cosi.resource.State/Watch"] = Follow,
+        ["/machine.MachineService/Rollback"] = s_moderate,
+        ["/machine.MachineService/Upgrade"] = s_install,
+        ["/machine.MachineService/MetaWrite"] = s_quick,
+        ["/machine.MachineService/MetaDelete"] = s_quick,
+        ["/machine.MachineService/ServiceList"] = s_quick,
+        ["/machine.MachineService/ServiceRestart"] = s_long,
+        ["/machine.MachineService/ServiceStart"] = s_long,
+        ["/machine.MachineService/ServiceStop"] = s_long,
+        ["/machine.MachineService/Restart"] = s_long,
+        ["/machine.MachineService/Logs"] = s_follow,
+        ["/machine.MachineService/LogsContainers"] = s_quick,
+        ["/machine.MachineService/Dmesg"] = s_follow,
+        ["/machine.MachineService/Events"] = s_follow,
+        ["/machine.MachineService/Read"] = s_long,
+        ["/machine.MachineService/Copy"] = s_transfer,
+        ["/machine.MachineService/List"] = s_long,
+        ["/machine.MachineService/DiskUsage"] = s_long,
+        ["/machine.MachineService/Kubeconfig"] = s_moderate,
+        ["/machine.MachineService/Version"] = s_quick,
+        ["/machine.MachineService/Hostname"] = s_quick,
+        ["/machine.MachineService/Mounts"] = s_quick,
+        ["/machine.MachineService/NetworkDeviceStats"] = s_quick,
+        ["/machine.MachineService/CPUInfo"] = s_quick,
+        ["/machine.MachineService/Memory"] = s_quick,
+        ["/machine.MachineService/LoadAvg"] = s_quick,
+        ["/machine.MachineService/SystemStat"] = s_quick,
+        ["/machine.MachineService/Processes"] = s_quick,
+        ["/machine.MachineService/Containers"] = s_quick,
+        ["/machine.MachineService/Stats"] = s_quick,
+        ["/machine.MachineService/Netstat"] = s_quick,
+        ["/machine.MachineService/ImageList"] = s_moderate,
+        ["/machine.MachineService/ImagePull"] = s_transfer,
+        ["/machine.LifecycleService/Install"] = s_install,
+        ["/machine.LifecycleService/Upgrade"] = s_install,
+        ["/machine.ImageService/List"] = s_moderate,
+        ["/machine.ImageService/Pull"] = s_transfer,
+        ["/machine.ImageService/Import"] = s_transfer,
+        ["/machine.ImageService/Remove"] = s_moderate,
+        ["/machine.ImageService/Verify"] = s_moderate,
+        ["/machine.MDService/Destroy"] = s_transfer,
+        ["/storage.StorageService/Disks"] = s_quick,
+        ["/storage.StorageService/BlockDeviceWipe"] = s_transfer,
+        ["/time.TimeService/Time"] = s_moderate,
+        ["/time.TimeService/TimeCheck"] = s_moderate,
+        ["/cluster.ClusterService/HealthCheck"] = s_install,
+        ["/cosi.resource.State/Get"] = s_quick,
+        ["/cosi.resource.State/List"] = s_moderate,
+        ["/cosi.resource.State/Watch"] = s_follow,
     };
 
     /// <summary>Quick calls get this time, and no other call gets less.</summary>
     internal static TimeSpan ForMethod(string method, TimeSpan requestTimeout) =>
-        ForMethod(method) is var usual && usual != Quick && usual > requestTimeout ? usual : requestTimeout;
+        ForMethod(method) is var usual && usual != s_quick && usual > requestTimeout ? usual : requestTimeout;
 
     /// <param name="method">Full gRPC name: <c>/machine.MachineService/Version</c>.</param>
     public static TimeSpan ForMethod(string method) =>
-        Table.TryGetValue(method, out var deadline)
+        s_table.TryGetValue(method, out var deadline)
             ? deadline
             : throw new InvalidOperationException($"{method} has no deadline; add it to the table");
 }

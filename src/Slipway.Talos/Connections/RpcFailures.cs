@@ -20,7 +20,7 @@ internal static partial class RpcFailures
 
     private const string SilenceHint = $"check that the machine is on and port 50000 is reachable; {LateAnswer.Hint}";
 
-    private static readonly HashSet<string> ControlPlaneOnly = new(StringComparer.Ordinal)
+    private static readonly HashSet<string> s_controlPlaneOnly = new(StringComparer.Ordinal)
     {
         "Bootstrap",
         "Kubeconfig",
@@ -195,7 +195,7 @@ internal static partial class RpcFailures
                 "the node may be rebooting; try again"
             ),
             StatusCode.Unimplemented when maintenance => (FailureReason.MaintenanceMode, told, "the node is not configured yet"),
-            StatusCode.Unimplemented when ControlPlaneOnly.Contains(call) => (
+            StatusCode.Unimplemented when s_controlPlaneOnly.Contains(call) => (
                 FailureReason.NotSupported,
                 told,
                 "only available on configured control planes"

@@ -9,7 +9,7 @@ namespace Slipway.Talos.Cosi;
 /// </summary>
 public sealed class ControlPlaneFacts(ResourceState state)
 {
-    private static readonly string[] Components = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+    private static readonly string[] s_components = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
     public async Task<IReadOnlyList<ControlPlanePod>> PodsAsync(CancellationToken cancellationToken)
     {
@@ -18,7 +18,7 @@ public sealed class ControlPlaneFacts(ResourceState state)
         return
         [
             .. definitions
-                .Where(definition => Components.Contains(definition.Id))
+                .Where(definition => s_components.Contains(definition.Id))
                 .Select(definition =>
                     Read(
                         definition,

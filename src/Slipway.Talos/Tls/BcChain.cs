@@ -12,7 +12,7 @@ namespace Slipway.Talos.Tls;
 internal static class BcChain
 {
     /// <summary>The search tries the peer's certificates in every order. Talos sends one.</summary>
-    private const int MostCertificates = 5;
+    private const int MaxCertificates = 5;
 
     /// <returns>Null for a good chain.</returns>
     public static X509ChainStatusFlags? FindFaults(
@@ -24,7 +24,7 @@ internal static class BcChain
     {
         try
         {
-            var path = Build([.. chain.Take(MostCertificates).Select(Read)], roots.Select(Read), now.UtcDateTime);
+            var path = Build([.. chain.Take(MaxCertificates).Select(Read)], roots.Select(Read), now.UtcDateTime);
             if (!path.All(one => one.IsValid(now.UtcDateTime)))
             {
                 return X509ChainStatusFlags.NotTimeValid;

@@ -14,7 +14,7 @@ namespace Slipway.Talos.Tls;
 /// </summary>
 internal sealed class TalosTlsCrypto() : BcTlsCrypto(new SecureRandom(new CryptoApiRandomGenerator()))
 {
-    private static readonly Asn1Tag Version = new(TagClass.ContextSpecific, 0, isConstructed: true);
+    private static readonly Asn1Tag s_version = new(TagClass.ContextSpecific, 0, isConstructed: true);
 
     public override TlsCertificate CreateCertificate(short type, byte[] encoding) =>
         type == CertificateType.X509 && WithIssuerFilled(encoding) is { } parsable
@@ -34,7 +34,7 @@ internal sealed class TalosTlsCrypto() : BcTlsCrypto(new SecureRandom(new Crypto
                 using (copy.PushSequence())
                 {
                     // An optional version, the serial number and the signature algorithm come before the issuer.
-                    Copy(fields, copy, fields.PeekTag() == Version ? 3 : 2);
+                    Copy(fields, copy, fields.PeekTag() == s_version ? 3 : 2);
                     if (fields.ReadSequence().HasData)
                     {
                         return null;

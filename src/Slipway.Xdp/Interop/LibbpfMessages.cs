@@ -8,24 +8,24 @@ namespace Slipway.Xdp.Interop;
 internal static unsafe class LibbpfMessages
 {
     private const int Longest = 2048;
-    private const int Most = 50;
+    private const int Max = 50;
 
     [ThreadStatic]
-    private static List<string>? _messages;
+    private static List<string>? s_messages;
 
     static LibbpfMessages() => Libbpf.SetPrint(&Collect);
 
     /// <summary>Begins anew on this thread; the last lines are read with <see cref="Last"/>.</summary>
-    public static void Start() => (_messages ??= []).Clear();
+    public static void Start() => (s_messages ??= []).Clear();
 
     /// <summary>The last few warnings since <see cref="Start"/>, one a line.</summary>
-    public static string Last() => string.Join('\n', (_messages ?? []).TakeLast(5));
+    public static string Last() => string.Join('\n', (s_messages ?? []).TakeLast(5));
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int Collect(int level, byte* format, nint arguments)
     {
         const int warn = 0;
-        if (level != warn || _messages is not { Count: < Most } messages)
+        if (level != warn || s_messages is not { Count: < Max } messages)
         {
             return 0;
         }

@@ -17,7 +17,7 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
     /// <summary>A block that fills the default table by half, and how many of its addresses may find their set full.</summary>
     private const uint LargeBlock = 1 << 17,
         LargeSets = 1 << 15,
-        MostOverflow = 256;
+        MaxOverflow = 256;
 
     /// <summary>
     /// Draws several factors, and keeps the one that spreads neighbouring addresses best. One multiplication lays them on a lattice, and
@@ -33,7 +33,7 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
             .OrderBy(hash => hash.CountCollisions())
             .ToList();
         // A factor that spreads a small block well can still crowd a large one so much that it does not fit.
-        return ranked.FirstOrDefault(hash => hash.CountOverflow() <= MostOverflow, ranked[0]);
+        return ranked.FirstOrDefault(hash => hash.CountOverflow() <= MaxOverflow, ranked[0]);
     }
 
     public ulong Compute(AddressKey address)

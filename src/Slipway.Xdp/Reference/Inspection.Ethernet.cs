@@ -6,7 +6,7 @@ internal sealed partial class Inspection
         TypeIpv6 = 0x86DD,
         TypeVlan = 0x8100,
         TypeServiceVlan = 0x88A8;
-    private const int MostTags = 2;
+    private const int MaxTags = 2;
     private const int EthernetHeader = 14;
 
     /// <summary>Rules 1 and 2: the mode, and what lies under Ethernet and at most two VLAN tags.</summary>
@@ -24,7 +24,7 @@ internal sealed partial class Inspection
 
         var at = EthernetHeader;
         var type = ReadWord(12);
-        for (var tags = 0; tags < MostTags && type is TypeVlan or TypeServiceVlan; tags++)
+        for (var tags = 0; tags < MaxTags && type is TypeVlan or TypeServiceVlan; tags++)
         {
             if (!Is(Left(at) >= 4, at, "VLAN tag", $"{Left(at)} bytes", $"at least 4"))
             {

@@ -8,7 +8,7 @@ internal sealed partial class Inspection
         Authentication = 51,
         DestinationOptions = 60,
         Mobility = 135;
-    private const int MostExtensions = 8;
+    private const int MaxExtensions = 8;
 
     /// <summary>Rule 4.</summary>
     private Judgement Ipv6(int at)
@@ -52,7 +52,7 @@ internal sealed partial class Inspection
         var isFirstFragment = false;
         for (var walked = 0; protocol is HopByHop or Routing or Fragment or Authentication or DestinationOptions or Mobility; walked++)
         {
-            if (!Is(walked < MostExtensions, at, "extension headers", $"{walked + 1}", $"at most {MostExtensions}"))
+            if (!Is(walked < MaxExtensions, at, "extension headers", $"{walked + 1}", $"at most {MaxExtensions}"))
             {
                 return Drop(Reason.Ipv6Chain);
             }

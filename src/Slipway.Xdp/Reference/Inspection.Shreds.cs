@@ -3,7 +3,7 @@ namespace Slipway.Xdp.Reference;
 internal sealed partial class Inspection
 {
     private const int ShortestShred = 1200,
-        MostShredsInSlot = 32768;
+        MaxShredsInSlot = 32768;
 
     /// <summary>Layout: Agave, ledger/src/shred.rs; Firedancer, ballet/shred/fd_shred.h.</summary>
     private Reason? Shred(int at, int length)
@@ -20,7 +20,7 @@ internal sealed partial class Inspection
         }
 
         var index = LittleDoubleWord(at + 0x49);
-        if (!Is(index < MostShredsInSlot, at + 0x49, "shred index", $"{index}", $"below {MostShredsInSlot}"))
+        if (!Is(index < MaxShredsInSlot, at + 0x49, "shred index", $"{index}", $"below {MaxShredsInSlot}"))
         {
             return Reason.ShredIndex;
         }

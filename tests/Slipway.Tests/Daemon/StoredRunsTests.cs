@@ -146,7 +146,7 @@ public sealed class StoredRunsTests : IAsyncLifetime
     [Fact]
     public async Task A_run_that_is_too_large_loses_its_progress_notes_and_is_stopped_if_that_is_not_enough()
     {
-        var noise = Convert.ToBase64String(RandomNumberGenerator.GetBytes(StoredRuns.MostBytes + 1024));
+        var noise = Convert.ToBase64String(RandomNumberGenerator.GetBytes(StoredRuns.MaxBytes + 1024));
         await SaveRunAsync("daemon", journal =>
         {
             journal.Note(JournalReporter.Up, true);

@@ -57,12 +57,12 @@ internal static class LimitReference
             ["a file that is read whole, such as a patch, the secrets or a talosconfig", Bytes(RegularFile.LargestText)],
             ["`cluster.yaml`", Yaml(Field<YamlLimits>(typeof(SpecReader), "Limits"))],
             ["a patch or a machine config", Yaml(YamlLimits.Default)],
-            ["nodes in a spec", Count(typeof(ClusterKeys), "MostNodes")],
+            ["nodes in a spec", Count(typeof(ClusterKeys), "MaxNodes")],
             ["characters of a name, path or other text in a spec", Count(typeof(TextFormat), "LongestText")],
             ["CPU number in a profile", Number(CpuSet.Most - 1)],
             ["values under `cilium.values`, with aliases resolved", Count(typeof(YamlValues), "Limit")],
             ["a chart with a `digest`", Size(typeof(PinnedChart), "Largest")],
-            ["addresses in `xdp.stake.file`", Count(typeof(StakeList), "MostEntries")],
+            ["addresses in `xdp.stake.file`", Count(typeof(StakeList), "MaxEntries")],
             ["ports in one entry of a network policy", Count(typeof(PortChecks), "MaxPorts")],
             [
                 "characters of a CEL expression in a machine config; only Talos checks a longer one",
@@ -74,10 +74,10 @@ internal static class LimitReference
         [
             ["characters on standard input", Number(RegularFile.LargestText)],
             ["addresses in a range or network for `init` and `discover`", Number(NodeRange.Most)],
-            ["`--tail`", Count(typeof(FollowCommand), "Most")],
-            ["`--request-timeout`, in minutes", Number((long)RequestTimeoutSetting.Most.TotalMinutes)],
+            ["`--tail`", Count(typeof(FollowCommand), "Max")],
+            ["`--request-timeout`, in minutes", Number((long)RequestTimeoutSetting.Max.TotalMinutes)],
             ["bytes of a frame for `xdp explain`", Count(typeof(XdpExplainCommand), "LargestFrame")],
-            ["files that `import` takes from one folder; the rest is not read", Count(typeof(ToolFolder), "Most")],
+            ["files that `import` takes from one folder; the rest is not read", Count(typeof(ToolFolder), "Max")],
         ];
 
     private static string[][] Images(CheckLimits limits) =>
@@ -95,29 +95,26 @@ internal static class LimitReference
             ["a text file read from a node", Size(typeof(FilesApi), "LargestText")],
             ["characters in a line of a node's log; the rest is cut off", Count(typeof(TextLines), "Longest")],
             ["the machine config that a node reports", Yaml(Field<YamlLimits>(typeof(ReportedConfig), "s_limits"))],
-            ["documents in that config", Count(typeof(ReportedConfig), "MostDocuments")],
+            ["documents in that config", Count(typeof(ReportedConfig), "MaxDocuments")],
             [
                 "a machine config that Slipway sends, which must also keep the two limits above",
-                Size(typeof(ReportedConfig), "MostMessageBytes"),
+                Size(typeof(ReportedConfig), "MaxMessageBytes"),
             ],
-            ["objects in one list of Kubernetes", Count(typeof(KubernetesCluster), "MostObjects")],
-            ["helm's record of a release, unpacked", Size(typeof(ReleaseRecord), "MostBytes")],
-            ["the values in that record", Size(typeof(ReleaseRecord), "MostValueBytes")],
-            ["objects of Cilium's release that are compared for manual edits", Count(typeof(ReleaseManifest), "MostObjects")],
+            ["objects in one list of Kubernetes", Count(typeof(KubernetesCluster), "MaxObjects")],
+            ["helm's record of a release, unpacked", Size(typeof(ReleaseRecord), "MaxBytes")],
+            ["the values in that record", Size(typeof(ReleaseRecord), "MaxValueBytes")],
+            ["objects of Cilium's release that are compared for manual edits", Count(typeof(ReleaseManifest), "MaxObjects")],
             ["output of helm or the imager", Bytes(ProgramOutput.Most)],
         ];
 
     private static string[][] Agent() =>
         [
             ["its configuration file", Bytes(ConfigText.LargestFile)],
-            ["networks in each list of that file", Count(typeof(ConfigReader), "MostCidrs")],
-            [
-                "guarded addresses of the node, for each of IPv4 and IPv6; further ones are not guarded",
-                Count(typeof(FilterPlan), "MostOwn"),
-            ],
+            ["networks in each list of that file", Count(typeof(ConfigReader), "MaxCidrs")],
+            ["guarded addresses of the node, for each of IPv4 and IPv6; further ones are not guarded", Count(typeof(FilterPlan), "MaxOwn")],
             ["one answer of the RPC for stake", Size(typeof(RpcStakeSource), "LongestAnswer")],
-            ["entries in that answer", Count(typeof(RpcList<object>), "MostEntries")],
-            ["addresses in the table of stakes", Number(StakeTable.MostEntries)],
+            ["entries in that answer", Count(typeof(RpcList<object>), "MaxEntries")],
+            ["addresses in the table of stakes", Number(StakeTable.MaxEntries)],
         ];
 
     /// <summary>Reads a constant that is private because nothing else in the product needs it.</summary>

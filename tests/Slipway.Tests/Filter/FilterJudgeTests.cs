@@ -185,7 +185,7 @@ public sealed class FilterJudgeTests
         var reason = Slipway.Agent.EnumNames.Format(Slipway.Xdp.Reason.NotIp);
 
         Assert.Matches(
-            FormattableString.Invariant($@"reason=.{reason}.* > {BlindFilter.LeastRate}\)\n.* > {BlindFilter.LeastShare}\n"),
+            FormattableString.Invariant($@"reason=.{reason}.* > {BlindFilter.MinRate}\)\n.* > {BlindFilter.MinShare}\n"),
             File.ReadAllText(Path.Combine(SourceTree.Root, "src/Slipway.Cli/Monitoring/prometheus/rules.yaml"))
         );
     }

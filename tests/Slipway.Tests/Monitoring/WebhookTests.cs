@@ -57,7 +57,7 @@ public sealed class WebhookTests
     [Fact]
     public async Task A_full_queue_loses_its_oldest_message()
     {
-        var posted = Enumerable.Range(0, Webhook.MostWaiting).Select(number => $"{number}").ToList();
+        var posted = Enumerable.Range(0, Webhook.MaxWaiting).Select(number => $"{number}").ToList();
 
         Assert.Equal(posted.Skip(1), await DeliverAsync(200, webhook => posted.ForEach(webhook.Post)));
         Assert.Contains("too many messages wait", Assert.Single(_log.Lines), StringComparison.Ordinal);

@@ -98,7 +98,7 @@ public sealed class CatchUpTests : IDisposable
         var script = ValidatorScripts
             .Ready.Replace("/dev/shm", _folder.FullName, StringComparison.Ordinal)
             .Replace("T' -1", $"T' {now}", StringComparison.Ordinal);
-        string[] arguments = ["-c", script, "ready", $"{((IPEndPoint)listener.LocalEndpoint).Port}", $"{CatchUp.MostSlotsBehind}", "0"];
+        string[] arguments = ["-c", script, "ready", $"{((IPEndPoint)listener.LocalEndpoint).Port}", $"{CatchUp.MaxSlotsBehind}", "0"];
         using var probe = Process.Start(new ProcessStartInfo("bash", arguments) { RedirectStandardOutput = true })!;
         var (ended, asked) = (probe.WaitForExitAsync(Cancel), new HashSet<string>());
         while (await Task.WhenAny(ended, listener.AcceptTcpClientAsync(Cancel).AsTask()) is Task<TcpClient> accepted)

@@ -24,10 +24,10 @@ internal sealed class DraftOptions
         "9000",
         "MTU between the nodes; all NICs and switches must support it (default: the smallest that the machines have now)",
         word =>
-            int.TryParse(word, CultureInfo.InvariantCulture, out var mtu) && mtu is >= NetworkSpec.LeastMtu and <= NetworkSpec.MostMtu
+            int.TryParse(word, CultureInfo.InvariantCulture, out var mtu) && mtu is >= NetworkSpec.MinMtu and <= NetworkSpec.MaxMtu
                 ? mtu
                 : null,
-        word => $"--mtu: '{word}' is not a number from {NetworkSpec.LeastMtu} to {NetworkSpec.MostMtu}"
+        word => $"--mtu: '{word}' is not a number from {NetworkSpec.MinMtu} to {NetworkSpec.MaxMtu}"
     );
 
     private readonly Option<MasqueradeProfile?> _masquerade = Choice.Optional<MasqueradeProfile>(

@@ -12,7 +12,7 @@ namespace Slipway.Cli.Commands.Clusters;
 /// <summary>The versions that 'init' writes: those that were named, else the newest patch that a registry or the table has.</summary>
 internal sealed class InitVersions
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(8);
 
     // What a cluster pulls last: Sidero Labs builds a kubelet some time after Kubernetes' release, and the chart follows Cilium's images.
     private static readonly PatchSearch s_talos = new("ghcr.io", "siderolabs/imager", "v");
@@ -85,7 +85,7 @@ internal sealed class InitVersions
         var isOffline = context.Get(_offline) || (mirror is null && machines.Any(machine => machine.IsRehearsed));
 
         using var http = new HttpClient { MaxResponseContentBufferSize = 64 * 1024 };
-        using var patience = new CancellationTokenSource(Patience, context.Environment.Time);
+        using var patience = new CancellationTokenSource(s_patience, context.Environment.Time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);
         var chosen = await Task.WhenAll(
             ChoosePatchAsync(table.Talos, s_talos, talos, isNamed: context.Get(_talos) is not null),
@@ -128,7 +128,7 @@ internal sealed class InitVersions
             catch (Exception error) when (error is SlipwayException or OperationCanceledException)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var silence = $"{search.Registry} did not answer within {Patience.TotalSeconds} s";
+                var silence = $"{search.Registry} did not answer within {s_patience.TotalSeconds} s";
                 var reason = error is SlipwayException ? error.Message : silence;
                 if (denial is null)
                 {

@@ -156,7 +156,7 @@ internal sealed class ImportCommand : SlipwayCommand
 /// <summary>The folder in which another tool keeps its files.</summary>
 internal sealed class ToolFolder(string path, Func<string, string?> variable) : IToolFolder
 {
-    private const int Most = 10_000;
+    private const int Max = 10_000;
 
     public IReadOnlyList<string> Files(string folder)
     {
@@ -167,7 +167,7 @@ internal sealed class ToolFolder(string path, Func<string, string?> variable) : 
                 .. Directory
                     .EnumerateFiles(root, "*", SearchOption.AllDirectories)
                     .Where(file => Path.GetExtension(file) is ".yaml" or ".yml" or ".tpl")
-                    .Take(Most)
+                    .Take(Max)
                     .Select(file => Path.GetRelativePath(path, file))
                     .Order(StringComparer.Ordinal),
             ]

@@ -9,7 +9,7 @@ namespace Slipway.Cli.Commands.Network;
 
 internal sealed class FlowsCommand : SlipwayCommand
 {
-    private const int MostNotes = 20;
+    private const int MaxNotes = 20;
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(2);
 
@@ -108,14 +108,14 @@ internal sealed class FlowsCommand : SlipwayCommand
 
     private static void PrintNotes(CommandContext context, IReadOnlyList<string> notes)
     {
-        foreach (var note in notes.Take(MostNotes))
+        foreach (var note in notes.Take(MaxNotes))
         {
             context.Output.Warn(note);
         }
 
-        if (notes.Count > MostNotes)
+        if (notes.Count > MaxNotes)
         {
-            context.Output.Warn($"and {notes.Count - MostNotes} more; -o json without --follow has all");
+            context.Output.Warn($"and {notes.Count - MaxNotes} more; -o json without --follow has all");
         }
     }
 

@@ -10,7 +10,7 @@ internal abstract class FollowCommand : SlipwayCommand
 {
     private const int Default = 100;
 
-    private const int Most = 100_000;
+    private const int Max = 100_000;
 
     /// <param name="what">Such as <c>lines</c>.</param>
     protected FollowCommand(string name, string description, string what)
@@ -19,9 +19,9 @@ internal abstract class FollowCommand : SlipwayCommand
         Tail.Description = $"the last {what} of each node, at most";
         Tail.Validators.Add(result =>
         {
-            if (result.Tokens is [var given] && (!int.TryParse(given.Value, out var number) || number is < 0 or > Most))
+            if (result.Tokens is [var given] && (!int.TryParse(given.Value, out var number) || number is < 0 or > Max))
             {
-                result.AddError($"--tail: '{given.Value}' is not a number from 0 to {Most}");
+                result.AddError($"--tail: '{given.Value}' is not a number from 0 to {Max}");
             }
         });
     }

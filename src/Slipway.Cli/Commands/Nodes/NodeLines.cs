@@ -14,7 +14,7 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
     /// <summary>Lines that a node may be ahead of what is printed.</summary>
-    private const int MostWaiting = 1_000;
+    private const int MaxWaiting = 1_000;
 
     private readonly Lock _gate = new();
 
@@ -56,7 +56,7 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
 
         (NodeSpec Node, ChannelReader<T> Lines, Task Reading) Start(NodeSpec node)
         {
-            var lines = Channel.CreateBounded<T>(MostWaiting);
+            var lines = Channel.CreateBounded<T>(MaxWaiting);
             return (node, lines.Reader, ReadAsync(node, lines.Writer));
         }
 

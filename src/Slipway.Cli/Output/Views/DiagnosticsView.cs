@@ -8,7 +8,7 @@ namespace Slipway.Cli.Output.Views;
 internal static class DiagnosticsView
 {
     /// <summary>Maximum number of findings, so that the first ones stay on the screen.</summary>
-    private const int Most = 50;
+    private const int Max = 50;
 
     /// <summary>An error that does not stop this command is a warning to it.</summary>
     public static IReadOnlyList<Diagnostic> AsWarnings(IEnumerable<Diagnostic> findings) =>
@@ -38,17 +38,17 @@ internal static class DiagnosticsView
     {
         // Errors first, but only when some findings are omitted; otherwise keep the order of the files.
         foreach (
-            var finding in findings.Count > Most
-                ? findings.OrderBy(finding => finding.Severity == Severity.Error ? 0 : 1).Take(Most)
+            var finding in findings.Count > Max
+                ? findings.OrderBy(finding => finding.Severity == Severity.Error ? 0 : 1).Take(Max)
                 : findings
         )
         {
             output.Message("", finding.Severity == Severity.Error ? "red" : "yellow", finding.ToString());
         }
 
-        if (findings.Count > Most)
+        if (findings.Count > Max)
         {
-            output.Note($"and {findings.Count - Most} more; {complete} prints all");
+            output.Note($"and {findings.Count - Max} more; {complete} prints all");
         }
     }
 }

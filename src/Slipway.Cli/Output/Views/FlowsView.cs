@@ -9,8 +9,8 @@ namespace Slipway.Cli.Output.Views;
 /// <summary>Prints refused packets: first those that audit mode let pass.</summary>
 internal static class FlowsView
 {
-    private const int MostRows = 50;
-    private const int MostAddresses = 3;
+    private const int MaxRows = 50;
+    private const int MaxAddresses = 3;
 
     /// <param name="covered">The span that the flows cover, which may be less than was asked for.</param>
     /// <param name="nodes">Nodes that answered.</param>
@@ -77,7 +77,7 @@ internal static class FlowsView
         }
 
         console.Paragraph("", $"{rows.Count} {(rows.Count == 1 ? "connection" : "connections")} {what}:", "bold");
-        foreach (var row in rows.Take(MostRows))
+        foreach (var row in rows.Take(MaxRows))
         {
             var from = $"{row.Count, 7:N0}  {From(row)}";
             var to = $"-> {To(row)} {row.Port}";
@@ -94,9 +94,9 @@ internal static class FlowsView
             console.Paragraph("         ", $"{row.Reason}; last {row.Last:HH:mm:ss}Z", "grey");
         }
 
-        if (rows.Count > MostRows)
+        if (rows.Count > MaxRows)
         {
-            console.Line($"  and {rows.Count - MostRows} more; -o json has all");
+            console.Line($"  and {rows.Count - MaxRows} more; -o json has all");
         }
 
         console.WriteLine();
@@ -108,5 +108,5 @@ internal static class FlowsView
 
     private static string To(FlowRow row) => row.To == FlowRow.Outside ? $"{row.To} ({Addresses(row)})" : row.To;
 
-    private static string Addresses(FlowRow row) => ShortList.Names(row.Addresses, MostAddresses);
+    private static string Addresses(FlowRow row) => ShortList.Names(row.Addresses, MaxAddresses);
 }

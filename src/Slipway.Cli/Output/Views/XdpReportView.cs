@@ -8,7 +8,7 @@ namespace Slipway.Cli.Output.Views;
 internal static class XdpReportView
 {
     /// <summary>Of drops and of senders; JSON has all.</summary>
-    private const int MostRows = 6;
+    private const int MaxRows = 6;
 
     public static void Write(IAnsiConsole console, IReadOnlyList<ArmingReport> reports)
     {
@@ -109,15 +109,15 @@ internal static class XdpReportView
         }
 
         console.WriteLine($"  {"TO", -13} {"FROM", -8} {heading, 15}  WHY");
-        foreach (var drop in report.Drops.Take(MostRows))
+        foreach (var drop in report.Drops.Take(MaxRows))
         {
             var group = FormatGroup(drop.Group);
             console.WriteLine($"  {Choice.Format(drop.Role), -13} {group, -8} {drop.Packets, 15:N0}  {Explain(drop.Reason)}");
         }
 
-        if (report.Drops.Count > MostRows)
+        if (report.Drops.Count > MaxRows)
         {
-            console.WriteLine($"  and {report.Drops.Count - MostRows} smaller rows, which -o json shows");
+            console.WriteLine($"  and {report.Drops.Count - MaxRows} smaller rows, which -o json shows");
         }
 
         console.WriteLine();
@@ -128,7 +128,7 @@ internal static class XdpReportView
         }
 
         console.WriteLine($"  {"TO", -13} {"FROM", -8} {"OF SAMPLES", 10}  TOP SENDER");
-        foreach (var sender in report.Senders.Take(MostRows))
+        foreach (var sender in report.Senders.Take(MaxRows))
         {
             var share = 100.0 * sender.Samples / Math.Max(report.Samples, 1);
             console.WriteLine(

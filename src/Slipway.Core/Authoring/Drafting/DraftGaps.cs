@@ -61,7 +61,7 @@ internal static class DraftGaps
                     $"the CPU lacks {string.Join(" and ", missing)}, which a validator needs; a virtual machine needs the CPU type 'host'",
                 _ when !validators.Contains(node) => null,
                 _ when !profiles.ContainsKey(node) =>
-                    $"the machine has fewer than {ProfileProposal.LeastCores} cores, or their layout is unknown",
+                    $"the machine has fewer than {ProfileProposal.MinCores} cores, or their layout is unknown",
                 _ => null,
             };
     }

@@ -82,10 +82,7 @@ internal static class DraftInterfaces
         {
             // network.mtu is that of the private network.
             var mtu = Math.Max(lower.Mtu, machine.FindLeastMtu(lower.Name));
-            lines.Append(
-                6,
-                string.Create(CultureInfo.InvariantCulture, $"mtu: {Math.Clamp(mtu, NetworkSpec.LeastMtu, NetworkSpec.MostMtu)}")
-            );
+            lines.Append(6, string.Create(CultureInfo.InvariantCulture, $"mtu: {Math.Clamp(mtu, NetworkSpec.MinMtu, NetworkSpec.MaxMtu)}"));
         }
 
         if (DraftNic.ChooseRpsCpus(machine, link) is { } cpus)

@@ -37,11 +37,7 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
 
     /// <summary>Takes the MTU that was asked for. Without one, only the smallest of the cluster's links is known to work.</summary>
     public static int ChooseMtu(IEnumerable<DraftNetwork> machines) =>
-        Math.Clamp(
-            machines.Min(machine => machine.Node.WantedMtu ?? machine.Cluster?.Mtu) ?? 1500,
-            NetworkSpec.LeastMtu,
-            NetworkSpec.MostMtu
-        );
+        Math.Clamp(machines.Min(machine => machine.Node.WantedMtu ?? machine.Cluster?.Mtu) ?? 1500, NetworkSpec.MinMtu, NetworkSpec.MaxMtu);
 
     /// <summary>The address on a link that the cluster would use: IPv4, as the draft's pods have.</summary>
     public static Cidr? Ipv4(NetworkLink? link) => link?.Addresses.FirstOrDefault(own => !own.IsIpv6);

@@ -9,7 +9,7 @@ namespace Slipway.Core.Spec.Drafting;
 internal sealed record DraftNic(string Description, int? MostQueues, string? XdpRefusal)
 {
     /// <summary>The CPU of a queue's interrupt cannot keep many more than this busy.</summary>
-    private const int MostRpsCpus = 4;
+    private const int MaxRpsCpus = 4;
 
     /// <param name="mtu">The MTU that the draft gives the interface.</param>
     public static DraftNic Read(DraftNetwork machine, int mtu)
@@ -35,7 +35,7 @@ internal sealed record DraftNic(string Description, int? MostQueues, string? Xdp
     public static CpuSet? ChooseRpsCpus(DraftNetwork machine, NetworkLink link)
     {
         return machine.Node.Observation.Threads is > 1 and { } threads && FindNics(machine, link).Exists(HasOneQueue)
-            ? new CpuSet(Enumerable.Range(0, Math.Min(threads, MostRpsCpus)))
+            ? new CpuSet(Enumerable.Range(0, Math.Min(threads, MaxRpsCpus)))
             : null;
 
         // Drivers that know only one queue, such as e1000 and r8169, report no channels at all.

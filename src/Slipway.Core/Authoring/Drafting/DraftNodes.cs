@@ -134,12 +134,9 @@ internal static class DraftNodes
         {
             lines.Comment(4, $"No profile is proposed: the CPU lacks {string.Join(" and ", flags)}, which a validator needs.");
         }
-        else if (node.Observation.Cores < ProfileProposal.LeastCores)
+        else if (node.Observation.Cores < ProfileProposal.MinCores)
         {
-            lines.Comment(
-                4,
-                $"No profile is proposed: a validator with CPUs of its own needs at least {ProfileProposal.LeastCores} cores."
-            );
+            lines.Comment(4, $"No profile is proposed: a validator with CPUs of its own needs at least {ProfileProposal.MinCores} cores.");
         }
     }
 

@@ -12,7 +12,7 @@ namespace Slipway.Core.Spec.Drafting;
 internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuSet Workload, int? NumaNode, int? Queues)
 {
     /// <summary>Below this a machine has too little to divide.</summary>
-    public const int LeastCores = 4;
+    public const int MinCores = 4;
 
     private string? XdpRefusal { get; init; }
 
@@ -35,18 +35,18 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
 
         List<int> all = [.. Enumerable.Range(0, cores)];
         var firstNode = node.NumaNodes.Count > 0 ? all.FindAll(node.NumaNodes[0].Contains) : all;
-        if (cores < LeastCores || (node.NumaNodes.Count > 0 && node.NumaNodes[0].Count != Whole(firstNode).Count))
+        if (cores < MinCores || (node.NumaNodes.Count > 0 && node.NumaNodes[0].Count != Whole(firstNode).Count))
         {
             return null;
         }
 
         // Two NUMA nodes are mostly two sockets with a slow link between them. More are parts of a socket, each with little of the memory.
-        if (node.NumaNodes.Count == 2 && Divide(firstNode, share: 2) is { ValidatorThreads: >= ValidatorHardware.LeastThreads } socket)
+        if (node.NumaNodes.Count == 2 && Divide(firstNode, share: 2) is { ValidatorThreads: >= ValidatorHardware.MinThreads } socket)
         {
             return socket with { NumaNode = 0 };
         }
 
-        return Divide(all, share: 2) is { ValidatorThreads: >= ValidatorHardware.LeastThreads } roomy ? roomy : Divide(all, share: 1);
+        return Divide(all, share: 2) is { ValidatorThreads: >= ValidatorHardware.MinThreads } roomy ? roomy : Divide(all, share: 1);
 
         ProfileProposal Divide(List<int> usable, int share)
         {

@@ -15,9 +15,9 @@ namespace Slipway.Core.Spec.Drafting;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecWriter
 {
-    private static readonly string[] PodRanges = [NetworkSpec.DefaultPodCidr, "10.128.0.0/11", "172.16.0.0/12", "100.64.0.0/11"];
+    private static readonly string[] s_podRanges = [NetworkSpec.DefaultPodCidr, "10.128.0.0/11", "172.16.0.0/12", "100.64.0.0/11"];
 
-    private static readonly string[] ServiceRanges = [NetworkSpec.DefaultServiceCidr, "172.31.0.0/16", "100.96.0.0/12"];
+    private static readonly string[] s_serviceRanges = [NetworkSpec.DefaultServiceCidr, "172.31.0.0/16", "100.96.0.0/12"];
 
     /// <summary>
     /// A YAML text that <see cref="SpecReader"/> reads without errors when the draft has an odd number of control planes.
@@ -232,8 +232,8 @@ public static class SpecWriter
     private static (string Pods, string Services) ChooseRanges(IEnumerable<Cidr> nodeNetworks, int nodes)
     {
         var used = nodeNetworks.ToList();
-        var pods = ChooseFree(PodRanges, cidr => Room(cidr) >= nodes && !used.Any(cidr.Overlaps));
-        var services = ChooseFree(ServiceRanges, cidr => !cidr.Overlaps(pods) && !used.Any(cidr.Overlaps));
+        var pods = ChooseFree(s_podRanges, cidr => Room(cidr) >= nodes && !used.Any(cidr.Overlaps));
+        var services = ChooseFree(s_serviceRanges, cidr => !cidr.Overlaps(pods) && !used.Any(cidr.Overlaps));
         return (pods.ToString(), services.ToString());
     }
 

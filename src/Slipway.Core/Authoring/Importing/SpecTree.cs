@@ -146,7 +146,7 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
             new ImportedLinks(node, choices.HasAllLinks).Private?.Mtu
             ?? MainLink.Choose(node.Seen.Links, cluster.FindKubeletAddress(node))?.Mtu
         );
-        return Math.Clamp(smallest ?? _cilium.Mtu ?? 1500, NetworkSpec.LeastMtu, NetworkSpec.MostMtu);
+        return Math.Clamp(smallest ?? _cilium.Mtu ?? 1500, NetworkSpec.MinMtu, NetworkSpec.MaxMtu);
     }
 
     /// <summary>Policies outlive their Cilium. A new one starts in audit mode.</summary>

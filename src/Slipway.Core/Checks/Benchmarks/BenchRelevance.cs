@@ -7,7 +7,7 @@ namespace Slipway.Core.Benchmarks;
 internal static class BenchRelevance
 {
     /// <summary>Switches and cables change where Slipway cannot see it.</summary>
-    private const int MostDays = 30;
+    private const int MaxDays = 30;
 
     /// <summary>Chooses the newest run between the right nodes, or else the newest of all.</summary>
     /// <param name="runs">Oldest first.</param>
@@ -20,7 +20,7 @@ internal static class BenchRelevance
         FindWrongNodes(spec, run)
         ?? run switch
         {
-            _ when (now - run.Time).TotalDays > MostDays => $"it is more than {MostDays} days old",
+            _ when (now - run.Time).TotalDays > MaxDays => $"it is more than {MaxDays} days old",
             { Network: null } => "it does not record which network it measured",
             _ when network is null => "the present settings of its nodes could not be read",
             _ when network != run.Network => "Cilium, the policies or one of its nodes has changed since",

@@ -14,7 +14,7 @@ namespace Slipway.Core.Evidence;
 internal static class PriorityTrial
 {
     /// <summary>A trial must not become a flood of a validator that votes. Agave's queue of gossip takes more, and gets half.</summary>
-    private const int MostPerSecond = 100_000;
+    private const int MaxPerSecond = 100_000;
 
     /// <summary>
     /// Twice a configured per-source limit may be far below the pool. With this much more, the filter rejects enough to see a flood.
@@ -22,10 +22,10 @@ internal static class PriorityTrial
     private const int FloodMargin = 10_000;
 
     private const int FewestStaked = 100;
-    private const double MostStakedLoss = 0.001;
+    private const double MaxStakedLoss = 0.001;
 
     /// <summary>The pod should lose half of its packets.</summary>
-    private const double LeastPodLoss = 0.1;
+    private const double MinPodLoss = 0.1;
 
     /// <summary>Plans a load of twice what the filter delivers of one stranger; null when that would be too much.</summary>
     public static ProbeCommand? PlanLoad(PortLimits tables, IPAddress node, bool hasQuarantine)
@@ -39,7 +39,7 @@ internal static class PriorityTrial
 
         var delivered = (long)rate + ((burst ?? rate) / GuardTrial.Seconds) + (hasQuarantine ? NodeQuarantine.PacketsPerSecond : 0);
         var load = 2 * delivered + (limit.IsSourceSoft ? 0 : FloodMargin);
-        return load <= MostPerSecond ? ProbeCommand.Send(node, gossip.First, (int)load, GuardTrial.Seconds) : null;
+        return load <= MaxPerSecond ? ProbeCommand.Send(node, gossip.First, (int)load, GuardTrial.Seconds) : null;
     }
 
     public static Verdict Judge(GuardTrial trial)
@@ -70,12 +70,12 @@ internal static class PriorityTrial
             return Verdict.Unknown($"not measured: staked senders sent too little; {both}", fix: "repeat it while the validator runs");
         }
 
-        if (staked.Share > MostStakedLoss)
+        if (staked.Share > MaxStakedLoss)
         {
             return Verdict.Fail(both, "'slipway xdp report' shows why packets of staked senders are dropped");
         }
 
-        if (strangers.Lost < LeastPodLoss * sent || strangers.Share <= staked.Share)
+        if (strangers.Lost < MinPodLoss * sent || strangers.Share <= staked.Share)
         {
             return Verdict.Fail($"a pod sent twice its limit, but {both}", GuardTrial.Status);
         }
@@ -84,7 +84,7 @@ internal static class PriorityTrial
         return trial.LostElsewhere switch
         {
             null => Verdict.Unknown("not measured: the agent does not report the node's own losses", fix: GuardTrial.Status),
-            var lost when staked.Lost + lost > MostStakedLoss * staked.Seen => Verdict.Unknown(
+            var lost when staked.Lost + lost > MaxStakedLoss * staked.Seen => Verdict.Unknown(
                 $"not measured: {both}, but the node lost {GuardTrial.Number(lost.Value)} more outside the filter",
                 fix: "'slipway xdp report' shows where"
             ),

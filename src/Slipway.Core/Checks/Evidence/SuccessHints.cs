@@ -47,7 +47,7 @@ internal static class SuccessHints
         {
             "xdp" => $"run 'slipway extension installer{push}', 'slipway up' and 'slipway xdp mode observe'",
             "policies" when !policies.Enabled => "set policies.enabled and policies.audit to true, then run 'slipway up'",
-            "policies" when policies.Gossip.Count < PolicySpec.LeastGossipPorts =>
+            "policies" when policies.Gossip.Count < PolicySpec.MinGossipPorts =>
                 "set policies.gossip: 8000-8030, then run 'slipway up' and 'slipway policy enforce'",
             "policies" => "run 'slipway policy enforce'",
             "hubble" => "enable Hubble and its relay in cilium.values, then run 'slipway up'",

@@ -46,14 +46,11 @@ internal static class PolicyRefusals
             ? !Enforces(live.Values)
             : UnknownParts.Gaps(desired, observed).Release is null;
         return
-            begins
-            && !desired.Spec.Policies.Audit
-            && ports.Count < PolicySpec.LeastGossipPorts
-            && ValidatorNodes.Find(desired.Spec).Count > 0
+            begins && !desired.Spec.Policies.Audit && ports.Count < PolicySpec.MinGossipPorts && ValidatorNodes.Find(desired.Spec).Count > 0
             ? new ChangeRefusal(
                 [],
                 $"enforced policies would cut validators off: policies.gossip opens only the ports {ports.Text}",
-                $"at least {PolicySpec.LeastGossipPorts} ports",
+                $"at least {PolicySpec.MinGossipPorts} ports",
                 $"{ports.Count}",
                 "set policies.gossip to the validators' --dynamic-port-range and gossip port, such as 8000-8030"
             )

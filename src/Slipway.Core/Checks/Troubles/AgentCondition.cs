@@ -12,7 +12,7 @@ namespace Slipway.Core.Troubles;
 /// <summary>Judges what a running agent says of itself, of other nodes and of its addresses.</summary>
 internal static partial class AgentCondition
 {
-    private const int MostNamed = 5;
+    private const int MaxNamed = 5;
 
     /// <param name="status">As <c>cilium-dbg status</c> tells it.</param>
     /// <param name="values">Values of Cilium's chart: they may switch parts off.</param>
@@ -51,7 +51,7 @@ internal static partial class AgentCondition
             node,
             away.Count == 0,
             "reaches all nodes",
-            ShortList.Sentences([.. away.Select(probe => $"{probe.Node}: {probe.Problem}")], MostNamed),
+            ShortList.Sentences([.. away.Select(probe => $"{probe.Node}: {probe.Problem}")], MaxNamed),
             "pods on these nodes cannot talk to each other",
             "if the node is up, look for a route or a firewall between the nodes: TCP 4240 must pass"
         );

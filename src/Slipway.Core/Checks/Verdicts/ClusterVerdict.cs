@@ -53,8 +53,8 @@ internal sealed record VerdictFacts(string Cluster)
 /// </summary>
 internal sealed class ClusterVerdict
 {
-    private const int MostNames = 5;
-    private const int MostChanges = 3;
+    private const int MaxNames = 5;
+    private const int MaxChanges = 3;
 
     private readonly VerdictFacts _facts;
     private readonly List<NodeCondition> _away;
@@ -122,7 +122,7 @@ internal sealed class ClusterVerdict
 
     private static string Count(int count, string one, string many) => count == 1 ? $"1 {one}" : $"{count} {many}";
 
-    private static string Names(IReadOnlyCollection<string> nodes) => ShortList.Names(nodes, MostNames);
+    private static string Names(IReadOnlyCollection<string> nodes) => ShortList.Names(nodes, MaxNames);
 
     private static string Describe(UnknownPart part) => $"{part}" == part.Reason ? part.Reason : $"could not check {part}";
 
@@ -337,7 +337,7 @@ internal sealed class ClusterVerdict
         if (changes.Count > 0)
         {
             var title = $"{Count(changes.Count, "change is", "changes are")} pending";
-            var text = $"{title}: {ShortList.Sentences(changes, MostChanges)}";
+            var text = $"{title}: {ShortList.Sentences(changes, MaxChanges)}";
             yield return new(FindingKind.Pending, cluster, text, SuggestApplying()) { Title = title };
         }
 

@@ -12,11 +12,11 @@ namespace Slipway.Core.Observing.Effects;
 internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList<NodeSpec> nodes)
 {
     /// <summary>Nodes that one line names.</summary>
-    private const int MostNames = 5;
+    private const int MaxNames = 5;
 
     private const string Expected = "every node answers";
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<string, bool> _answered = [];
 
@@ -39,14 +39,14 @@ internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList
     }
 
     /// <summary><c>w1, w2 and 8 more</c></summary>
-    public static string Names(IReadOnlyCollection<NodeSpec> nodes) => ShortList.Names([.. nodes.Select(node => node.Name)], MostNames);
+    public static string Names(IReadOnlyCollection<NodeSpec> nodes) => ShortList.Names([.. nodes.Select(node => node.Name)], MaxNames);
 
     private async Task ReportAsync(CancellationToken cancellationToken)
     {
         var started = clock.Now;
         while (true)
         {
-            await Task.Delay(Interval, clock.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(s_interval, clock.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (cancellationToken.IsCancellationRequested)
             {
                 return;

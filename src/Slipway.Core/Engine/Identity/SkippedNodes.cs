@@ -9,7 +9,7 @@ namespace Slipway.Core.Identity;
 /// <summary>The nodes that a run goes on without, and what it says of them before it begins and at its end.</summary>
 internal static class SkippedNodes
 {
-    private const int MostNames = 5;
+    private const int MaxNames = 5;
 
     public static List<NodeCondition> Find(DesiredState desired, ObservedState observed) =>
         [.. NodeCondition.DecideAll(desired, observed).Where(condition => IsSkipped(desired, condition))];
@@ -48,7 +48,7 @@ internal static class SkippedNodes
     public static string Notice(IReadOnlyList<NodeCondition> skipped) =>
         skipped.All(condition => condition.State == NodeState.Unknown)
             ? $"no answer from {Names(skipped)}; continuing without {Pronoun(skipped)}"
-            : $"{ShortList.Sentences([.. skipped.Select(Describe)], MostNames)}; continuing without {Pronoun(skipped)}";
+            : $"{ShortList.Sentences([.. skipped.Select(Describe)], MaxNames)}; continuing without {Pronoun(skipped)}";
 
     /// <summary>The error that ends a run which has done everything else.</summary>
     public static SlipwayException CreateError(
@@ -79,7 +79,7 @@ internal static class SkippedNodes
             Node = skipped[0].Node.Name,
             Phase = PhaseIds.Connect,
             Expected = "every node answers on its Talos API",
-            Found = ShortList.Sentences([.. skipped.Select(DescribeFound)], MostNames),
+            Found = ShortList.Sentences([.. skipped.Select(DescribeFound)], MaxNames),
             Step = isFirstRun
                 ? LeasedMachine.AddStep(
                     NextStep.Retry(
@@ -90,7 +90,7 @@ internal static class SkippedNodes
                     skipped[0].Node,
                     observed.Nodes[skipped[0].Node.Name]
                 )
-                : skipped.Take(MostNames).Select(SuggestFix).Aggregate((first, next) => first.Or(next)),
+                : skipped.Take(MaxNames).Select(SuggestFix).Aggregate((first, next) => first.Or(next)),
         };
 
         NextStep SuggestFix(NodeCondition condition) =>
@@ -113,7 +113,7 @@ internal static class SkippedNodes
         };
 
     private static string Names(IEnumerable<NodeCondition> skipped) =>
-        ShortList.Names([.. skipped.Select(condition => condition.Node.Name)], MostNames);
+        ShortList.Names([.. skipped.Select(condition => condition.Node.Name)], MaxNames);
 
     private static string Pronoun(IReadOnlyList<NodeCondition> skipped) => skipped.Count == 1 ? "it" : "them";
 }

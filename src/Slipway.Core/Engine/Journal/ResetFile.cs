@@ -12,13 +12,13 @@ namespace Slipway.Core.Leaving.Effects;
 public sealed class ResetFile(StateFolder folder)
 {
     /// <summary>A reset that began longer ago is not resumed.</summary>
-    private static readonly TimeSpan Remembered = TimeSpan.FromDays(1);
+    private static readonly TimeSpan s_remembered = TimeSpan.FromDays(1);
 
     /// <summary>Empty as well when the file cannot be read: then an operator has to confirm fingerprints.</summary>
     public IReadOnlyDictionary<string, ResetRecord> Read() => NodeRecords.Read(folder.ResetRecord, StateJson.Default.Resets);
 
     public IReadOnlySet<string> FindUnfinished(DateTimeOffset now) =>
-        Read().Where(pair => now - pair.Value.Wiped < Remembered).Select(pair => pair.Key).ToHashSet();
+        Read().Where(pair => now - pair.Value.Wiped < s_remembered).Select(pair => pair.Key).ToHashSet();
 
     /// <summary>
     /// Before the first effect, for nodes of this cluster that are to be wiped. One that was wiped already may be silent because it is

@@ -7,7 +7,7 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>restore.json: how far the last etcd restore got.</summary>
 internal sealed class RestoreFile(StateFolder folder)
 {
-    private static readonly TimeSpan MaxAge = TimeSpan.FromDays(1);
+    private static readonly TimeSpan s_maxAge = TimeSpan.FromDays(1);
 
     private string FilePath => folder.RestoreRecord;
 
@@ -23,12 +23,12 @@ internal sealed class RestoreFile(StateFolder folder)
         {
             var record = JsonSerializer.Deserialize(RegularFile.ReadText(FilePath), StateJson.Default.RestoreRecord);
             // A restore may be abandoned before it wipes anything. Its snapshot must not be suggested in a later outage.
-            if (record?.Stage == RestoreStage.Wiping && now - record.Started > MaxAge)
+            if (record?.Stage == RestoreStage.Wiping && now - record.Started > s_maxAge)
             {
                 record = record.Earlier;
             }
 
-            return record?.Source is null ? null : record with { HasExpired = now - record.Started > MaxAge };
+            return record?.Source is null ? null : record with { HasExpired = now - record.Started > s_maxAge };
         }
         catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
         {

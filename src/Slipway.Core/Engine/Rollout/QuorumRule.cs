@@ -19,7 +19,7 @@ internal static class QuorumRule
         );
 
     /// <summary>A member that is further behind gets a copy of all data from the leader (etcd: DefaultSnapshotCatchUpEntries).</summary>
-    private const ulong MostEntriesBehind = 5000;
+    private const ulong MaxEntriesBehind = 5000;
 
     /// <summary>For a reboot, in which etcd goes on counting the member. Null when it may go.</summary>
     /// <param name="controlPlanes">All that the cluster has; members on others are not counted on.</param>
@@ -91,7 +91,7 @@ internal static class QuorumRule
         node is not { Status: { } status, Problem: null } ? LateAnswer.Describe(node.Problem, node.IsLate)
         : status.LeaderId is null ? "its etcd has no leader"
         : status.Errors is [var error, ..] ? error
-        : newest - status.RaftIndex > MostEntriesBehind ? $"its etcd is {newest - status.RaftIndex} entries behind"
+        : newest - status.RaftIndex > MaxEntriesBehind ? $"its etcd is {newest - status.RaftIndex} entries behind"
         : status.LeaderId != leader ? "its etcd follows another leader than the others"
         : null;
 

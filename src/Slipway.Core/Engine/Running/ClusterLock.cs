@@ -14,7 +14,7 @@ namespace Slipway.Core.Running;
 
 /// <summary>
 /// Lets one run at a time change a cluster, wherever it was started: a lock in the state folder is seen by that folder's runs alone.
-/// The lease of a run that died is free once nobody has renewed it for <see cref="Duration"/>.
+/// The lease of a run that died is free once nobody has renewed it for <see cref="s_duration"/>.
 /// </summary>
 /// <param name="leader">Null unless a daemon makes the run. It need not wait for the run of a former leader, whose term is over.</param>
 internal sealed class ClusterLock(
@@ -29,9 +29,9 @@ internal sealed class ClusterLock(
 {
     private const string OfDaemon = "slipway serve ";
 
-    private static readonly TimeSpan Duration = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_duration = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan RetryEvery = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_retryEvery = TimeSpan.FromSeconds(15);
 
     private readonly CancellationTokenSource _stop = new();
 
@@ -139,7 +139,7 @@ internal sealed class ClusterLock(
         await _acquiring.WaitAsync();
         try
         {
-            if (_missed is null || _missed.IsWithin(RetryEvery))
+            if (_missed is null || _missed.IsWithin(s_retryEvery))
             {
                 return;
             }
@@ -161,7 +161,7 @@ internal sealed class ClusterLock(
 
     private async Task<HeldLease> AcquireLeaseAsync(CancellationToken cancellationToken)
     {
-        var unrenewed = new Streak(Duration);
+        var unrenewed = new Streak(s_duration);
         SharedLease? first = null;
         for (var isFirst = true; ; isFirst = false)
         {
@@ -173,7 +173,7 @@ internal sealed class ClusterLock(
                 || _isOfFormerData
                 || (leader is not null && seen.Holder.StartsWith(OfDaemon, StringComparison.Ordinal))
                 || unrenewed.HasHeld(asked, seen == first);
-            if (isFree && await HeldLease.TryTakeAsync(kubernetes, seen, Name, Duration, clock.Time, cancellationToken) is { } held)
+            if (isFree && await HeldLease.TryTakeAsync(kubernetes, seen, Name, s_duration, clock.Time, cancellationToken) is { } held)
             {
                 _isOfFormerData = false;
                 return held;

@@ -15,7 +15,7 @@ public sealed class DaemonRecords(ICluster kubernetes)
 {
     private const string Key = "record.json";
 
-    private const int MostTries = 8;
+    private const int MaxTries = 8;
 
     public static ManifestId Id { get; } = new("v1", "ConfigMap", "kube-system", "slipway-daemon");
 
@@ -53,7 +53,7 @@ public sealed class DaemonRecords(ICluster kubernetes)
                 await kubernetes.PatchAsync(Id, patch, dryRun: false, cancellationToken);
                 return after;
             }
-            catch (SlipwayException error) when (error.Reason == FailureReason.Kubernetes && tries < MostTries)
+            catch (SlipwayException error) when (error.Reason == FailureReason.Kubernetes && tries < MaxTries)
             {
                 if (await kubernetes.GetAsync(Id, cancellationToken) is not { } newer || Version(newer) == Version(live))
                 {

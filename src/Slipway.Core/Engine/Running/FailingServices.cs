@@ -16,7 +16,7 @@ namespace Slipway.Core.Observing.Effects;
 /// </summary>
 internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
-    private const int MostNamed = 4;
+    private const int MaxNamed = 4;
 
     private readonly ConcurrentDictionary<(string Phase, string Node), SideQuestion<IReadOnlyList<ServiceObservation>>> _questions = [];
     private readonly ConcurrentDictionary<(string Phase, string Node, string Service), bool> _told = [];
@@ -80,7 +80,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
 
         return lines.Count == 0
             ? timeout
-            : timeout.WithStep(step, $"{(timeout.Found is null ? "" : $"{timeout.Found}; ")}{ShortList.Sentences(lines, MostNamed)}");
+            : timeout.WithStep(step, $"{(timeout.Found is null ? "" : $"{timeout.Found}; ")}{ShortList.Sentences(lines, MaxNamed)}");
     }
 
     private async Task<string?> ExplainClockAsync(NodeSpec node, CancellationToken cancellationToken)

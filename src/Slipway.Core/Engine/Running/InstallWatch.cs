@@ -19,7 +19,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     /// The API of maintenance mode serves an open stream for 10 seconds after the config came, and the next API starts after that (Talos:
     /// internal/app/apid). That is all there is of a worker before a control plane's trustd gives it a certificate.
     /// </summary>
-    private static readonly TimeSpan Handover = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_handover = TimeSpan.FromSeconds(20);
 
     /// <summary>Events of the past that are asked for: a failure is among the last.</summary>
     private const int Past = 50;
@@ -52,8 +52,8 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         if (blank.Talos?.IsAtLeast(1, 13) == true && blank.Lease is null)
         {
             var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            Start(node, Handover, opened);
-            await opened.Task.WaitAsync(Handover, clock.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Start(node, s_handover, opened);
+            await opened.Task.WaitAsync(s_handover, clock.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }

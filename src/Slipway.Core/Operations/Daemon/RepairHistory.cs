@@ -5,12 +5,12 @@ namespace Slipway.Core.Daemon;
 /// <summary>What the daemon learns from its runs: when to try again, and when to stop.</summary>
 internal static class RepairHistory
 {
-    private const int MostRepeats = 3;
+    private const int MaxRepeats = 3;
 
-    private const int MostSpecs = 50;
+    private const int MaxSpecs = 50;
 
     /// <summary>Keeps the record small after an upgrade of many nodes.</summary>
-    private const int MostSettings = 8;
+    private const int MaxSettings = 8;
 
     /// <summary>The waits after the first and the second failure. The third stops the action.</summary>
     private static readonly TimeSpan[] s_backoff = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(5)];
@@ -28,7 +28,7 @@ internal static class RepairHistory
             : record with
             {
                 Spec = checksum,
-                FormerSpecs = [.. record.FormerSpecs.Append(record.Spec).OfType<string>().Except([checksum]).TakeLast(MostSpecs)],
+                FormerSpecs = [.. record.FormerSpecs.Append(record.Spec).OfType<string>().Except([checksum]).TakeLast(MaxSpecs)],
                 Applied = record.Applied?.Folder == folder ? null : record.Applied,
                 Failures = [.. record.Failures.Where(failure => failure.HasBegun)],
                 Repairs = [],
@@ -53,9 +53,9 @@ internal static class RepairHistory
             from action in plan.Actions
             let again = Note(action, now, int.MaxValue)
             where
-                repairs.Count(repair => IsRepeatedBy(repair, again)) >= MostRepeats
+                repairs.Count(repair => IsRepeatedBy(repair, again)) >= MaxRepeats
                 && !record.Failures.Any(failure => failure.IsAbout(action))
-            let message = $"repaired {MostRepeats} times in {s_repeatTime.TotalHours:0} h, and it differs again: something else changes it"
+            let message = $"repaired {MaxRepeats} times in {s_repeatTime.TotalHours:0} h, and it differs again: something else changes it"
             select Describe(action, message, now) with
             {
                 HasBegun = true,
@@ -67,7 +67,7 @@ internal static class RepairHistory
         record with
         {
             Failures = [.. record.Failures.Where(failure => !done.Any(failure.IsAbout))],
-            Repairs = [.. record.Repairs, .. done.Select(action => Note(action, now, MostSettings))],
+            Repairs = [.. record.Repairs, .. done.Select(action => Note(action, now, MaxSettings))],
         };
 
     public static DaemonRecord Fail(DaemonRecord record, PlannedAction action, bool hasBegun, string message, DateTimeOffset now)

@@ -24,7 +24,7 @@ public static class DeparturePlanner
     [(DrainId, Drain), (EtcdId, LeaveEtcd), (ResetId, Reset), (ValidatorId, DeleteValidators), (DeleteId, DeleteNode)];
 
     /// <summary>Members of etcd that go on when one of them fails.</summary>
-    private const int LeastToLoseOne = 3;
+    private const int MinToLoseOne = 3;
 
     public static IReadOnlyList<PlannedAction> Drain(Departure departure, ObservedState observed) =>
         HasPods(departure, observed) && !departure.SkipsDrain
@@ -47,7 +47,7 @@ public static class DeparturePlanner
                 string.Create(CultureInfo.InvariantCulture, $"remove its member {member.Id} from etcd, which then has {left}")
             ) with
             {
-                Consequences = left < LeastToLoseOne ? ["no control plane may fail afterwards: etcd would lose its quorum"] : [],
+                Consequences = left < MinToLoseOne ? ["no control plane may fail afterwards: etcd would lose its quorum"] : [],
                 Machine = (
                     PlannedMachine.From(observed.Nodes.GetValueOrDefault(departure.Node.Name)) ?? new(null, null, null, null, null)
                 ) with

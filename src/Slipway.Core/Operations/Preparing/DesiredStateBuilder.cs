@@ -24,7 +24,7 @@ namespace Slipway.Core.Preparing;
 public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
 {
     /// <summary>Nodes that one finding names.</summary>
-    private const int MostNames = 4;
+    private const int MaxNames = 4;
 
     /// <summary>True when the secrets stand in for those that are not at hand: a check needs none.</summary>
     public bool HasStandInSecrets { get; init; }
@@ -206,7 +206,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
     }
 
     private string Named(IReadOnlyList<string> nodes) =>
-        nodes.Count == spec.Nodes.Count && nodes.Count > 1 ? "all nodes" : ShortList.Names(nodes, MostNames);
+        nodes.Count == spec.Nodes.Count && nodes.Count > 1 ? "all nodes" : ShortList.Names(nodes, MaxNames);
 
     private List<PatchSource> Patches(IEnumerable<PatchRef> patches, List<Diagnostic> findings) =>
         [.. patches.Select(patch => folder.Read(patch, findings)).OfType<PatchSource>()];

@@ -14,7 +14,7 @@ namespace Slipway.Core.Spec.Keys;
 internal static class ClusterKeys
 {
     /// <summary>More nodes than the largest cluster that Kubernetes is built for (5,000) are a mistake.</summary>
-    private const int MostNodes = 5000;
+    private const int MaxNodes = 5000;
 
     public static Mapping<ClusterSpec> Root { get; } =
         new Mapping<ClusterSpec>()
@@ -100,7 +100,7 @@ internal static class ClusterKeys
             )
             .Required(
                 "nodes",
-                List(NodeKeys.All, least: 1, most: MostNodes),
+                List(NodeKeys.All, least: 1, most: MaxNodes),
                 "The machines, in the order of their installation. A new cluster needs an odd number of control planes.",
                 (spec, nodes) => spec with { Nodes = nodes }
             )

@@ -10,7 +10,7 @@ namespace Slipway.Core.Spec.Keys;
 internal static class OpeningKeys
 {
     /// <summary>Cilium takes 40 ports in one rule.</summary>
-    private const int MostPorts = 40;
+    private const int MaxPorts = 40;
 
     private static readonly string[] s_groups = [Opening.Operators, Opening.Nodes, Opening.Cluster, Opening.Everybody];
 
@@ -44,7 +44,7 @@ internal static class OpeningKeys
         new Mapping<OpeningSpec> { MayBeEmpty = true }
             .Key(
                 "ports",
-                List(Text(s_ports, text => text.ToLowerInvariant(), anyScalar: true), least: 1, most: MostPorts),
+                List(Text(s_ports, text => text.ToLowerInvariant(), anyScalar: true), least: 1, most: MaxPorts),
                 "Ports to open. The default is those of the preset with the entry's name.",
                 (opening, ports) => opening with { Ports = ports }
             )

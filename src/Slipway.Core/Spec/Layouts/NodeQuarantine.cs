@@ -10,14 +10,14 @@ internal static class NodeQuarantine
     public const int PacketsPerSecond = 5000;
 
     /// <summary>SLW_QUARANTINE_CPUS of bpf/solana_xdp.h.</summary>
-    private const int MostCpus = 8;
+    private const int MaxCpus = 8;
 
     /// <summary>An older agent cannot limit the quarantine, and refuses a configuration that does.</summary>
     public static ReleaseVersion OldestExtension { get; } = new(0, 3, 1);
 
     /// <summary>Chooses the lane's CPUs; null when the node can have no lane.</summary>
     public static CpuSet? ChooseCpus(NodeSpec node) =>
-        FindObstacle(node) is null ? new CpuSet(SpareCpus(node).Cpus.TakeLast(MostCpus)) : null;
+        FindObstacle(node) is null ? new CpuSet(SpareCpus(node).Cpus.TakeLast(MaxCpus)) : null;
 
     /// <summary>Says why the node can have no lane, and what to do; null when it can have one.</summary>
     public static (string Reason, string Hint)? FindObstacle(NodeSpec node)

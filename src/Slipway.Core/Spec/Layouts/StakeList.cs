@@ -22,12 +22,12 @@ public static class StakeList
     public const string NodePath = "/usr/local/etc/slipway/stake.json";
 
     /// <summary>The main cluster has some 6,000 nodes, 170 KB; the list is in the machine config of each validator's node.</summary>
-    private const int MostEntries = 20_000;
+    private const int MaxEntries = 20_000;
 
     /// <summary>Public clusters have hundreds of validators with stake. A list with fewer is a test, or was cut off.</summary>
     private const int FewStakes = 50;
 
-    private const int MostFindings = 5;
+    private const int MaxFindings = 5;
     private const string Expected = "an object with the stake in lamports by address, such as {\"192.0.2.1\": 5000000000}";
 
     /// <summary>
@@ -46,7 +46,7 @@ public static class StakeList
             }
             else
             {
-                foreach (var entry in document.RootElement.EnumerateObject().TakeWhile(_ => wrong.Count < MostFindings))
+                foreach (var entry in document.RootElement.EnumerateObject().TakeWhile(_ => wrong.Count < MaxFindings))
                 {
                     Add(entry);
                 }
@@ -63,13 +63,10 @@ public static class StakeList
             );
         }
 
-        if (wrong.Count == 0 && (stakes.Count > MostEntries || stakes.Values.All(stake => stake == 0)))
+        if (wrong.Count == 0 && (stakes.Count > MaxEntries || stakes.Values.All(stake => stake == 0)))
         {
             wrong.Add(
-                Finding(
-                    file,
-                    stakes.Count > MostEntries ? $"{stakes.Count} addresses; the maximum is {MostEntries}" : "no address has stake"
-                )
+                Finding(file, stakes.Count > MaxEntries ? $"{stakes.Count} addresses; the maximum is {MaxEntries}" : "no address has stake")
             );
         }
 

@@ -20,7 +20,7 @@ internal static class FilterRules
     private const int WidestFeed = 8;
 
     /// <summary>From here on Cilium tries again with multi-buffer support when a driver refuses a large MTU (cilium PR 41967).</summary>
-    private static readonly ReleaseVersion LoadsWithFragments = new(1, 19, 0);
+    private static readonly ReleaseVersion s_loadsWithFragments = new(1, 19, 0);
 
     /// <summary>
     /// A NIC has one XDP hook. Cilium 1.16 to 1.19 has no dispatcher: with native acceleration its agent dies when the hook is taken, with
@@ -50,7 +50,7 @@ internal static class FilterRules
 
         var mtu = root.Find("network") is { } network && network.Find("mtu") is { } value ? value.IntegerOf() : 9000;
         var cilium = root.TextOf("cilium", "version") is { } version ? ReleaseVersion.Parse(version) : CiliumSpec.DefaultVersion;
-        if (acceleration?.Text == "native" && mtu > NicDriver.SafeMtuWithoutFragments && cilium < LoadsWithFragments)
+        if (acceleration?.Text == "native" && mtu > NicDriver.SafeMtuWithoutFragments && cilium < s_loadsWithFragments)
         {
             findings.Warning(
                 acceleration,

@@ -7,7 +7,7 @@ namespace Slipway.Core.Spec.Rules;
 /// <summary>Rules about a node's interfaces and their bonds.</summary>
 internal static class LinkRules
 {
-    private static readonly string[] HashingModes = ["802.3ad", "balance-xor", "balance-tlb"];
+    private static readonly string[] s_hashingModes = ["802.3ad", "balance-xor", "balance-tlb"];
 
     /// <summary>The node stays reachable once it has its addresses, and the link of its pods' traffic carries their packets.</summary>
     public static void CheckInterfaces(SpecValue root, SpecFindings findings)
@@ -148,12 +148,12 @@ internal static class LinkRules
             );
         }
 
-        if (bond.Find("xmitHashPolicy") is { } hash && !HashingModes.Contains(mode))
+        if (bond.Find("xmitHashPolicy") is { } hash && !s_hashingModes.Contains(mode))
         {
             findings.Error(
                 hash,
                 $"xmitHashPolicy with the mode {mode}",
-                $"one of the modes {string.Join(", ", HashingModes)}, or no xmitHashPolicy",
+                $"one of the modes {string.Join(", ", s_hashingModes)}, or no xmitHashPolicy",
                 "the other modes do not use it"
             );
         }

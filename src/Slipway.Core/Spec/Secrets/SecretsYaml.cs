@@ -12,7 +12,7 @@ namespace Slipway.Core.Secrets;
 /// </summary>
 public static partial class SecretsYaml
 {
-    private static readonly string[] Known =
+    private static readonly string[] s_known =
     [
         "cluster",
         "cluster.id",
@@ -125,7 +125,7 @@ public static partial class SecretsYaml
         {
             var name = (key as YamlScalarNode)?.Value ?? "";
             var path = prefix.Length == 0 ? name : $"{prefix}.{name}";
-            if (!Known.Contains(path))
+            if (!s_known.Contains(path))
             {
                 // A value that slipped into the place of a key is not repeated.
                 var told = PlainWord().IsMatch(name) ? $"unknown key '{name}'" : "unknown key";
@@ -133,10 +133,10 @@ public static partial class SecretsYaml
                     key,
                     prefix,
                     told,
-                    string.Join(", ", Known.Where(known => IsChild(known, prefix)).Select(known => known[(known.LastIndexOf('.') + 1)..]))
+                    string.Join(", ", s_known.Where(known => IsChild(known, prefix)).Select(known => known[(known.LastIndexOf('.') + 1)..]))
                 );
             }
-            else if (value is YamlMappingNode child && Known.Any(known => IsChild(known, path)))
+            else if (value is YamlMappingNode child && s_known.Any(known => IsChild(known, path)))
             {
                 FindUnknown(reader, child, path);
             }

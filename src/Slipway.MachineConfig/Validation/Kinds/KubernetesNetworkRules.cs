@@ -6,13 +6,13 @@ namespace Slipway.MachineConfig.Validation.Kinds;
 internal static class KubernetesNetworkRules
 {
     /// <summary>Fewer are too few for anything.</summary>
-    private const int LeastHostBits = 4;
+    private const int MinHostBits = 4;
 
     /// <summary>kube-apiserver keeps a bitmap of service addresses.</summary>
-    private const int MostServiceBits = 20;
+    private const int MaxServiceBits = 20;
 
     /// <summary>kube-controller-manager divides the pods' range into no more than 2^16 parts.</summary>
-    private const int MostNodeBits = 16;
+    private const int MaxNodeBits = 16;
 
     public static void Check(ConfigValue network)
     {
@@ -21,20 +21,20 @@ internal static class KubernetesNetworkRules
         Ranges(network, "podSubnets", (value, range) =>
         {
             var mask = range.IsIpv6 ? ipv6 : ipv4;
-            if (mask < range.Prefix || mask - range.Prefix > MostNodeBits)
+            if (mask < range.Prefix || mask - range.Prefix > MaxNodeBits)
             {
                 value.Error(
                     $"{range} cannot be divided into a /{mask} for each node",
-                    $"a network from /{mask - MostNodeBits} to /{mask}",
+                    $"a network from /{mask - MaxNodeBits} to /{mask}",
                     $"nodeCIDRMaskSizeIPv{(range.IsIpv6 ? 6 : 4)} of this document sets the size for each node, on workers too"
                 );
             }
         });
         Ranges(network, "serviceSubnets", (value, range) =>
         {
-            if (range.Bits - range.Prefix > MostServiceBits)
+            if (range.Bits - range.Prefix > MaxServiceBits)
             {
-                value.Error($"{range} is too large for services", $"a /{range.Bits - MostServiceBits} or smaller");
+                value.Error($"{range} is too large for services", $"a /{range.Bits - MaxServiceBits} or smaller");
             }
         });
         if (network["podSubnets"].Items.Count != network["serviceSubnets"].Items.Count)
@@ -65,9 +65,9 @@ internal static class KubernetesNetworkRules
             {
                 value.Error($"'{value.Text}' is no network", "a network with the host bits zero, such as 10.244.0.0/16");
             }
-            else if (range.Bits - range.Prefix < LeastHostBits)
+            else if (range.Bits - range.Prefix < MinHostBits)
             {
-                value.Error($"{range} is too small", $"a /{range.Bits - LeastHostBits} or larger");
+                value.Error($"{range} is too small", $"a /{range.Bits - MinHostBits} or larger");
             }
             else if (!families.Add(range.IsIpv6))
             {

@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig.Validation.Kinds;
 internal static class NetworkRules
 {
     /// <summary>IPv6's minimum link MTU.</summary>
-    public const int LeastKubeSpanMtu = 1280;
+    public const int MinKubeSpanMtu = 1280;
 
     private const int ClusterSecretBytes = 32;
 
@@ -99,9 +99,9 @@ internal static class NetworkRules
 
     public static void KubeSpan(ConfigValue kubeSpan)
     {
-        if (kubeSpan["mtu"].IsSet && kubeSpan["mtu"].Number < LeastKubeSpanMtu)
+        if (kubeSpan["mtu"].IsSet && kubeSpan["mtu"].Number < MinKubeSpanMtu)
         {
-            kubeSpan["mtu"].Error($"{kubeSpan["mtu"].Text} is too small an MTU for KubeSpan", $"at least {LeastKubeSpanMtu}");
+            kubeSpan["mtu"].Error($"{kubeSpan["mtu"].Text} is too small an MTU for KubeSpan", $"at least {MinKubeSpanMtu}");
         }
 
         ValueChecks.Subnets(kubeSpan["filters"]["endpoints"]);

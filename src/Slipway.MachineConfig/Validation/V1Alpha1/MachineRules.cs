@@ -116,9 +116,9 @@ internal static class MachineRules
             return;
         }
 
-        if (kubeSpan["mtu"].Number is > 0 and < NetworkRules.LeastKubeSpanMtu)
+        if (kubeSpan["mtu"].Number is > 0 and < NetworkRules.MinKubeSpanMtu)
         {
-            kubeSpan["mtu"].Error($"{kubeSpan["mtu"].Text} is too small an MTU for KubeSpan", $"at least {NetworkRules.LeastKubeSpanMtu}");
+            kubeSpan["mtu"].Error($"{kubeSpan["mtu"].Text} is too small an MTU for KubeSpan", $"at least {NetworkRules.MinKubeSpanMtu}");
         }
 
         ValueChecks.Subnets(kubeSpan["filters"]["endpoints"]);

@@ -14,8 +14,8 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 internal sealed partial class CiliumController(ObjectAccess objects, WorkQueue queue, TimeProvider time) : IController
 {
     private const string Operator = "cilium-operator";
-    private static readonly TimeSpan PolicyDelay = TimeSpan.FromSeconds(2);
-    private static readonly string[] Policies = ["ciliumnetworkpolicies.cilium.io", "ciliumclusterwidenetworkpolicies.cilium.io"];
+    private static readonly TimeSpan s_policyDelay = TimeSpan.FromSeconds(2);
+    private static readonly string[] s_policies = ["ciliumnetworkpolicies.cilium.io", "ciliumclusterwidenetworkpolicies.cilium.io"];
 
     public void Observe(StoreEvent change)
     {
@@ -23,9 +23,9 @@ internal sealed partial class CiliumController(ObjectAccess objects, WorkQueue q
         {
             queue.Add(this, Operator);
         }
-        else if (Policies.Contains(change.StorageKey) && change.Change != StoreChange.Deleted)
+        else if (s_policies.Contains(change.StorageKey) && change.Change != StoreChange.Deleted)
         {
-            queue.Add(this, $"{change.StorageKey}/{ObjectKey.Create(change.Object)}", PolicyDelay);
+            queue.Add(this, $"{change.StorageKey}/{ObjectKey.Create(change.Object)}", s_policyDelay);
         }
     }
 
@@ -62,11 +62,11 @@ internal sealed partial class CiliumController(ObjectAccess objects, WorkQueue q
         }
 
         // Policies that came while no operator ran are judged now.
-        foreach (var type in Policies.Select(objects.Store.Registry.Stored).OfType<ResourceType>())
+        foreach (var type in s_policies.Select(objects.Store.Registry.Stored).OfType<ResourceType>())
         {
             foreach (var policy in objects.Store.List(type).Items)
             {
-                queue.Add(this, $"{type.StorageKey}/{ObjectKey.Create(policy)}", PolicyDelay);
+                queue.Add(this, $"{type.StorageKey}/{ObjectKey.Create(policy)}", s_policyDelay);
             }
         }
     }

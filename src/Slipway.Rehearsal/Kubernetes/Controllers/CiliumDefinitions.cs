@@ -10,7 +10,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// </summary>
 internal static partial class CiliumDefinitions
 {
-    private static readonly Dictionary<string, string> Types = CiliumFields
+    private static readonly Dictionary<string, string> s_types = CiliumFields
         .Text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
         .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
         .ToDictionary(parts => parts[0], parts => parts[1]);
@@ -81,7 +81,7 @@ internal static partial class CiliumDefinitions
     private static JsonObject Named(string name)
     {
         var properties = new JsonObject();
-        foreach (var word in Types[name].Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var word in s_types[name].Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             var parts = word.Split(':', 2);
             properties[parts[0]] = TypeOf(parts[1]);

@@ -8,7 +8,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 internal sealed class GarbageCollector(ObjectAccess objects, WorkQueue queue) : IController
 {
     private const string Foreground = "foreground:";
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_again = TimeSpan.FromMilliseconds(500);
 
     public void Observe(StoreEvent change)
     {
@@ -63,7 +63,7 @@ internal sealed class GarbageCollector(ObjectAccess objects, WorkQueue queue) : 
         DeleteDependents(item.Uid);
         if (objects.Store.DependentsOf(item.Uid).Count > 0)
         {
-            queue.Add(this, key, Again);
+            queue.Add(this, key, s_again);
             return;
         }
 

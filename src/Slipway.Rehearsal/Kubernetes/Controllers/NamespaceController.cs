@@ -7,7 +7,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// <summary>A namespace gets its default ServiceAccount; one that is being deleted is emptied and then removed.</summary>
 internal sealed class NamespaceController(ObjectAccess objects, WorkQueue queue) : IController
 {
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_again = TimeSpan.FromMilliseconds(500);
 
     public void Observe(StoreEvent change)
     {
@@ -50,7 +50,7 @@ internal sealed class NamespaceController(ObjectAccess objects, WorkQueue queue)
         }
         else
         {
-            queue.Add(this, key, Again);
+            queue.Add(this, key, s_again);
         }
     }
 }

@@ -15,10 +15,10 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, KubernetesApiOptions options, PodIndex pods) : IController
 {
     /// <summary>kube-controller-manager's node-monitor-grace-period was 40 s up to 1.31 and is 50 s since.</summary>
-    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan s_gracePeriod = TimeSpan.FromSeconds(50);
 
     /// <summary>From the agent's start to its CNI configuration and the kubelet's next look at it.</summary>
-    private static readonly TimeSpan NetworkDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_networkDelay = TimeSpan.FromSeconds(2);
 
     private const string NotReadyTaint = "node.kubernetes.io/not-ready";
     private const string UnreachableTaint = "node.kubernetes.io/unreachable";
@@ -63,7 +63,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
         {
             state.IsUp = false;
             state.DownSince = options.Time.GetUtcNow();
-            queue.Add(this, name, GracePeriod);
+            queue.Add(this, name, s_gracePeriod);
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
             && change.Object.Json.Text("spec", "nodeName") is { } node
         )
         {
-            queue.Add(this, node, NetworkDelay);
+            queue.Add(this, node, s_networkDelay);
         }
 
         // Talos tries a refused update again, which succeeds once somebody else has set the taints.
@@ -128,7 +128,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
             }
         }
 
-        var isLost = !state.IsUp && options.Time.GetUtcNow() - state.DownSince >= GracePeriod;
+        var isLost = !state.IsUp && options.Time.GetUtcNow() - state.DownSince >= s_gracePeriod;
         if (state.IsUp || isLost)
         {
             objects.Change(BuiltInResources.Nodes, "", key, node => Update(node, state, isLost));

@@ -12,13 +12,13 @@ internal sealed class NodeLeases(ObjectAccess objects, WorkQueue queue, TimeProv
 {
     private const string Namespace = "kube-node-lease";
 
-    private static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_renewInterval = TimeSpan.FromSeconds(10);
 
     public void Listed(ResourceType type)
     {
         if (type.Kind == "Lease")
         {
-            queue.Add(this, type.StorageKey, RenewInterval);
+            queue.Add(this, type.StorageKey, s_renewInterval);
         }
     }
 

@@ -12,7 +12,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// </summary>
 internal sealed class ObjectAccess(KubernetesStore store, ObjectWriter writer, ObjectDeleter deleter)
 {
-    private static readonly WriteOptions Options = new() { Manager = "kube-controller-manager", Validation = FieldValidation.Ignore };
+    private static readonly WriteOptions s_options = new() { Manager = "kube-controller-manager", Validation = FieldValidation.Ignore };
 
     public KubernetesStore Store { get; } = store;
 
@@ -26,7 +26,7 @@ internal sealed class ObjectAccess(KubernetesStore store, ObjectWriter writer, O
     {
         try
         {
-            writer.Create(type, ns, json, Options);
+            writer.Create(type, ns, json, s_options);
         }
         catch (ApiException error) when (error.Reason is "AlreadyExists" or "NotFound" or "Forbidden")
         {

@@ -18,18 +18,18 @@ internal sealed class PodController(
 ) : IController
 {
     /// <summary>Pulling, creating and probing, all together.</summary>
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_startTime = TimeSpan.FromSeconds(3);
 
     /// <summary>Measured on real Talos: Cilium's agent is ready this much later than its rebooted Node.</summary>
-    private static readonly TimeSpan AgentRestartTime = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan s_agentRestartTime = TimeSpan.FromSeconds(12);
 
     /// <summary>How long pods outlive their deleted node (Kubernetes: pkg/controller/podgc, quarantineTime).</summary>
-    private static readonly TimeSpan OrphanTime = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan s_orphanTime = TimeSpan.FromSeconds(40);
 
     private const string Orphan = "orphan:";
 
-    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan JobTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_stopTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_jobTime = TimeSpan.FromSeconds(2);
     private readonly ConcurrentDictionary<string, Run> _runs = new(StringComparer.Ordinal);
 
     public void Observe(StoreEvent change)
@@ -60,7 +60,7 @@ internal sealed class PodController(
                 queue.Add(this, $"{ns}/{name}");
                 if (change.Change == StoreChange.Deleted)
                 {
-                    queue.Add(this, $"{Orphan}{ns}/{name}", OrphanTime);
+                    queue.Add(this, $"{Orphan}{ns}/{name}", s_orphanTime);
                 }
             }
         }
@@ -127,7 +127,7 @@ internal sealed class PodController(
         }
         else if (run.Boot != node.Boot || run.StartAt is null)
         {
-            var takes = run.Boot == node.Boot ? StartTime : TimeAfterReboot(pod);
+            var takes = run.Boot == node.Boot ? s_startTime : TimeAfterReboot(pod);
             run.Boot = node.Boot;
             run.IsStarted = false;
             run.StartAt = now + takes;
@@ -147,9 +147,9 @@ internal sealed class PodController(
 
     /// <summary>A pod with an address of its own gets it from the agent.</summary>
     private static TimeSpan TimeAfterReboot(StoredObject pod) =>
-        pod.Json.Text("metadata", "labels", "k8s-app") == "cilium" ? AgentRestartTime
-        : pod.Json.Flag("spec", "hostNetwork") ? StartTime
-        : AgentRestartTime + StartTime;
+        pod.Json.Text("metadata", "labels", "k8s-app") == "cilium" ? s_agentRestartTime
+        : pod.Json.Flag("spec", "hostNetwork") ? s_startTime
+        : s_agentRestartTime + s_startTime;
 
     private (string Reason, string? Message)? Problem(StoredObject pod, NodeState node) =>
         new PodSources(objects, pod).FindProblem()
@@ -157,7 +157,7 @@ internal sealed class PodController(
 
     private void Finish(StoredObject pod, Run run, DateTimeOffset now)
     {
-        var done = (run.StartAt ?? now) + JobTime;
+        var done = (run.StartAt ?? now) + s_jobTime;
         if (now >= done)
         {
             var exitCode = containers.Finish(pod.Json);
@@ -179,7 +179,7 @@ internal sealed class PodController(
 
         var run = RunOf(pod, node);
         var now = time.GetUtcNow();
-        run.StopAt ??= now + StopTime;
+        run.StopAt ??= now + s_stopTime;
         if (now >= run.StopAt)
         {
             objects.Remove(BuiltInResources.Pods, pod);

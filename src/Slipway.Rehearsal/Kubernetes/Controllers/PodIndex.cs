@@ -7,8 +7,8 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// <summary>Which pods are on a node, kept as they come and go so that nobody has to search all pods.</summary>
 internal sealed class PodIndex : IController
 {
-    private static readonly StringComparer Text = StringComparer.Ordinal;
-    private readonly Dictionary<string, Dictionary<string, (string Namespace, string Name)>> _byNode = new(Text);
+    private static readonly StringComparer s_text = StringComparer.Ordinal;
+    private readonly Dictionary<string, Dictionary<string, (string Namespace, string Name)>> _byNode = new(s_text);
     private readonly Lock _gate = new();
 
     /// <param name="node">Empty for the pods that are not scheduled yet.</param>
@@ -39,7 +39,7 @@ internal sealed class PodIndex : IController
                 var node = NodeOf(change.Object);
                 if (!_byNode.TryGetValue(node, out var pods))
                 {
-                    _byNode[node] = pods = new(Text);
+                    _byNode[node] = pods = new(s_text);
                 }
 
                 pods[change.Object.Uid] = (change.Object.Namespace, change.Object.Name);

@@ -9,7 +9,7 @@ internal static class Scheduling
     /// <summary>
     /// Taints that pods of a DaemonSet tolerate without saying so (Kubernetes docs: "DaemonSet", taints and tolerations).
     /// </summary>
-    private static readonly string[] DaemonTolerations =
+    private static readonly string[] s_daemonTolerations =
     [
         "node.kubernetes.io/not-ready",
         "node.kubernetes.io/unreachable",
@@ -67,7 +67,7 @@ internal static class Scheduling
     {
         var key = taint.Text("key") ?? "";
         var effect = taint.Text("effect");
-        return (isDaemon && DaemonTolerations.Contains(key))
+        return (isDaemon && s_daemonTolerations.Contains(key))
             || podSpec
                 .Items("tolerations")
                 .Any(toleration =>

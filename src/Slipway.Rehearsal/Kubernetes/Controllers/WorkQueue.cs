@@ -7,9 +7,9 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 internal sealed class WorkQueue : IDisposable
 {
     /// <summary>Simulates the delay of informers and rate limits in a real controller; also batches work.</summary>
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(100);
 
-    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(5);
 
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
@@ -51,7 +51,7 @@ internal sealed class WorkQueue : IDisposable
         lock (_gate)
         {
             var due = _time.GetUtcNow() + after;
-            due = due.AddTicks(Tick.Ticks - (due.Ticks % Tick.Ticks));
+            due = due.AddTicks(s_tick.Ticks - (due.Ticks % s_tick.Ticks));
             if (_isDisposed || !_pending.Add((controller, key, due)))
             {
                 return;
@@ -102,7 +102,7 @@ internal sealed class WorkQueue : IDisposable
 #pragma warning restore CA1031
                 {
                     Failure = error;
-                    Add(controller, key, Retry);
+                    Add(controller, key, s_retry);
                 }
             }
 

@@ -10,20 +10,20 @@ namespace Slipway.Rehearsal.Kubernetes.Http;
 /// </summary>
 internal sealed class ClientCertificates(X509Certificate2 ca)
 {
-    private static readonly ClaimsPrincipal Anonymous = new(new ClaimsIdentity());
+    private static readonly ClaimsPrincipal s_anonymous = new(new ClaimsIdentity());
 
-    private static readonly ClaimsPrincipal Refused = new(new ClaimsIdentity());
+    private static readonly ClaimsPrincipal s_refused = new(new ClaimsIdentity());
 
     // A chain is built once a connection, which hands out the same certificate object for each of its requests.
     private readonly ConditionalWeakTable<X509Certificate2, ClaimsPrincipal> _known = [];
 
     public ClaimsPrincipal UserOf(HttpContext http) =>
-        http.Connection.ClientCertificate is { } certificate ? _known.GetValue(certificate, Verify) : Anonymous;
+        http.Connection.ClientCertificate is { } certificate ? _known.GetValue(certificate, Verify) : s_anonymous;
 
     /// <summary>
     /// True for a certificate that is expired or another CA's: a client that presents it gets no answer, not even those that strangers get.
     /// </summary>
-    public static bool IsRefused(HttpContext http) => ReferenceEquals(http.User, Refused);
+    public static bool IsRefused(HttpContext http) => ReferenceEquals(http.User, s_refused);
 
     private ClaimsPrincipal Verify(X509Certificate2 certificate)
     {
@@ -34,7 +34,7 @@ internal sealed class ClientCertificates(X509Certificate2 ca)
         chain.ChainPolicy.DisableCertificateDownloads = true;
         if (!chain.Build(certificate))
         {
-            return Refused;
+            return s_refused;
         }
 
         var names = certificate

@@ -12,8 +12,8 @@ namespace Slipway.Rehearsal.Kubernetes.Http;
 /// </summary>
 internal sealed class WatchEndpoint(KubernetesStore store, TimeProvider time, TimeProvider wireTime)
 {
-    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(30);
-    private static readonly TimeSpan BookmarkInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_defaultTimeout = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan s_bookmarkInterval = TimeSpan.FromMinutes(1);
 
     public async Task WatchAsync(ResourceRequest request, CancellationToken stopping)
     {
@@ -23,7 +23,7 @@ internal sealed class WatchEndpoint(KubernetesStore store, TimeProvider time, Ti
         var wantsBookmarks = request.Query("allowWatchBookmarks") is "true" or "1";
         request.Http.Response.ContentType = "application/json";
         using var timeout = new CancellationTokenSource(
-            request.QueryNumber("timeoutSeconds") is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : DefaultTimeout,
+            request.QueryNumber("timeoutSeconds") is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : s_defaultTimeout,
             wireTime
         );
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, request.Http.RequestAborted, stopping);
@@ -71,7 +71,7 @@ internal sealed class WatchEndpoint(KubernetesStore store, TimeProvider time, Ti
         var pending = watch.Changes.WaitToReadAsync(ended).AsTask();
         while (!ended.IsCancellationRequested)
         {
-            if (wantsBookmarks && await Task.WhenAny(pending, Task.Delay(BookmarkInterval, wireTime, ended)) != pending)
+            if (wantsBookmarks && await Task.WhenAny(pending, Task.Delay(s_bookmarkInterval, wireTime, ended)) != pending)
             {
                 ended.ThrowIfCancellationRequested();
                 await WriteAsync(request, "BOOKMARK", Bookmark(request, store.Revision, isInitialEnd: false));

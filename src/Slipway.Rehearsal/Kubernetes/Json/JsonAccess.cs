@@ -10,10 +10,10 @@ internal static class JsonAccess
     public static readonly JsonSerializerOptions Output = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 256 };
 
     // Schemas in CRDs nest deeper than the default of 64. A duplicate key would surface much later, as an exception of JsonObject.
-    private static readonly JsonDocumentOptions Input = new() { MaxDepth = 256, AllowDuplicateProperties = false };
+    private static readonly JsonDocumentOptions s_input = new() { MaxDepth = 256, AllowDuplicateProperties = false };
 
     /// <exception cref="JsonException">Not JSON, too deep, or with a duplicate key.</exception>
-    public static JsonNode? Parse(ReadOnlySpan<byte> utf8) => JsonNode.Parse(utf8, documentOptions: Input);
+    public static JsonNode? Parse(ReadOnlySpan<byte> utf8) => JsonNode.Parse(utf8, documentOptions: s_input);
 
     public static byte[] ToUtf8(this JsonNode node) => JsonSerializer.SerializeToUtf8Bytes(node, Output);
 

@@ -10,7 +10,7 @@ namespace Slipway.Rehearsal.Kubernetes.Patching;
 /// <param name="Subresource">Empty, or <c>status</c>.</param>
 internal sealed record FieldOwnership(ResourceType Type, string Manager, string Subresource, string Time)
 {
-    private static readonly string[] SystemMetadata =
+    private static readonly string[] s_systemMetadata =
     [
         "name",
         "namespace",
@@ -95,7 +95,7 @@ internal sealed record FieldOwnership(ResourceType Type, string Manager, string 
             .Create(Type.Schema, json)
             .Without("f:apiVersion")
             .Without("f:kind")
-            .Within("f:metadata", metadata => SystemMetadata.Aggregate(metadata, (rest, name) => rest.Without("f:" + name)));
+            .Within("f:metadata", metadata => s_systemMetadata.Aggregate(metadata, (rest, name) => rest.Without("f:" + name)));
         return Subresource == "status" || !Type.HasStatus ? fields : fields.Without("f:status");
     }
 

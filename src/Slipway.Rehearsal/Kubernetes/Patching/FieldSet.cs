@@ -11,7 +11,7 @@ namespace Slipway.Rehearsal.Kubernetes.Patching;
 internal sealed class FieldSet
 {
     public static readonly FieldSet Empty = new(false, []);
-    private static readonly FieldSet Leaf = new(true, []);
+    private static readonly FieldSet s_leaf = new(true, []);
 
     private FieldSet(bool self, SortedDictionary<string, FieldSet> children)
     {
@@ -31,7 +31,7 @@ internal sealed class FieldSet
             fieldsV1.At(".") is not null,
             (fieldsV1 as JsonObject ?? [])
                 .Where(step => step.Key != ".")
-                .Select(step => (step.Key, step.Value is JsonObject { Count: > 0 } ? Parse(step.Value) : Leaf))
+                .Select(step => (step.Key, step.Value is JsonObject { Count: > 0 } ? Parse(step.Value) : s_leaf))
         );
 
     /// <summary>Every field that <paramref name="node"/> has.</summary>
@@ -48,10 +48,10 @@ internal sealed class FieldSet
             JsonArray { Count: > 0 } list when schema.Keys.Count > 0 => list.Select(item =>
                 (FieldPath.KeyStep(item, schema.Keys), Create(schema.Items ?? SchemaNode.Anything, item, isElement: true))
             ),
-            JsonArray { Count: > 0 } list when schema.IsSet => list.Select(item => (FieldPath.ValueStep(item), Leaf)),
+            JsonArray { Count: > 0 } list when schema.IsSet => list.Select(item => (FieldPath.ValueStep(item), s_leaf)),
             _ => null,
         };
-        return children is null ? Leaf : Of(isElement, children);
+        return children is null ? s_leaf : Of(isElement, children);
     }
 
     /// <summary>The fields of <paramref name="after"/> that were not there before or had another value.</summary>

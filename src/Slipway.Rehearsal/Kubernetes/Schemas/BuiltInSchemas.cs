@@ -5,19 +5,19 @@ namespace Slipway.Rehearsal.Kubernetes.Schemas;
 /// </summary>
 internal static class BuiltInSchemas
 {
-    private static readonly Dictionary<string, string> Definitions = BuiltInFields
+    private static readonly Dictionary<string, string> s_definitions = BuiltInFields
         .Text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
         .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
         .ToDictionary(parts => parts[0], parts => parts[1]);
 
-    private static readonly Dictionary<string, SchemaNode> Built = [];
-    private static readonly Lock Gate = new();
+    private static readonly Dictionary<string, SchemaNode> s_built = [];
+    private static readonly Lock s_gate = new();
 
     public static SchemaNode ForKind(string kind)
     {
-        lock (Gate)
+        lock (s_gate)
         {
-            return Named(Definitions.ContainsKey(kind) ? kind : "Unknown");
+            return Named(s_definitions.ContainsKey(kind) ? kind : "Unknown");
         }
     }
 
@@ -26,16 +26,16 @@ internal static class BuiltInSchemas
 
     private static SchemaNode Named(string name)
     {
-        if (Built.TryGetValue(name, out var done))
+        if (s_built.TryGetValue(name, out var done))
         {
             return done;
         }
 
-        var words = Definitions[name].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var words = s_definitions[name].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var properties = words
             .Where(word => word != "...")
             .ToDictionary(word => word.Split(':', 2)[0], word => TypeOf(word.Split(':', 2)[1]));
-        return Built[name] = new SchemaNode
+        return s_built[name] = new SchemaNode
         {
             Type = SchemaType.Object,
             Properties = properties,

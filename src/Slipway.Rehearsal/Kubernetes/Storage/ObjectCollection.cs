@@ -8,14 +8,14 @@ internal sealed class ObjectCollection
     // Enough for a client to reconnect in the middle of a 500-node start; small enough that "410 Gone" is reachable in a test.
     private const int HistoryLimit = 8192;
 
-    private static readonly Comparer<(string Namespace, string Name)> ByText = Comparer<(string Namespace, string Name)>.Create(
+    private static readonly Comparer<(string Namespace, string Name)> s_byText = Comparer<(string Namespace, string Name)>.Create(
         (x, y) => x.Namespace == y.Namespace ? string.CompareOrdinal(x.Name, y.Name) : string.CompareOrdinal(x.Namespace, y.Namespace)
     );
 
     private readonly Queue<StoreEvent> _history = new();
     private readonly List<ChannelWriter<StoreEvent>> _watchers = [];
 
-    public SortedDictionary<(string Namespace, string Name), StoredObject> Objects { get; } = new(ByText);
+    public SortedDictionary<(string Namespace, string Name), StoredObject> Objects { get; } = new(s_byText);
 
     /// <summary>Changes up to this revision are forgotten.</summary>
     public long Forgotten { get; private set; }

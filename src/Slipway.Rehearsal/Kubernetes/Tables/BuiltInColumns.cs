@@ -10,9 +10,9 @@ internal static class BuiltInColumns
     public static readonly TableColumn Name = new("Name", (json, _) => json.Text("metadata", "name"));
     public static readonly TableColumn Age = new("Age", (json, now) => HumanAge.Format(json.Text("metadata", "creationTimestamp"), now));
 
-    private static readonly IReadOnlyList<TableColumn> Generic = [Name, Age];
+    private static readonly IReadOnlyList<TableColumn> s_generic = [Name, Age];
 
-    private static readonly Dictionary<string, IReadOnlyList<TableColumn>> ByResource = new()
+    private static readonly Dictionary<string, IReadOnlyList<TableColumn>> s_byResource = new()
     {
         ["nodes"] =
         [
@@ -110,7 +110,7 @@ internal static class BuiltInColumns
         ],
     };
 
-    public static IReadOnlyList<TableColumn> ForType(ResourceType type) => ByResource.GetValueOrDefault(type.StorageKey, Generic);
+    public static IReadOnlyList<TableColumn> ForType(ResourceType type) => s_byResource.GetValueOrDefault(type.StorageKey, s_generic);
 
     private static TableColumn Plain(string name, Func<JsonObject, string?> text) => new(name, (json, _) => text(json));
 

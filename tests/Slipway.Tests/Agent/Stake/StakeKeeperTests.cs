@@ -201,7 +201,7 @@ public sealed class StakeKeeperTests : IDisposable
         {
             source.Next = Table(1, 100, 10) with { Stakes = [.. Table(1, 100, 10).Stakes, .. Invented(lie, 90_000, 0)] };
             await RefreshAsync(keeper);
-            Assert.All(HeldEntries(keeper), held => Assert.InRange(held, 0, StakeTable.MostEntries));
+            Assert.All(HeldEntries(keeper), held => Assert.InRange(held, 0, StakeTable.MaxEntries));
         }
 
         source.Next = Table(1, 120, 10);

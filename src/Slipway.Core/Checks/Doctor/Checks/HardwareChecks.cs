@@ -17,7 +17,7 @@ internal static class HardwareChecks
     private const string Gigantic = "/sys/kernel/mm/hugepages/hugepages-1048576kB/nr_hugepages";
 
     /// <summary>256 GB as Anza asks for, less what firmware and kernel keep.</summary>
-    private const long LeastKib = 245_000_000;
+    private const long MinKib = 245_000_000;
 
     public static IReadOnlyList<Check> All { get; } =
     [
@@ -102,7 +102,7 @@ internal static class HardwareChecks
 
     private static Verdict JudgeThreads(NodeSubject subject, ProcessorObservation processor)
     {
-        const int Least = ValidatorHardware.LeastThreads;
+        const int Least = ValidatorHardware.MinThreads;
         var own = ValidatorPod.OwnCpus(subject.Node);
         return PassIf(
             processor.Count >= Least && own is 0 or >= Least,
@@ -214,7 +214,7 @@ internal static class HardwareChecks
                 ? value
                 : 0;
         return PassIf(
-            kib >= LeastKib,
+            kib >= MinKib,
             "256 GB or more",
             string.Create(CultureInfo.InvariantCulture, $"{kib / 1024 / 1024} GiB"),
             "add memory",

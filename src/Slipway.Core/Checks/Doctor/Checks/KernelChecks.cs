@@ -21,14 +21,14 @@ internal static class KernelChecks
     /// <summary>A note and no warning: it is Talos' default, and whether speed is worth a softer kernel is the operator's choice.</summary>
     private const string FullHardening = "2 (Talos' default; bpfJitHarden: 1 in the profile speeds up XDP, but hardens the kernel less)";
 
-    private static readonly string[] MandatoryArguments = ["pti=on", "slab_nomerge"];
+    private static readonly string[] s_mandatoryArguments = ["pti=on", "slab_nomerge"];
 
-    private static readonly (string At, string Type)[] WantedMounts = [("/sys/fs/bpf", "bpf"), ("/sys/fs/cgroup", "cgroup2")];
+    private static readonly (string At, string Type)[] s_wantedMounts = [("/sys/fs/bpf", "bpf"), ("/sys/fs/cgroup", "cgroup2")];
 
     /// <summary>Multi-buffer XDP (frags) came with Linux 5.18, the netdev family that tells a driver's XDP features with 6.3.</summary>
-    private static readonly Version OldestKernel = new(5, 18);
+    private static readonly Version s_oldestKernel = new(5, 18);
 
-    private static readonly Version WantedKernel = new(6, 3);
+    private static readonly Version s_wantedKernel = new(6, 3);
 
     public static IReadOnlyList<Check> All { get; } =
     [
@@ -91,10 +91,10 @@ internal static class KernelChecks
 
         var number = new string([.. release.TakeWhile(letter => char.IsAsciiDigit(letter) || letter == '.')]).Trim('.');
         return !Version.TryParse(number, out var version) ? Warn(expected, release, "unknown release format")
-            : version < OldestKernel ? Fail(expected, release, fix)
+            : version < s_oldestKernel ? Fail(expected, release, fix)
             : FindFailure(subject, version) is { } failure
                 ? Warn("a kernel that works with Cilium", $"{release.Trim()}; {failure}", $"{failure.Fix} ({failure.Source})")
-            : PassIf(version >= WantedKernel, expected, release, fix, otherwise: Outcome.Warning);
+            : PassIf(version >= s_wantedKernel, expected, release, fix, otherwise: Outcome.Warning);
     }
 
     private static KnownFailure? FindFailure(NodeSubject subject, Version linux) =>
@@ -114,7 +114,7 @@ internal static class KernelChecks
         }
 
         var there = text.Split(' ', StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
-        foreach (var argument in MandatoryArguments)
+        foreach (var argument in s_mandatoryArguments)
         {
             yield return PassIf(
                 there.Contains(argument),
@@ -136,7 +136,7 @@ internal static class KernelChecks
                 .Missing(spec.For(subject.Node), subject.Node, subject.Seen)
                 .ToDictionary(found => found.Argument, found => found.Why)
             : [];
-        foreach (var argument in subject.Intent.KernelArguments.Except(MandatoryArguments).Distinct())
+        foreach (var argument in subject.Intent.KernelArguments.Except(s_mandatoryArguments).Distinct())
         {
             var name = ArgumentName(argument);
             var other = there.FirstOrDefault(found => ArgumentName(found) == ArgumentName(argument));
@@ -221,7 +221,7 @@ internal static class KernelChecks
         }
 
         var mounts = text.Split('\n').Select(line => line.Split(' ')).Where(fields => fields.Length > 2).ToList();
-        foreach (var (at, type) in WantedMounts)
+        foreach (var (at, type) in s_wantedMounts)
         {
             // The last mount on a place is the one that is seen.
             var found = mounts.LastOrDefault(fields => fields[1] == at)?[2];

@@ -20,7 +20,7 @@ internal static class KubernetesChecks
     private const string CpuManagerState = "/var/lib/kubelet/cpu_manager_state";
 
     /// <summary>Limits that Anza's documentation requires: LimitNOFILE and LimitMEMLOCK.</summary>
-    private static readonly (string Name, ulong Least)[] ValidatorLimits =
+    private static readonly (string Name, ulong Least)[] s_validatorLimits =
     [
         ("RLIMIT_NOFILE", 1_000_000),
         ("RLIMIT_MEMLOCK", 2_000_000_000),
@@ -102,7 +102,7 @@ internal static class KubernetesChecks
     private static IEnumerable<Verdict> JudgeLimits(NodeSubject subject)
     {
         var wanted = subject.Intent.Limits.ToDictionary(limit => limit.Key, limit => ((ulong)Math.Max(0, limit.Value), Outcome.Failed));
-        foreach (var (name, least) in subject.IsValidator ? ValidatorLimits : [])
+        foreach (var (name, least) in subject.IsValidator ? s_validatorLimits : [])
         {
             wanted.TryAdd(name, (least, Outcome.Warning));
         }

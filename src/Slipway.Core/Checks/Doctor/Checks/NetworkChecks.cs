@@ -10,7 +10,7 @@ namespace Slipway.Core.Doctor.Checks;
 internal static class NetworkChecks
 {
     private const string CiliumLink = "cilium_host";
-    private const int LeastMbit = 1_000;
+    private const int MinMbit = 1_000;
     private const int ValidatorMbit = 10_000;
     private const string Drop = "drop";
 
@@ -157,12 +157,12 @@ internal static class NetworkChecks
     /// <summary>The NICs are up, and fast enough for turbine.</summary>
     private static Verdict JudgeLinkSpeed(NodeSubject subject, LinkObservation nic)
     {
-        var wanted = subject.IsValidator ? ValidatorMbit : LeastMbit;
+        var wanted = subject.IsValidator ? ValidatorMbit : MinMbit;
         var expected = $"{wanted} Mbit/s";
         var fix = "check cable, transceiver and switch port";
         return !nic.Up ? Fail(expected, "the link is down", fix, nic.Name)
             : nic.SpeedMbit == 0 ? NotApplicable("the driver reports no speed (normal for virtual NICs)", nic.Name)
-            : nic.SpeedMbit < LeastMbit ? Fail(expected, $"{nic.SpeedMbit} Mbit/s", fix, nic.Name)
+            : nic.SpeedMbit < MinMbit ? Fail(expected, $"{nic.SpeedMbit} Mbit/s", fix, nic.Name)
             : PassIf(nic.SpeedMbit >= wanted, expected, $"{nic.SpeedMbit} Mbit/s", fix, nic.Name, Outcome.Warning);
     }
 

@@ -14,9 +14,9 @@ namespace Slipway.Core.Doctor.Checks;
 /// <summary>Checks of the machine as Talos reports it: identity, version, services, extensions and clock.</summary>
 internal static class TalosChecks
 {
-    private static readonly TimeSpan TolerableOffset = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_tolerableOffset = TimeSpan.FromMilliseconds(100);
 
-    private static readonly TimeSpan BadOffset = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_badOffset = TimeSpan.FromSeconds(2);
 
     public static IReadOnlyList<Check> All { get; } =
     [
@@ -344,9 +344,9 @@ internal static class TalosChecks
 
         var offset = (clock.Local - clock.Remote).Duration();
         var got = string.Create(CultureInfo.InvariantCulture, $"{offset.TotalMilliseconds:0.#} ms off {clock.Server}");
-        yield return offset >= BadOffset
+        yield return offset >= s_badOffset
             ? Fail("within 100 ms of its server", got, fix, "offset")
-            : PassIf(offset <= TolerableOffset, "within 100 ms of its server", got, fix, "offset", Outcome.Warning);
+            : PassIf(offset <= s_tolerableOffset, "within 100 ms of its server", got, fix, "offset", Outcome.Warning);
     }
 
     /// <summary>Which boot this is.</summary>

@@ -111,7 +111,7 @@ internal static class ValidatorChecks
                 disk.FreeShare >= LowSpace,
                 $"at least {100 * LowSpace:0}% free",
                 $"{disk.FreeText} free",
-                $"keep less ledger (--limit-blockstore-size, at least {OptionValueFindings.LeastBlockstoreSize}) or fewer snapshots, "
+                $"keep less ledger (--limit-blockstore-size, at least {OptionValueFindings.MinBlockstoreSize}) or fewer snapshots, "
                     + "delete old logs, or give it a larger disk",
                 disk.Name,
                 disk.FreeShare < NoSpace ? Outcome.Failed : Outcome.Warning

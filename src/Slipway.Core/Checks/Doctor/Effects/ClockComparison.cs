@@ -17,10 +17,10 @@ namespace Slipway.Core.Doctor.Effects;
 internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock) : IPreflightCheck
 {
     /// <summary>More than a call and an NTP server take to answer.</summary>
-    private static readonly TimeSpan Tolerable = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_tolerable = TimeSpan.FromSeconds(30);
 
     /// <summary>Our client certificates begin this much in the past.</summary>
-    private static readonly TimeSpan TooFar = TimeSpan.FromHours(1);
+    private static readonly TimeSpan s_tooFar = TimeSpan.FromHours(1);
 
     public static ClockComparison For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
 
@@ -47,7 +47,7 @@ internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, I
                     warning: true
                 );
             }
-            else if (offset.Duration() > Tolerable)
+            else if (offset.Duration() > s_tolerable)
             {
                 Compare(node, seen, offset);
             }
@@ -59,7 +59,7 @@ internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, I
         var found = $"{DurationText.Format(offset.Duration())} {(offset > TimeSpan.Zero ? "ahead of" : "behind")} this machine's";
         const string hint =
             "correct the clock in the machine's firmware, or make its NTP servers reachable; also check this machine's clock";
-        if (seen.Mode == NodeMode.Maintenance && offset.Duration() >= TooFar)
+        if (seen.Mode == NodeMode.Maintenance && offset.Duration() >= s_tooFar)
         {
             throw new SlipwayException(
                 FailureReason.Preflight,

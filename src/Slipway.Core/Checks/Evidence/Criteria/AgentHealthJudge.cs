@@ -7,7 +7,7 @@ namespace Slipway.Core.Evidence.Criteria;
 /// <summary>Whether a running agent is well, by its own status. A part that the spec switches off may be off.</summary>
 internal static class AgentHealthJudge
 {
-    private const int MostNamed = 3;
+    private const int MaxNamed = 3;
 
     /// <param name="values">Values of Cilium's chart.</param>
     /// <returns>Empty when the agent is well.</returns>
@@ -24,8 +24,8 @@ internal static class AgentHealthJudge
             .. status
                 .Components.Where(part => part.State != "Ok" && !(part.State is null or "Disabled" && off.Contains(part.Name)))
                 .Select(part => $"{part.Name}: {part.State ?? "not reported"} {part.Message}".TrimEnd()),
-            .. status.FailingControllers.Take(MostNamed).Select(name => $"controller {name} fails"),
-            .. status.Stale.Take(MostNamed).Select(name => $"{name}: not updated any more"),
+            .. status.FailingControllers.Take(MaxNamed).Select(name => $"controller {name} fails"),
+            .. status.Stale.Take(MaxNamed).Select(name => $"{name}: not updated any more"),
         ];
     }
 }

@@ -20,10 +20,10 @@ namespace Slipway.Core.Flows.Effects;
 public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan back)
 {
     /// <summary>Limit on flows from one node's buffer; 2 KB each.</summary>
-    private const int MostFlows = 2000;
+    private const int MaxFlows = 2000;
 
     /// <summary>More than the 40 MB that Slipway gives the flow log.</summary>
-    private const int MostPages = 6;
+    private const int MaxPages = 6;
 
     private readonly Dictionary<string, DateTimeOffset> _newest = new(StringComparer.Ordinal);
 
@@ -107,7 +107,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         }
 
         var log = page.Log;
-        for (var pages = 1; page is { IsFull: true, End: not null, Log.Flows: [var oldest, ..] } && pages < MostPages; pages++)
+        for (var pages = 1; page is { IsFull: true, End: not null, Log.Flows: [var oldest, ..] } && pages < MaxPages; pages++)
         {
             if ((await agent.RunAsync(file.Ask(back, oldest.Time), FlowLogFile.Read, cancellationToken)).Value is not { } older)
             {
@@ -139,7 +139,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         var answer = await agent.RunAsync(
             [
                 .. (string[])["hubble", "observe", "--output", "jsonpb", "--verdict", "DROPPED", "--verdict", "AUDIT"],
-                .. (string[])["--since", since, "--last", MostFlows.ToString(CultureInfo.InvariantCulture)],
+                .. (string[])["--since", since, "--last", MaxFlows.ToString(CultureInfo.InvariantCulture)],
             ],
             FlowReader.ReadAnswer,
             cancellationToken
@@ -150,8 +150,8 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         }
 
         var reach =
-            log.Flows.Count >= MostFlows
-                ? new FlowReach(log.Flows[^1].Time - log.Flows[0].Time, $"only the last {MostFlows} refused packets were read")
+            log.Flows.Count >= MaxFlows
+                ? new FlowReach(log.Flows[^1].Time - log.Flows[0].Time, $"only the last {MaxFlows} refused packets were read")
                 : null;
         return new(answer.Command, new Reading(FlowCoverage.Buffer, log, reach));
     }

@@ -23,7 +23,7 @@ internal sealed class HarmfulChangesCheck(
     RunLog log
 ) : IPreflightCheck
 {
-    private const int MostHints = 4;
+    private const int MaxHints = 4;
 
     public static HarmfulChangesCheck For(RunContext run) =>
         new(
@@ -94,7 +94,7 @@ internal sealed class HarmfulChangesCheck(
         }
 
         var first = refusals[0];
-        var steps = refusals.DistinctBy(refusal => refusal.Hint).Take(MostHints).Select(refusal => refusal.Step);
+        var steps = refusals.DistinctBy(refusal => refusal.Hint).Take(MaxHints).Select(refusal => refusal.Step);
         throw new SlipwayException(FailureReason.Unsafe, string.Join("; ", refusals))
         {
             Node = first.Nodes.Count > 0 ? first.Nodes[0] : null,

@@ -17,7 +17,7 @@ namespace Slipway.Core.Troubles.Effects;
 /// <param name="values">Values of Cilium's chart.</param>
 internal sealed class TrafficExaminer(IPods pods, JsonObject values)
 {
-    private const int MostNamed = 5;
+    private const int MaxNamed = 5;
     private const string NoDrops = "no packet of the cluster was dropped in the last 10 minutes";
 
     private static readonly TimeSpan s_back = TimeSpan.FromMinutes(10);
@@ -125,5 +125,5 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
         CheckLine.From("cilium.drops", "whoever is refused sees a timeout and no reason", verdict);
 
     private static string Name(List<FlowRow> rows) =>
-        ShortList.Sentences([.. rows.Select(row => $"{row.From} to {row.To} {row.Port} ({row.Reason})")], MostNamed);
+        ShortList.Sentences([.. rows.Select(row => $"{row.From} to {row.To} {row.Port} ({row.Reason})")], MaxNamed);
 }

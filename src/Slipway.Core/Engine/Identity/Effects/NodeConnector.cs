@@ -20,7 +20,7 @@ internal sealed class NodeConnector(
 )
 {
     /// <summary>For a node whose turn comes when others have used up the time: those that answer do so at once.</summary>
-    private static readonly TimeSpan LeastTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_minTime = TimeSpan.FromSeconds(30);
 
     public static NodeConnector For(RunContext run) =>
         new(NodeWaiter.For(run), FingerprintGate.For(run), KubernetesFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
@@ -43,7 +43,7 @@ internal sealed class NodeConnector(
         async ValueTask ReachOneAsync(NodeSpec node, CancellationToken token)
         {
             var left = clock.Options.ConnectTimeout - started.Age;
-            var timeout = left > LeastTime ? left : LeastTime;
+            var timeout = left > s_minTime ? left : s_minTime;
             Identify(node, await waiter.WaitAsync(node, "the node answers on its Talos API", timeout, seen => Answers(node, seen), token));
             silent.Answered(node);
         }

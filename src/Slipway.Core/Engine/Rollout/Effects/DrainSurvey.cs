@@ -11,7 +11,7 @@ namespace Slipway.Core.Draining.Effects;
 /// <summary>Looks at the pods of the nodes that a plan drains, before anybody approves it.</summary>
 internal sealed class DrainSurvey(ICluster kubernetes, ClusterSpec spec, IFacts latest, DrainOptions options)
 {
-    private const int MostPods = 5;
+    private const int MaxPods = 5;
 
     public static DrainSurvey For(RunContext run) => new(run.Kubernetes, run.Desired.Spec, run.Facts, run.Options.Drain);
 
@@ -40,7 +40,7 @@ internal sealed class DrainSurvey(ICluster kubernetes, ClusterSpec spec, IFacts 
     }
 
     private static string Describe(List<NodePod> losing) =>
-        $"the drain deletes the emptyDir volumes of {ShortList.Names([.. losing.Select(pod => $"{pod}")], MostPods)}";
+        $"the drain deletes the emptyDir volumes of {ShortList.Names([.. losing.Select(pod => $"{pod}")], MaxPods)}";
 
     /// <summary>A wipe has a drain of its own before it, a restore has none, and a machine that is installed first has no pods.</summary>
     private static bool Drains(PlannedAction action, Plan plan) =>

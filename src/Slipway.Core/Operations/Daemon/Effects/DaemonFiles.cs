@@ -19,7 +19,7 @@ namespace Slipway.Core.Daemon.Effects;
 public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string, bool> hasKeys)
 {
     /// <summary>Kubernetes takes 1 MiB in a ConfigMap, and as much in a Secret.</summary>
-    private const int MostBytes = 1000 * 1024;
+    private const int MaxBytes = 1000 * 1024;
 
     /// <summary>True leaves out the secrets and the chart.</summary>
     internal bool IsKeyless { get; init; }
@@ -42,12 +42,12 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
                 .DistinctBy(named => named.Source)
                 .Select(named => Read(named.Source, named.IsSecret)),
         ];
-        if (files.GroupBy(file => file.IsSecret).FirstOrDefault(all => all.Sum(file => file.Content.Length) > MostBytes) is { } large)
+        if (files.GroupBy(file => file.IsSecret).FirstOrDefault(all => all.Sum(file => file.Content.Length) > MaxBytes) is { } large)
         {
             var size = large.Sum(file => file.Content.Length) / 1024;
             throw Bad(
                 $"its files have {size} KiB, too much for a {(large.Key ? "Secret" : "ConfigMap")}",
-                $"at most {MostBytes / 1024} KiB",
+                $"at most {MaxBytes / 1024} KiB",
                 spec.Cilium.Chart.Kind == ChartSourceKind.Folder
                     ? "pack the chart with 'helm package', and name it in cilium.chart.archive"
                     : $"the largest is {large.MaxBy(file => file.Content.Length).Source}"

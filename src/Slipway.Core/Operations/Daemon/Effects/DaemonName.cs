@@ -13,14 +13,14 @@ namespace Slipway.Core.Daemon.Effects;
 internal sealed class DaemonName : IDisposable
 {
     /// <summary>Further daemons of one state folder get random names.</summary>
-    private const int MostLocks = 8;
+    private const int MaxLocks = 8;
 
     private readonly FileStream? _lock;
 
     /// <param name="folder">The name is random without a folder, and wherever the kernel confirms no lock.</param>
     public DaemonName(StateFolder? folder)
     {
-        for (var number = 0; folder is not null && _lock is null && number < MostLocks; number++)
+        for (var number = 0; folder is not null && _lock is null && number < MaxLocks; number++)
         {
             _lock = TryLock(folder, number);
         }

@@ -9,7 +9,7 @@ namespace Slipway.Core.Daemon.Effects;
 internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns stored, OwnNode own, TimeProvider time) : ILeader, IDisposable
 {
     /// <summary>An API server restarts when its control plane gets a new config.</summary>
-    private const int MostAttempts = 30;
+    private const int MaxAttempts = 30;
 
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(2);
 
@@ -68,7 +68,7 @@ internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns store
                 return;
             }
             catch (SlipwayException error)
-                when (attempt < MostAttempts && (TransientFailures.IsTransient(error.Reason) || error.Reason == FailureReason.Kubernetes))
+                when (attempt < MaxAttempts && (TransientFailures.IsTransient(error.Reason) || error.Reason == FailureReason.Kubernetes))
             {
                 await Task.Delay(s_retry, time, term.Ended);
             }

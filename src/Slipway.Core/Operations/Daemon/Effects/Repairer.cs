@@ -17,7 +17,7 @@ namespace Slipway.Core.Daemon;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Repairer(TimeProvider time)
 {
-    private const int MostRuns = 10;
+    private const int MaxRuns = 10;
 
     /// <summary>After a run that gave way or whose result could not be recorded, so that no error turns into a busy loop.</summary>
     private static readonly TimeSpan s_restTime = TimeSpan.FromSeconds(15);
@@ -109,7 +109,7 @@ public sealed partial class Repairer(TimeProvider time)
             Message = Redact(message),
         };
         _restsUntil = now + s_retryTime;
-        Change(state => state with { LastRuns = [run, .. state.LastRuns.Take(MostRuns - 1)] });
+        Change(state => state with { LastRuns = [run, .. state.LastRuns.Take(MaxRuns - 1)] });
     }
 
     private static Proposal Propose(RepairChoice choice) =>
@@ -282,7 +282,7 @@ public sealed partial class Repairer(TimeProvider time)
         if (supervisor.Run is not null || result == RepairResult.Failed)
         {
             var run = (supervisor.Run ?? new RepairRun(now, [])) with { Step = null, Ended = now, Result = result, Message = message };
-            Change(state => state with { Running = null, LastRuns = [run, .. state.LastRuns.Take(MostRuns - 1)] });
+            Change(state => state with { Running = null, LastRuns = [run, .. state.LastRuns.Take(MaxRuns - 1)] });
         }
 
         cancellationToken.ThrowIfCancellationRequested();

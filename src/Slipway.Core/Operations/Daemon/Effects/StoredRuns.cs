@@ -20,7 +20,7 @@ namespace Slipway.Core.Daemon.Effects;
 public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFolder folder, TimeProvider time)
 {
     /// <summary>Kubernetes takes 1 MiB in a Secret.</summary>
-    internal const int MostBytes = 900 * 1024;
+    internal const int MaxBytes = 900 * 1024;
 
     private const string Namespace = "kube-system";
     private const string RunPrefix = "slipway-run-";
@@ -139,12 +139,12 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
             return;
         }
 
-        var pack = _seal.Seal(name, files) is { Length: <= MostBytes } whole ? whole : _seal.Seal(name, WithoutProgress(files));
-        if (pack.Length > MostBytes)
+        var pack = _seal.Seal(name, files) is { Length: <= MaxBytes } whole ? whole : _seal.Seal(name, WithoutProgress(files));
+        if (pack.Length > MaxBytes)
         {
             throw new SlipwayException(FailureReason.Unsafe, "the run was stopped: what a rollback needs does not fit into a Secret")
             {
-                Expected = $"at most {MostBytes / 1024} KiB after compression",
+                Expected = $"at most {MaxBytes / 1024} KiB after compression",
                 Found = $"{pack.Length / 1024} KiB",
                 Hint = "make this change with 'slipway up'",
             };

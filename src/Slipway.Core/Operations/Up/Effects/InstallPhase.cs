@@ -36,10 +36,10 @@ internal sealed class InstallPhase(
     private const string Booted = "installed and booted from its disk";
 
     /// <summary>A machine stays in maintenance mode for a moment after it took its config, and not for this long.</summary>
-    private static readonly TimeSpan LeavesMaintenance = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_leavesMaintenance = TimeSpan.FromSeconds(30);
 
     /// <summary>How long workers may be silent beside control planes that have booted, before the way between them is doubted.</summary>
-    private static readonly TimeSpan WorkersFollow = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_workersFollow = TimeSpan.FromMinutes(5);
 
     private int _hasWarned;
 
@@ -144,7 +144,7 @@ internal sealed class InstallPhase(
     private async Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         string? failure = null;
-        var alone = new Streak(WorkersFollow);
+        var alone = new Streak(s_workersFollow);
         var started = clock.Now;
         // A worker that the plan could not see may have no config yet, which is not a failed install.
         var wasUnreachable = isAfterBootstrap && !latest.Blank.Contains(node.Name);
@@ -172,7 +172,7 @@ internal sealed class InstallPhase(
                         ThrowIfConfigOutdated([node]);
                     }
 
-                    if (watch.FindFailure(node) is not null || (isBlank && asked.IsAfter(started, LeavesMaintenance)))
+                    if (watch.FindFailure(node) is not null || (isBlank && asked.IsAfter(started, s_leavesMaintenance)))
                     {
                         throw Failed(node, seen, isBlank);
                     }

@@ -40,7 +40,7 @@ internal enum OutageKind
 internal static class FailoverRule
 {
     /// <summary>Under TowerBFT a slot is final after 32 more.</summary>
-    private const int MostUnfinalSlots = 64;
+    private const int MaxUnfinalSlots = 64;
 
     /// <returns>Null when the holder works, no spare sees it fail, or the validator is not meant to vote now.</returns>
     public static Outage? FindOutage(ValidatorSpec validator, PairObservation pair, VoteTally tally, SwitchEntry? last)
@@ -105,7 +105,7 @@ internal static class FailoverRule
     public static bool Lasts(Outage outage, VoteProgress? votes, long? holderSlot) =>
         votes is { HasStake: true }
         && votes.Final > outage.Since + CatchUp.LateVoteSlots
-        && votes.Slot - votes.Final <= MostUnfinalSlots
+        && votes.Slot - votes.Final <= MaxUnfinalSlots
         && !IsOver(outage, votes, holderSlot)
         && (outage.Kind != OutageKind.Stands || holderSlot is not null || votes.Slot - votes.LastVote >= VoteTally.Limit);
 

@@ -15,13 +15,13 @@ internal sealed record Pulse(long Slot, long LastVote, bool HasStake)
 /// </summary>
 internal sealed class VoteTally
 {
-    public const int Limit = CatchUp.MostSlotsMissed;
+    public const int Limit = CatchUp.MaxSlotsMissed;
 
     /// <summary>One look never reaches the limit alone.</summary>
-    private const int MostPerLook = 20;
+    private const int MaxPerLook = 20;
 
     /// <summary>A chain that has stood goes on with a much later slot, and nobody could vote on those in between.</summary>
-    private const int MostAfterPause = 4;
+    private const int MaxAfterPause = 4;
 
     private readonly Dictionary<string, Count> _counts = [];
 
@@ -100,6 +100,6 @@ internal sealed class VoteTally
     /// <param name="Passed">The slots that count for the node's last look.</param>
     private sealed record Count(Pulse Pulse, long Passed, long Silent, long Standing)
     {
-        public long SlotsUntil(Pulse next) => Math.Clamp(next.Slot - Pulse.Slot, 0, Passed > 0 ? MostPerLook : MostAfterPause);
+        public long SlotsUntil(Pulse next) => Math.Clamp(next.Slot - Pulse.Slot, 0, Passed > 0 ? MaxPerLook : MaxAfterPause);
     }
 }

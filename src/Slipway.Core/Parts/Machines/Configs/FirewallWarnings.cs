@@ -17,7 +17,7 @@ namespace Slipway.Core.Configs;
 /// </summary>
 internal static class FirewallWarnings
 {
-    private const int MostNamed = 5;
+    private const int MaxNamed = 5;
 
     public static IEnumerable<string> Find(DesiredState desired, ObservedState observed)
     {
@@ -118,5 +118,5 @@ internal static class FirewallWarnings
             : string.Create(CultureInfo.InvariantCulture, $"{port.Range.First}-{port.Range.Last}{protocol}");
     }
 
-    private static string List(IEnumerable<string> names) => ShortList.Names([.. names.Distinct(StringComparer.Ordinal)], MostNamed);
+    private static string List(IEnumerable<string> names) => ShortList.Names([.. names.Distinct(StringComparer.Ordinal)], MaxNamed);
 }

@@ -13,7 +13,7 @@ public static class FlowReader
     /// <summary>A flow has 2 KB; much longer input is not a flow.</summary>
     private const int LongestLine = 256 * 1024;
 
-    private const int MostNames = 8;
+    private const int MaxNames = 8;
 
     /// <summary>Null for an answer that holds something else than flows.</summary>
     public static FlowLog? ReadAnswer(string text) => Read(text) is var log && log is { Flows.Count: 0, DamagedLines: > 0 } ? null : log;
@@ -110,7 +110,7 @@ public static class FlowReader
             Pod = pod,
             // A control plane is both remote-node and kube-apiserver: what it is matters more than what it runs.
             Entity = pod is not null ? null : entities.Find(entity => entity != "kube-apiserver") ?? entities.FirstOrDefault(),
-            Names = [.. names.Texts.Take(MostNames)],
+            Names = [.. names.Texts.Take(MaxNames)],
         };
     }
 

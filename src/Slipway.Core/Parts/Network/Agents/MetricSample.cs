@@ -9,7 +9,7 @@ namespace Slipway.Core.Evidence.Answers;
 public sealed partial record MetricSample(string Name, IReadOnlyDictionary<string, string> Labels, double Value)
 {
     /// <summary>Limit on samples of those that are asked for; an agent has some thousand others.</summary>
-    private const int Most = 10_000;
+    private const int Max = 10_000;
 
     public string? Label(string name) => Labels.GetValueOrDefault(name);
 
@@ -35,7 +35,7 @@ public sealed partial record MetricSample(string Name, IReadOnlyDictionary<strin
 
             isMetrics = true;
             var name = line[..end].ToString();
-            if (names.Contains(name) && samples.Count < Most)
+            if (names.Contains(name) && samples.Count < Max)
             {
                 if (Read(name, line[end..]) is not { } sample)
                 {

@@ -12,7 +12,7 @@ namespace Slipway.Core.Cilium;
 internal static partial class ReleaseManifest
 {
     /// <summary>Cilium's chart has about 30 objects.</summary>
-    private const int MostObjects = 300;
+    private const int MaxObjects = 300;
 
     /// <summary>The chart repeats keys of cilium-config that extraConfig overrides.</summary>
     private static readonly YamlLimits s_limits = new()
@@ -31,7 +31,7 @@ internal static partial class ReleaseManifest
         // Without the finding's text: it can quote a Secret.
         var problem =
             findings.Find(finding => finding.Severity == Severity.Error) is { } error ? $"cannot be read at line {error.Line}"
-            : objects.Count > MostObjects ? $"has more than {MostObjects} objects"
+            : objects.Count > MaxObjects ? $"has more than {MaxObjects} objects"
             : !objects.All(manifest => ValidId().IsMatch($"{manifest.Id.ApiVersion} {manifest.Id}")) ? "has an object with an invalid name"
             : null;
         return problem is null

@@ -9,17 +9,17 @@ namespace Slipway.Core.Filter;
 internal static class BlindFilter
 {
     /// <summary>Packets a second. ARP, LLDP and LACP are no IP either, and may be all that a quiet link gets, but they are few.</summary>
-    public const int LeastRate = 200;
+    public const int MinRate = 200;
 
     /// <summary>The counters are those of all links together, so one blind link among several makes only a part of them.</summary>
-    public const double LeastShare = 0.05;
+    public const double MinShare = 0.05;
 
     public const string Fix =
         $"upgrade the filter: run '{InstallerTag.Command}', then 'slipway up'. Without a reboot, or if the filter is up to date, "
         + "write 'xdpSlot: tcx' in the node's profile and run 'slipway up'";
 
     /// <summary>A short burst right after the agent's start is no rate yet.</summary>
-    private const double LeastSeconds = 5;
+    private const double MinSeconds = 5;
 
     /// <summary>Judges the time since the agent took its configuration: the counters themselves outlive a remedy.</summary>
     /// <returns>Null when the filter is not seen to be blind.</returns>
@@ -36,7 +36,7 @@ internal static class BlindFilter
     {
         var unread = Growth(counter => counter.Reason == "NotIp");
         var all = Growth(_ => true);
-        return unread > LeastRate * Math.Max(seconds, LeastSeconds) && unread > LeastShare * all
+        return unread > MinRate * Math.Max(seconds, MinSeconds) && unread > MinShare * all
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"the filter cannot read {unread / all:P0} of its packets, and passes them as not IP"

@@ -13,7 +13,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
     private const string TunnelKey = "network.tunnel";
     private const string SetTunnel = "set 'tunnel: vxlan' under network";
     private const int InternetMtu = 1500;
-    private const int LeastIpv6Mtu = 1280;
+    private const int MinIpv6Mtu = 1280;
 
     private readonly IReadOnlyList<Cidr> _pods = [.. PodRanges.For(spec, values).Select(NetworkSettings.ParseRange).OfType<Cidr>()];
 
@@ -254,11 +254,11 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             : null;
 
     private NetworkProblem? MtuBelowIpv6() =>
-        routing.PodMtu < LeastIpv6Mtu && _pods.Any(range => range.IsIpv6)
+        routing.PodMtu < MinIpv6Mtu && _pods.Any(range => range.IsIpv6)
             ? new(
                 "network.mtu",
-                $"tunnel and encryption leave pods an MTU of {routing.PodMtu}, and IPv6 needs {LeastIpv6Mtu}",
-                $"at least {LeastIpv6Mtu + routing.Mtu - routing.PodMtu}",
+                $"tunnel and encryption leave pods an MTU of {routing.PodMtu}, and IPv6 needs {MinIpv6Mtu}",
+                $"at least {MinIpv6Mtu + routing.Mtu - routing.PodMtu}",
                 "raise the MTU of the nodes' network, or remove the IPv6 ranges"
             )
             : null;

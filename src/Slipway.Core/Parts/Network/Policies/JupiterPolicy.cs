@@ -11,7 +11,7 @@ namespace Slipway.Core.Policies;
 internal static class JupiterPolicy
 {
     /// <summary>Cilium's limit for one entry of toPorts.</summary>
-    private const int MostPorts = 40;
+    private const int MaxPorts = 40;
 
     public static Manifest For(ClusterSpec spec)
     {
@@ -49,7 +49,7 @@ internal static class JupiterPolicy
                     {
                         ["toEntities"] = PolicyJson.Texts("host", "remote-node"),
                         ["toPorts"] = PolicyJson.List(
-                            opened.Chunk(MostPorts).Select(ports => new JsonObject { ["ports"] = PolicyJson.List(ports) })
+                            opened.Chunk(MaxPorts).Select(ports => new JsonObject { ["ports"] = PolicyJson.List(ports) })
                         ),
                     }
             );

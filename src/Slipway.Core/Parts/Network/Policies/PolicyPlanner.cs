@@ -11,7 +11,7 @@ namespace Slipway.Core.Policies;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicyPlanner
 {
-    private const int MostPaths = 3;
+    private const int MaxPaths = 3;
 
     /// <summary>Applies desired policies first, then deletes those that Slipway applied earlier and the spec no longer has.</summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
@@ -105,10 +105,10 @@ public static class PolicyPlanner
         var added = ManifestComparison.FindAddedRules(manifest.Content, live).Where(path => !path.Contains('[')).ToList();
         return paths.Count == 0
             ? null
-            : PlannedAction.Update($"{manifest.Id}", $"update: {ShortList.Names(paths, MostPaths)}") with
+            : PlannedAction.Update($"{manifest.Id}", $"update: {ShortList.Names(paths, MaxPaths)}") with
             {
                 TargetKind = TargetKind.KubernetesObject,
-                Consequences = added.Count == 0 ? [] : [$"removes {ShortList.Names(added, MostPaths)}; manual rules need their own policy"],
+                Consequences = added.Count == 0 ? [] : [$"removes {ShortList.Names(added, MaxPaths)}; manual rules need their own policy"],
             };
     }
 }

@@ -130,7 +130,7 @@ public static class PolicySet
 
         // In audit mode the default drops nothing, and nobody wrote it.
         var rules = !spec.Policies.Audit || spec.Policies.Gossip != new PolicySpec().Gossip;
-        if (rules && spec.Policies.Gossip.Count < PolicySpec.LeastGossipPorts)
+        if (rules && spec.Policies.Gossip.Count < PolicySpec.MinGossipPorts)
         {
             findings.Add(
                 Finding(
@@ -139,7 +139,7 @@ public static class PolicySet
                     "policies.gossip",
                     $"{spec.Policies.Gossip.First}-{spec.Policies.Gossip.Last} is narrower than any validator's dynamic port range, "
                         + "so 'slipway up' refuses to begin enforcing policies",
-                    $"at least {PolicySpec.LeastGossipPorts} ports, such as 8000-8030"
+                    $"at least {PolicySpec.MinGossipPorts} ports, such as 8000-8030"
                 )
             );
         }

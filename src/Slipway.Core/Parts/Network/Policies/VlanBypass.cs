@@ -10,7 +10,7 @@ internal static class VlanBypass
     /// <summary>The condition as the table of versions words it. Only a running agent knows its links, so every VLAN counts.</summary>
     private const string Condition = "it manages a VLAN and its parent";
 
-    private const int MostNamed = 4;
+    private const int MaxNamed = 4;
 
     /// <summary>Describes the fault and its cure if it may concern this node; null otherwise.</summary>
     public static string? Describe(ClusterSpec spec, string name) =>
@@ -32,7 +32,7 @@ internal static class VlanBypass
         {
             Severity = Severity.Warning,
             Path = "cilium.version",
-            Nodes = ShortList.Names([.. nodes.Select(node => node.Name)], MostNamed),
+            Nodes = ShortList.Names([.. nodes.Select(node => node.Name)], MaxNamed),
         };
     }
 

@@ -8,25 +8,25 @@ namespace Slipway.Core.Validators;
 /// </summary>
 internal static class CatchUp
 {
-    public const int MostSlotsBehind = ValidatorScripts.MostSlotsBehind;
+    public const int MaxSlotsBehind = ValidatorScripts.MaxSlotsBehind;
 
     /// <summary>A vote account shows a vote up to this many slots late.</summary>
     public const int LateVoteSlots = 8;
 
     /// <summary>A holder has failed after this many slots without work.</summary>
-    public const int MostSlotsMissed = 32;
+    public const int MaxSlotsMissed = 32;
 
     /// <summary>getHealth says "ok" from here on.</summary>
     public const int HealthyBehind = 128;
 
     /// <summary>The slots of two absent leaders may lie between the last block that a client has and the one that it lacks.</summary>
-    private const int MostSkippedSlots = 8;
+    private const int MaxSkippedSlots = 8;
 
     /// <summary>A client that still keeps up after this time gets the cluster's newest shreds, and not only repaired ones.</summary>
     public static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(12);
 
-    /// <summary>This is about <see cref="MostSlotsBehind"/> of the shortest slots.</summary>
-    private static readonly TimeSpan s_mostBlockAge = TimeSpan.FromSeconds(3);
+    /// <summary>This is about <see cref="MaxSlotsBehind"/> of the shortest slots.</summary>
+    private static readonly TimeSpan s_maxBlockAge = TimeSpan.FromSeconds(3);
 
     public static ReplayState Judge(ReplaySigns signs) =>
         signs switch
@@ -34,10 +34,10 @@ internal static class CatchUp
             { Now.Received: 0 } => ReplayState.Starting,
             _ when signs.Now.Replayed <= signs.Before.Replayed => ReplayState.Stands,
             _ when signs.Now.Received <= signs.Before.Received => ReplayState.GetsNoShreds,
-            { SlotsBehind: > MostSlotsBehind } => ReplayState.Behind,
+            { SlotsBehind: > MaxSlotsBehind } => ReplayState.Behind,
 
             // An old block proves nothing, because the clock of a cluster may drift.
-            { BlockAge: { } age } when age.Duration() <= s_mostBlockAge => ReplayState.CaughtUp,
+            { BlockAge: { } age } when age.Duration() <= s_maxBlockAge => ReplayState.CaughtUp,
             { Witness: { } witness } when Judge(witness) == ReplayState.CaughtUp => ReplayState.CaughtUp,
             { Now.Received: null } => ReplayState.OnlyHealthy,
             _ when signs.KeptUpFor >= SettleTime => ReplayState.CaughtUp,
@@ -46,7 +46,7 @@ internal static class CatchUp
 
     /// <summary>Tells whether one reading shows a healthy client at the cluster's newest block. Only more show that it goes on.</summary>
     public static bool IsLevel(VoteProgress? votes, TimeSpan? blockAge) =>
-        votes is { Newest: > 0 } && votes.Newest - votes.Slot <= MostSlotsBehind && blockAge?.Duration() <= s_mostBlockAge;
+        votes is { Newest: > 0 } && votes.Newest - votes.Slot <= MaxSlotsBehind && blockAge?.Duration() <= s_maxBlockAge;
 
     /// <summary>
     /// Finds the leader slot whose block a standing client waits for in vain. It discards the shreds of its identity's slots, repaired ones
@@ -54,7 +54,7 @@ internal static class CatchUp
     /// </summary>
     /// <param name="schedule">That of the identity that the client runs with.</param>
     public static long? FindMissingOwnBlock(SlotReading now, LeaderSchedule schedule) =>
-        schedule.Next(now.Replayed + 1) is { } own && own - now.Replayed - 1 <= MostSkippedSlots && (now.Received ?? long.MaxValue) > own
+        schedule.Next(now.Replayed + 1) is { } own && own - now.Replayed - 1 <= MaxSkippedSlots && (now.Received ?? long.MaxValue) > own
             ? own
             : null;
 }

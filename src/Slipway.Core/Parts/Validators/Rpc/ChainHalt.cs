@@ -7,13 +7,13 @@ namespace Slipway.Core.Validators;
 internal static class ChainHalt
 {
     /// <summary>Under Alpenglow each node tells the slot of its last vote, so those of a cluster that stands differ a little.</summary>
-    private const int MostSlotsApart = 8;
+    private const int MaxSlotsApart = 8;
 
     /// <summary>Fewer could be the operator's own spares and RPC nodes.</summary>
-    private const int LeastUnstakedPeers = 10;
+    private const int MinUnstakedPeers = 10;
 
     /// <summary>A cluster gets over a shorter stall by itself.</summary>
-    public static readonly TimeSpan LeastDuration = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan MinDuration = TimeSpan.FromMinutes(1);
 
     /// <summary>Gossip drops an unstaked node after 15 silent seconds, and a staked one after an epoch (Agave: CrdsTimeouts).</summary>
     public static readonly TimeSpan WatchTime = TimeSpan.FromSeconds(20);
@@ -25,7 +25,7 @@ internal static class ChainHalt
             _ when Moves(signs) => null,
             _ when waitsForSupermajority => HaltSign.Supermajority,
             _ when !IsOld(signs.BlockAge) => null,
-            _ when unstakedPeers >= LeastUnstakedPeers => HaltSign.Gossip,
+            _ when unstakedPeers >= MinUnstakedPeers => HaltSign.Gossip,
             { Witness: { } other } when !Moves(other) && AreLevel([signs.Now.Replayed, other.Now.Replayed]) => HaltSign.Partner,
             _ => null,
         };
@@ -34,9 +34,9 @@ internal static class ChainHalt
     public static bool Moves(ReplaySigns signs) =>
         signs.Now != signs.Before || (signs.Witness is { } other && Moves(other) && other.Now.Replayed > signs.Now.Replayed);
 
-    public static bool IsOld(TimeSpan? blockAge) => blockAge >= LeastDuration;
+    public static bool IsOld(TimeSpan? blockAge) => blockAge >= MinDuration;
 
-    public static bool AreLevel(IReadOnlyList<long?> slots) => slots.Max() - slots.Min() <= MostSlotsApart;
+    public static bool AreLevel(IReadOnlyList<long?> slots) => slots.Max() - slots.Min() <= MaxSlotsApart;
 }
 
 /// <summary>One of these signs shows that a client stands because its cluster does.</summary>

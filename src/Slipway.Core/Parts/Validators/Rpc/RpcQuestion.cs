@@ -14,7 +14,7 @@ internal record RpcQuestion(string Method, string Parameters)
     public const char Separator = '\x1e';
 
     /// <summary>Some 2 MB list all vote accounts of the main cluster.</summary>
-    private const int MostBytes = 16 * 1024 * 1024;
+    private const int MaxBytes = 16 * 1024 * 1024;
 
     public static RpcQuestion<string> Identity { get; } = Create("getIdentity", "[]", ValidatorAnswers.Identity);
 
@@ -68,7 +68,7 @@ internal record RpcQuestion(string Method, string Parameters)
             "slipway",
             port.ToString(CultureInfo.InvariantCulture),
             .. questions.Select(question => question.Request),
-            MostBytes.ToString(CultureInfo.InvariantCulture),
+            MaxBytes.ToString(CultureInfo.InvariantCulture),
         ];
 }
 

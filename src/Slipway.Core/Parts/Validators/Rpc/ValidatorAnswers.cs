@@ -7,10 +7,10 @@ namespace Slipway.Core.Validators;
 internal static class ValidatorAnswers
 {
     /// <summary>Limit on the slots of an epoch; the main cluster's have 432,000.</summary>
-    private const long MostSlots = 100_000_000;
+    private const long MaxSlots = 100_000_000;
 
     /// <summary>Thousands of years of slots: sums of slots cannot overflow.</summary>
-    private const long MostAbsoluteSlot = 1L << 40;
+    private const long MaxAbsoluteSlot = 1L << 40;
 
     /// <summary>Agave: JSON_RPC_SERVER_ERROR_LEADER_SCHEDULE_IDENTITY_NOT_FOUND.</summary>
     private const long IdentityNotInSchedule = -32022;
@@ -40,8 +40,8 @@ internal static class ValidatorAnswers
         JsonAnswer.Read(body, answer =>
             (answer["result"]["slotIndex"].Number, answer["result"]["slotsInEpoch"].Number) is (>= 0 and var slot, > 0 and var slots)
             && slot < slots
-            && slots <= MostSlots
-            && answer["result"]["absoluteSlot"].Number - slot is >= 0 and <= MostAbsoluteSlot and var first
+            && slots <= MaxSlots
+            && answer["result"]["absoluteSlot"].Number - slot is >= 0 and <= MaxAbsoluteSlot and var first
                 ? new EpochPosition(slot, slots, first)
                 : null
         );

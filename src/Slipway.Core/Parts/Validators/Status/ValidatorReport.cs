@@ -168,8 +168,8 @@ public sealed record ValidatorReport
     internal ValidatorReport WithVoteAge(long? slots) =>
         this with
         {
-            SlotsWithoutVote = slots > CatchUp.MostSlotsBehind ? slots : null,
-            SeesVotes = slots <= CatchUp.MostSlotsBehind,
+            SlotsWithoutVote = slots > CatchUp.MaxSlotsBehind ? slots : null,
+            SeesVotes = slots <= CatchUp.MaxSlotsBehind,
         };
 
     internal ValidatorReport WithRecords(PairObservation pair, DateTimeOffset now)

@@ -6,7 +6,7 @@ namespace Slipway.Core.Validators;
 /// <summary>Finds numbers and words that Agave refuses as an option's value (Agave 4.3: validator/src/commands/run).</summary>
 internal static class OptionValueFindings
 {
-    public const ulong LeastBlockstoreSize = 100_000_000;
+    public const ulong MinBlockstoreSize = 100_000_000;
 
     public static PodFinding? Check(FinalPod pod, AgaveOption option)
     {
@@ -14,7 +14,7 @@ internal static class OptionValueFindings
         {
             // A missing value and a variable that nothing sets have their own findings.
             _ when !option.IsKnown || option.Values.Count == 0 || option.Value.Contains('$', StringComparison.Ordinal) => null,
-            AgaveOption.BlockstoreSize => CheckNumber(LeastBlockstoreSize),
+            AgaveOption.BlockstoreSize => CheckNumber(MinBlockstoreSize),
             AgaveOption.LedgerSize => CheckNumber(50_000_000),
             "--maximum-full-snapshots-to-retain" or "--maximum-incremental-snapshots-to-retain" => CheckNumber(1),
             "--maximum-local-snapshot-age" or "--maximum-snapshot-download-abort" or "--health-check-slot-distance" => CheckNumber(0),

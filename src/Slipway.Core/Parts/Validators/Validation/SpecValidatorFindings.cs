@@ -106,9 +106,9 @@ internal static class SpecValidatorFindings
         }
 
         // A validator without CPUs of its own has another warning.
-        if (cluster?.Name is "mainnet" or "testnet" && pod.OwnCpus is > 0 and < ValidatorHardware.LeastThreads)
+        if (cluster?.Name is "mainnet" or "testnet" && pod.OwnCpus is > 0 and < ValidatorHardware.MinThreads)
         {
-            var expected = $"{ValidatorHardware.LeastThreads} CPUs or more";
+            var expected = $"{ValidatorHardware.MinThreads} CPUs or more";
             yield return pod.OwnCpus == ValidatorPod.OwnCpus(pod.Node)
                 ? Warning(
                     $"nodes.{pod.Node.Name}",

@@ -21,7 +21,7 @@ public static class ValidatorFindings
 
     /// <param name="file">The name of cluster.yaml in findings.</param>
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, NodeSpec node, string file) =>
-        CheckNode(spec, node, PolicySpec.LeastGossipPorts).Select(finding => finding.ToDiagnostic(file));
+        CheckNode(spec, node, PolicySpec.MinGossipPorts).Select(finding => finding.ToDiagnostic(file));
 
     /// <summary>Runs the checks that hold for every pod, in the spec or outside it.</summary>
     internal static IReadOnlyList<PodFinding> Check(FinalPod pod)

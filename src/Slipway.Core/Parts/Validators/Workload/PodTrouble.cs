@@ -8,7 +8,7 @@ namespace Slipway.Core.Validators;
 internal static class PodTrouble
 {
     /// <summary>A client may fail once or twice while its machine's network comes up.</summary>
-    private const int LeastRestarts = 2;
+    private const int MinRestarts = 2;
 
     private const int LongestMessage = 300;
 
@@ -48,7 +48,7 @@ internal static class PodTrouble
     }
 
     /// <summary>Tells whether the validator's container has restarted several times, last after a failure. It may run just now.</summary>
-    public static bool HasFailedRepeatedly(PodView? pod) => pod?.Client is { Restarts: >= LeastRestarts, LastExitCode: not (null or 0) };
+    public static bool HasFailedRepeatedly(PodView? pod) => pod?.Client is { Restarts: >= MinRestarts, LastExitCode: not (null or 0) };
 
     /// <summary>The scheduler's other reasons, cordons and taints, are ordinary for some time after a reboot.</summary>
     private static bool LacksRoom(string message) =>
@@ -64,7 +64,7 @@ internal static class PodTrouble
         var exit = container.ExitCode ?? container.LastExitCode;
         return reason switch
         {
-            "CrashLoopBackOff" when container.Restarts >= LeastRestarts => new(
+            "CrashLoopBackOff" when container.Restarts >= MinRestarts => new(
                 $"{subject} fails again and again" + (exit is null ? "" : $", last with exit code {exit}"),
                 $"read the cause with 'kubectl logs {pod} -c {name} --previous', and mend it"
             ),

@@ -135,7 +135,7 @@ public sealed record ValidatorRequest
 
     /// <summary>MINIMUM_VALIDATOR_PORT_RANGE_WIDTH of Agave's net-utils, and the range's last port, which is not used.</summary>
     internal int LeastPorts =>
-        IsAtLeast(4, 1) ? PolicySpec.LeastGossipPorts
+        IsAtLeast(4, 1) ? PolicySpec.MinGossipPorts
         : IsAtLeast(3, 0) ? 26
         : 18;
 

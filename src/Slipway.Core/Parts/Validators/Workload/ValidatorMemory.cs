@@ -12,7 +12,7 @@ internal static class ValidatorMemory
     private const long MibPerGib = 1024;
 
     /// <summary>Talos, kubelet and Cilium need this much on the smallest machine.</summary>
-    private const long LeastSystemMib = 2 * MibPerGib;
+    private const long MinSystemMib = 2 * MibPerGib;
 
     private static readonly (string Unit, long Bytes)[] s_units =
     [
@@ -59,7 +59,7 @@ internal static class ValidatorMemory
     {
         var pages = node.Layout?.HugePages;
         var hugeMib = (2L * (pages?.Huge ?? 0)) + (MibPerGib * (pages?.Gigantic ?? 0));
-        var gib = (machineMib - hugeMib - Math.Max(machineMib / 10, LeastSystemMib)) / MibPerGib;
+        var gib = (machineMib - hugeMib - Math.Max(machineMib / 10, MinSystemMib)) / MibPerGib;
         return gib > 0 ? string.Create(CultureInfo.InvariantCulture, $"{gib}Gi") : null;
     }
 }

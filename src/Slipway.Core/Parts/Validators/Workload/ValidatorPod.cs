@@ -132,7 +132,7 @@ internal static class ValidatorPod
                     ValidatorScripts.Ready,
                     "ready",
                     $"{port}",
-                    $"{ValidatorScripts.MostSlotsBehind}",
+                    $"{ValidatorScripts.MaxSlotsBehind}",
                     $"{ValidatorScripts.SecondsToAdvance}"
                 ),
             },

@@ -11,7 +11,7 @@ internal static class ValidatorScripts
         XdpCpu = "@XDP_CPU@";
 
     /// <summary>Shreds of the next few slots are there before they are replayed.</summary>
-    public const int MostSlotsBehind = 16;
+    public const int MaxSlotsBehind = 16;
 
     /// <summary>Between the probe's two readings of the slot: longer than the four slots of a leader that is absent.</summary>
     public const int SecondsToAdvance = 2;

@@ -9,7 +9,7 @@ namespace Slipway.Core.Failover.Effects;
 internal static class UnattendedRuns
 {
     /// <summary>A switch that cannot go on ends after this long, and the daemon judges anew.</summary>
-    private static readonly TimeSpan s_mostWait = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_maxWait = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// The key in the spec is the approval. Neither another run nor a full disk under the journal may hold a failover up.
@@ -20,7 +20,7 @@ internal static class UnattendedRuns
         CancellationToken cancellationToken
     )
     {
-        var options = runner.Options with { Drain = new() { RestartWindow = new() { Timeout = s_mostWait } } };
+        var options = runner.Options with { Drain = new() { RestartWindow = new() { Timeout = s_maxWait } } };
         var unattended = runner with { Approver = new YesApprover(), Options = options };
         return unattended.RunUnlockedAsync(new(new Plan([], []), new RunPhases()), MarkAsync, cancellationToken);
 

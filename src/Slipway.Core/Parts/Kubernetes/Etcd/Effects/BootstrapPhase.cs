@@ -22,7 +22,7 @@ internal sealed class BootstrapPhase(
 ) : Phase
 {
     /// <summary>Members may be on their way back from a reboot, or another operator's run is about to bootstrap.</summary>
-    private static readonly TimeSpan MemberTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_memberTimeout = TimeSpan.FromMinutes(2);
 
     public static BootstrapPhase For(RunContext run) =>
         new(
@@ -82,7 +82,7 @@ internal sealed class BootstrapPhase(
     private Task AwaitMemberAsync(CancellationToken cancellationToken) =>
         clock.WaitUntilAsync(
             "etcd has a member",
-            MemberTimeout,
+            s_memberTimeout,
             async token =>
             {
                 await nodeFacts.ObserveAsync(desired.ActiveControlPlanes, ObservationDepth.Full, token);

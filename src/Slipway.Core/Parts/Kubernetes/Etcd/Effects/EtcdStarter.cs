@@ -25,7 +25,7 @@ internal sealed class EtcdStarter(
     RunClock clock
 )
 {
-    private static readonly TimeSpan ConfirmWithin = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_confirmWithin = TimeSpan.FromMinutes(2);
 
     public static EtcdStarter For(RunContext run) =>
         new(run.Ports.Fleet, new(run.Folder), run.Services, run.Wanted, run.Facts, run.Log, run.Clock);
@@ -139,7 +139,7 @@ internal sealed class EtcdStarter(
 
     private async Task<bool> HasMemberAsync(NodeSpec node, TimeSpan left, CancellationToken cancellationToken)
     {
-        await foreach (var _ in clock.AttemptsAsync(left < ConfirmWithin ? left : ConfirmWithin, cancellationToken))
+        await foreach (var _ in clock.AttemptsAsync(left < s_confirmWithin ? left : s_confirmWithin, cancellationToken))
         {
             try
             {

@@ -17,7 +17,7 @@ namespace Slipway.Core.ControlPlane.Effects;
 internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
     /// <summary>Settings that are older than this have long reached kubelet, whatever the clocks say.</summary>
-    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(5);
 
     public static ControlPlanePods For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
 
@@ -176,7 +176,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
     private (string Reason, bool Fails)? Problem(IReadOnlyList<ControlPlanePod> pods) =>
         pods.Count == 0
             ? ("etcd is not running, so Talos does not start the API server", false)
-            : FindProblem(pods, pod => clock.Time.GetUtcNow() - pod.Defined < Recent);
+            : FindProblem(pods, pod => clock.Time.GetUtcNow() - pod.Defined < s_recent);
 
     /// <summary>The first pod that does not serve; one that fails before one that is only late.</summary>
     private static (string Reason, bool Fails)? FindProblem(IReadOnlyList<ControlPlanePod> pods, Func<ControlPlanePod, bool> isRedefined) =>
@@ -197,9 +197,9 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
 internal sealed class CrashLoopDetector
 {
     /// <summary>Talos asks kubelet every 15 seconds (KubeletStaticPodController), so this is three different answers.</summary>
-    private static readonly TimeSpan Needed = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan s_needed = TimeSpan.FromSeconds(45);
 
-    private readonly Streak _running = new(Needed);
+    private readonly Streak _running = new(s_needed);
 
     /// <summary>
     /// Why the pods, which all run, are not believed yet; null when they have run long enough, by the node's clock or since we look.
@@ -207,7 +207,7 @@ internal sealed class CrashLoopDetector
     /// <param name="now">Lower bound of the node's clock; null when it does not tell.</param>
     public string? Problem(IReadOnlyList<ControlPlanePod> pods, Asked asked, DateTimeOffset? now)
     {
-        var young = pods.Where(pod => now is null || now - pod.Started < Needed).ToList();
+        var young = pods.Where(pod => now is null || now - pod.Started < s_needed).ToList();
         var seen = string.Join(", ", young.Select(pod => $"{pod.Name} {pod.Started:O}"));
         return _running.HasStayed(asked, seen) || young.Count == 0
             ? null

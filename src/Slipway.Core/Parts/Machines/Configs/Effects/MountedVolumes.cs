@@ -15,7 +15,7 @@ namespace Slipway.Core.Configs.Effects;
 internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IFacts latest, RunClock clock)
 {
     /// <summary>Talos tries a failed volume again every 30 seconds (Talos: controllers/block/volume_manager.go).</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
 
     public static MountedVolumes For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Clock);
 
@@ -34,7 +34,7 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
 
     private Condition Create(NodeSpec node, IReadOnlyList<string> names)
     {
-        var failing = new Streak(Patience);
+        var failing = new Streak(s_patience);
         return new Condition($"the volumes of {node.Name} are mounted: {string.Join(", ", names)}", node.Name, CheckAsync);
 
         async Task<Verdict> CheckAsync(CancellationToken cancellationToken)

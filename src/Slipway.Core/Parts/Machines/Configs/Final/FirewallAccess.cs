@@ -13,7 +13,7 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
 {
     public const string Ended = "Talos' firewall lets everybody in again; only Cilium's policies may still drop connections to the node";
 
-    private const int MostNamed = 4;
+    private const int MaxNamed = 4;
 
     private static readonly string[] s_everybody = ["0.0.0.0/0", "::/0"];
 
@@ -102,10 +102,10 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
             }
         }
 
-        names.AddRange(rest.Order(StringComparer.Ordinal).Take(MostNamed));
-        return string.Join(", ", names) + (rest.Count > MostNamed ? $" and {rest.Count - MostNamed} more" : "") + Except(opening);
+        names.AddRange(rest.Order(StringComparer.Ordinal).Take(MaxNamed));
+        return string.Join(", ", names) + (rest.Count > MaxNamed ? $" and {rest.Count - MaxNamed} more" : "") + Except(opening);
     }
 
     private static string Except(FirewallOpening opening) =>
-        opening.Except.Count == 0 ? "" : $" (not {string.Join(", ", opening.Except.Order(StringComparer.Ordinal).Take(MostNamed))})";
+        opening.Except.Count == 0 ? "" : $" (not {string.Join(", ", opening.Except.Order(StringComparer.Ordinal).Take(MaxNamed))})";
 }

@@ -14,9 +14,9 @@ namespace Slipway.Core.Configs.Final;
 /// <summary>The sizes of the spec's pod and service ranges. What fits depends on flags that patches may give the control plane.</summary>
 internal static class RangeSizeRules
 {
-    private const int MostServiceBits = 20;
+    private const int MaxServiceBits = 20;
 
-    private const int MostIpv6NodeBits = 16;
+    private const int MaxIpv6NodeBits = 16;
 
     /// <summary>Together they end the bitmap of service addresses. Each is on by default from its minor version on.</summary>
     private static readonly (string Name, int Since)[] s_gates = [("MultiCIDRServiceAllocator", 33), ("DisableAllocatorDualWrite", 34)];
@@ -58,10 +58,10 @@ internal static class RangeSizeRules
                 var message = $"pod range {range} is large enough for {room} nodes, but there are {nodes}";
                 Refuse(message, $"a prefix of /{mask - (int)Math.Ceiling(Math.Log2(nodes))} or shorter");
             }
-            else if (range.IsIpv6 && mask - range.Prefix > MostIpv6NodeBits)
+            else if (range.IsIpv6 && mask - range.Prefix > MaxIpv6NodeBits)
             {
                 var message = $"pod range {range} is too large: kube-controller-manager would not start";
-                Refuse(message, $"a prefix of /{mask - MostIpv6NodeBits} or longer");
+                Refuse(message, $"a prefix of /{mask - MaxIpv6NodeBits} or longer");
             }
 
             void Refuse(string message, string expected) =>
@@ -84,9 +84,9 @@ internal static class RangeSizeRules
             : null;
         foreach (var range in Parse(request.Spec.Network.ServiceCidrs))
         {
-            if (refuser is not null && range.Bits - range.Prefix > MostServiceBits)
+            if (refuser is not null && range.Bits - range.Prefix > MaxServiceBits)
             {
-                var smaller = range with { Prefix = range.Bits - MostServiceBits };
+                var smaller = range with { Prefix = range.Bits - MaxServiceBits };
                 config.Add(
                     request.AtSpecKey(
                         Severity.Error,

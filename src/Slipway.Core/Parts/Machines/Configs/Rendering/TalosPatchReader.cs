@@ -11,7 +11,7 @@ internal static class TalosPatchReader
 {
     private const string Folder = "talos-patches/";
 
-    private static readonly string[] Conditions =
+    private static readonly string[] s_conditions =
     [
         "style",
         "talos",
@@ -93,7 +93,7 @@ internal static class TalosPatchReader
     {
         var when = Required<YamlMappingNode>(file, root, "when")
             .Children.ToDictionary(pair => pair.Key.KeyText(), pair => Texts(pair.Value));
-        if (when.Keys.FirstOrDefault(key => !Conditions.Contains(key)) is { } unknown)
+        if (when.Keys.FirstOrDefault(key => !s_conditions.Contains(key)) is { } unknown)
         {
             throw new InvalidOperationException($"{file}: there is no condition '{unknown}'");
         }

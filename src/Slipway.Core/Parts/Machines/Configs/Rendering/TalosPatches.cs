@@ -10,10 +10,10 @@ namespace Slipway.Core.Configs.Rendering;
 /// <summary>Slipway's settings for every node: the files of talos-patches, embedded in this assembly.</summary>
 internal static class TalosPatches
 {
-    private static readonly Lazy<IReadOnlyList<TalosPatchFile>> Loaded = new(TalosPatchReader.ReadAll);
+    private static readonly Lazy<IReadOnlyList<TalosPatchFile>> s_loaded = new(TalosPatchReader.ReadAll);
 
     /// <summary>In the order of their numbers.</summary>
-    public static IReadOnlyList<TalosPatchFile> All => Loaded.Value;
+    public static IReadOnlyList<TalosPatchFile> All => s_loaded.Value;
 
     /// <summary>Those that apply to a node, with its values in them.</summary>
     public static IEnumerable<PatchSource> For(BaseConfig config, RenderRequest request)

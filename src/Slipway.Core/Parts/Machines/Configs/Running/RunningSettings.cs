@@ -15,7 +15,7 @@ internal sealed record RunningSettings
 {
     private const string Old = ConfigDocument.LegacyKind;
 
-    private static readonly KubernetesPart[] Parts =
+    private static readonly KubernetesPart[] s_parts =
     [
         KubernetesPart.ApiServer,
         KubernetesPart.ControllerManager,
@@ -51,7 +51,7 @@ internal sealed record RunningSettings
         var config = new BaseConfig(talos, documents);
         return new RunningSettings
         {
-            Kubernetes = Parts
+            Kubernetes = s_parts
                 .Select(part => (part.Name, Version: Images.VersionOf(part.ImageIn(config))))
                 .Where(part => part.Version is not null)
                 .ToDictionary(part => part.Name, part => part.Version!),

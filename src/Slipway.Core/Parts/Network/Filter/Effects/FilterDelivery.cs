@@ -16,7 +16,7 @@ namespace Slipway.Core.Filter.Effects;
 internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, RunClock clock)
 {
     /// <summary>A restart may come before Talos has prepared the files.</summary>
-    private const int MostRestarts = 3;
+    private const int MaxRestarts = 3;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
@@ -58,7 +58,7 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
                 if (
                     status?.Config is { HasFile: false, LoadedAt: var start }
                     && !(before.IsFilterStopped && start == outdated)
-                    && restarted.Count < MostRestarts
+                    && restarted.Count < MaxRestarts
                     && !restarted.Contains(start)
                 )
                 {

@@ -9,7 +9,7 @@ namespace Slipway.Core.Policies.Simulation;
 /// <param name="chains">By node name; null for a node whose config cannot be read.</param>
 internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<string, FirewallChain?> chains)
 {
-    private const int MostNamed = 4;
+    private const int MaxNamed = 4;
 
     private const string AnyAddress = "0.0.0.0/0";
 
@@ -85,7 +85,7 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
         return ranges.Exists(range => chain.Admits(protocol, port, rule => rule.AdmitsPart(range)))
             ? new PolicyVerdict(
                 PolicyOutcome.Unknown,
-                $"the sender's address decides: Talos' firewall does not admit all of {ShortList.Names(closed, MostNamed)}"
+                $"the sender's address decides: Talos' firewall does not admit all of {ShortList.Names(closed, MaxNamed)}"
             )
             : new PolicyVerdict(PolicyOutcome.Dropped, "ingress not allowed by Talos' firewall");
     }

@@ -8,7 +8,7 @@ namespace Slipway.Core.Policies.Simulation;
 internal static class TrafficChanges
 {
     /// <summary>More would hide the first ones; 'slipway policy simulate' shows all.</summary>
-    private const int Most = 6;
+    private const int Max = 6;
 
     /// <summary>Names that no policy has.</summary>
     private const string Others = "all others";
@@ -30,7 +30,7 @@ internal static class TrafficChanges
         }
 
         var ends = TrafficTable.Protected(spec, will);
-        var forgotten = Named(before).ExceptBy(Named(after).Select(peer => peer.Name), peer => peer.Name).Take(Most).ToList();
+        var forgotten = Named(before).ExceptBy(Named(after).Select(peer => peer.Name), peer => peer.Name).Take(Max).ToList();
         var changes = Rows(was)
             .Zip(Rows(will))
             .Where(pair => pair.First.Verdict.GetsThrough != pair.Second.Verdict.GetsThrough)
@@ -45,8 +45,8 @@ internal static class TrafficChanges
         return
         [
             .. Names(spec, [.. before, .. after], was, will),
-            .. changes.Take(Most),
-            .. changes.Count > Most ? [$"and {changes.Count - Most} more such changes"] : (string[])[],
+            .. changes.Take(Max),
+            .. changes.Count > Max ? [$"and {changes.Count - Max} more such changes"] : (string[])[],
         ];
 
         IEnumerable<TrafficRow> Rows(PolicySimulation policies) =>
@@ -72,17 +72,17 @@ internal static class TrafficChanges
         if (closed.Contains(Others))
         {
             var open = patterns.Where(pattern => Reaches(will, pattern)).ToHashSet(StringComparer.Ordinal);
-            yield return $"closes names to {pod.Name}: all but {ShortList.Names(["those of the cluster", .. Shown(open)], Most)}";
+            yield return $"closes names to {pod.Name}: all but {ShortList.Names(["those of the cluster", .. Shown(open)], Max)}";
         }
         else if (closed.Count > 0)
         {
-            yield return $"closes names to {pod.Name}: {ShortList.Names(Shown(closed), Most)}";
+            yield return $"closes names to {pod.Name}: {ShortList.Names(Shown(closed), Max)}";
         }
 
         var opened = patterns.Where(pattern => !Reaches(was, pattern) && Reaches(will, pattern)).ToHashSet(StringComparer.Ordinal);
         if (opened.Count > 0)
         {
-            yield return $"opens names to {pod.Name}: {ShortList.Names(Shown(opened), Most)}";
+            yield return $"opens names to {pod.Name}: {ShortList.Names(Shown(opened), Max)}";
         }
 
         // Slipway writes *.*.solana.com beside *.solana.com, and people mean one thing by both.

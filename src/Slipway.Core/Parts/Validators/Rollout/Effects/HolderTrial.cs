@@ -115,9 +115,9 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
 
             // Only the spare can tell a holder that fails from a chain that stands, or from a Kubernetes API that is away.
             var seen = await witness.FindVotesAsync(pair.VoteAccount!, cancellationToken);
-            if (missed.HasHeld(asked, seen is not null && seen.Slot - HolderProof.FindWorkedSlot(own ?? seen) > CatchUp.MostSlotsMissed))
+            if (missed.HasHeld(asked, seen is not null && seen.Slot - HolderProof.FindWorkedSlot(own ?? seen) > CatchUp.MaxSlotsMissed))
             {
-                return $"it has not voted or replayed for more than {CatchUp.MostSlotsMissed} slots";
+                return $"it has not voted or replayed for more than {CatchUp.MaxSlotsMissed} slots";
             }
 
             if (own is null && seen is not null && hadAnswered)

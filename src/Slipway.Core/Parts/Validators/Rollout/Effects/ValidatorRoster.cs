@@ -26,7 +26,7 @@ internal sealed class ValidatorRoster(
 )
 {
     /// <summary>For so long a validator that Slipway stopped, and knows by nothing else, is expected back.</summary>
-    private static readonly TimeSpan Remembered = TimeSpan.FromDays(1);
+    private static readonly TimeSpan s_remembered = TimeSpan.FromDays(1);
 
     /// <summary>The identities that voted when their nodes were let through. One that was set by hand is lost in a restart.</summary>
     private readonly ConcurrentDictionary<string, string> _voters = [];
@@ -267,7 +267,7 @@ internal sealed class ValidatorRoster(
         NodeRecords.Change(record, StateJson.Default.Times, stopped => stopped[node.Name] = clock.Time.GetUtcNow());
 
     private bool IsRemembered(string record, NodeSpec node) =>
-        NodeRecords.Read(record, StateJson.Default.Times).TryGetValue(node.Name, out var at) && clock.Time.GetUtcNow() - at < Remembered;
+        NodeRecords.Read(record, StateJson.Default.Times).TryGetValue(node.Name, out var at) && clock.Time.GetUtcNow() - at < s_remembered;
 
     private void Forget(string record, NodeSpec node)
     {

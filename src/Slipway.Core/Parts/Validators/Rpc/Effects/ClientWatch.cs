@@ -38,7 +38,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
     private async Task<ValidatorStatus> JudgeUnhealthyAsync(SlotReading first, NodeHealth health, CancellationToken cancellationToken)
     {
         var behind = health.SlotsBehind ?? first.Received - first.Replayed;
-        return behind is > CatchUp.MostSlotsBehind and var slots && await StandsAsync(first, cancellationToken)
+        return behind is > CatchUp.MaxSlotsBehind and var slots && await StandsAsync(first, cancellationToken)
             ? await ExplainStuckAsync(first, slots, cancellationToken)
             : new(ValidatorState.Behind, $"is not healthy: {health.Text}") { SlotsBehind = health.SlotsBehind };
     }
@@ -69,7 +69,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
         var status = CatchUp.Judge(signs) switch
         {
             ReplayState.Starting => ValidatorStatus.Replaying,
-            ReplayState.Stands when behind > CatchUp.MostSlotsBehind => await ExplainStuckAsync(signs.Now, behind, cancellationToken),
+            ReplayState.Stands when behind > CatchUp.MaxSlotsBehind => await ExplainStuckAsync(signs.Now, behind, cancellationToken),
             ReplayState.Stands => new(ValidatorState.Behind, $"stands still at slot {signs.Now.Replayed}")
             {
                 WaitsForCluster = signs.Now.Received >= signs.Now.Replayed,
@@ -177,7 +177,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
         status = (status.State, votes) switch
         {
             (ValidatorState.CaughtUp, null) => new(ValidatorState.Silent, $"keeps up, but does not tell whether it votes: {problem}"),
-            (ValidatorState.CaughtUp, { Lag: > CatchUp.MostSlotsBehind and var lag }) => ValidatorStatus.NotVoting(lag),
+            (ValidatorState.CaughtUp, { Lag: > CatchUp.MaxSlotsBehind and var lag }) => ValidatorStatus.NotVoting(lag),
             (_, { Lag: var lag }) when lag > status.SlotsBehind => status with { SlotsBehind = lag },
             _ => status,
         };

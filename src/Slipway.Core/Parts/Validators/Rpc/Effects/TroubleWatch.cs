@@ -25,7 +25,7 @@ internal sealed class TroubleWatch(ICluster kubernetes)
     /// <summary>Tells when a wait for slots must end. A client that has just started may look halted until its first shreds come.</summary>
     public bool HaltLasts(string node, ValidatorStatus status, Asked asked) =>
         status.Halt == HaltSign.Supermajority
-        || _halts.GetOrAdd(node, _ => new(ChainHalt.LeastDuration)).HasHeld(asked, status.Halt is not null);
+        || _halts.GetOrAdd(node, _ => new(ChainHalt.MinDuration)).HasHeld(asked, status.Halt is not null);
 
     /// <returns>Null when none is seen, also while Kubernetes does not answer.</returns>
     public async Task<Advice?> FindAsync(string node, CancellationToken cancellationToken)

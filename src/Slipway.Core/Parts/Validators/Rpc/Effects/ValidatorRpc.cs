@@ -153,7 +153,7 @@ internal sealed class ValidatorRpc(
 
     /// <summary>Whether the votes of an identity land, on whichever machine it runs.</summary>
     public async Task<bool> VotesAsync(string identity, CancellationToken cancellationToken) =>
-        (await AskVoteRecordAsync(identity, cancellationToken)).Value?.Lag <= CatchUp.MostSlotsBehind;
+        (await AskVoteRecordAsync(identity, cancellationToken)).Value?.Lag <= CatchUp.MaxSlotsBehind;
 
     /// <returns>Why a validator that runs should not restart now; null when it may.</returns>
     public async Task<RestartObstacle?> FindObstacleAsync(RestartWindowOptions options, CancellationToken cancellationToken)

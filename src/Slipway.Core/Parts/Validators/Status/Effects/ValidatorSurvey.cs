@@ -147,7 +147,7 @@ public static class ValidatorSurvey
     private static ValidatorStatus JudgeReplay(PairObservation pair, PairMember member, VoteProgress votes, bool stands)
     {
         var behind = pair.Members.Where(other => other.Pod?.Genesis == member.Pod?.Genesis).Max(other => other.Votes?.Newest) - votes.Slot;
-        var isBehind = !member.IsLevel && (behind > CatchUp.MostSlotsBehind || !member.IsHealthy);
+        var isBehind = !member.IsLevel && (behind > CatchUp.MaxSlotsBehind || !member.IsHealthy);
         var voteAge = votes.Slot - votes.LastVote;
         return (Stands: stands && !member.IsLevel, isBehind) switch
         {
@@ -172,7 +172,7 @@ public static class ValidatorSurvey
             {
                 SlotsBehind = behind,
             },
-            _ when pair.IsStaked(member) && voteAge > CatchUp.MostSlotsBehind => ValidatorStatus.NotVoting(voteAge),
+            _ when pair.IsStaked(member) && voteAge > CatchUp.MaxSlotsBehind => ValidatorStatus.NotVoting(voteAge),
             _ => ValidatorStatus.CaughtUp,
         };
     }

@@ -10,9 +10,9 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Runs the steps of <see cref="HolderScripts"/> in a member's container.</summary>
 internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
 {
-    private const int MostSeconds = 30;
+    private const int MaxSeconds = 30;
 
-    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(MostSeconds + 5);
+    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(MaxSeconds + 5);
 
     /// <returns>The vote history that the step has printed, a line for each file.</returns>
     /// <exception cref="SlipwayException">The step may have been done in part.</exception>
@@ -32,7 +32,7 @@ internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
     public static string[] Command(string script, string step, PairMember member, string voteAccount, IEnumerable<string> more) =>
         [
             "timeout",
-            $"{MostSeconds}",
+            $"{MaxSeconds}",
             "bash",
             "-c",
             script,
@@ -49,7 +49,7 @@ internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
         return (result.ExitCode, result.Error.Trim().Split('\n')[^1]) switch
         {
             (0, _) => result.Output,
-            (ClientShell.TimedOut, _) => throw Failure($"it did not end within {MostSeconds} s"),
+            (ClientShell.TimedOut, _) => throw Failure($"it did not end within {MaxSeconds} s"),
             (var code, "") => throw Failure($"exit code {code}"),
             (_, var last) => throw Failure(Excerpt.Clean(last, 500)),
         };

@@ -9,7 +9,7 @@ namespace Slipway.Core.Validators.Effects;
 internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 {
     /// <summary>Each of two nodes gets two attempts.</summary>
-    private const int MostAttempts = 4;
+    private const int MaxAttempts = 4;
 
     private int _failures;
 
@@ -74,7 +74,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     /// </summary>
     public bool AllowsAnotherAttempt() =>
         HasBegun
-        && (Holder is not null ? FirstFailure is null && Fallback != Target && request.Failover is null : ++_failures < MostAttempts);
+        && (Holder is not null ? FirstFailure is null && Fallback != Target && request.Failover is null : ++_failures < MaxAttempts);
 
     public bool CanTurnBack(PairObservation pair) =>
         Fallback is { } node && node != Target && StateOf(pair, pair.On(node)) is MemberState.Spare or MemberState.Released;

@@ -16,7 +16,7 @@ internal sealed class SwitchHistory(ICluster kubernetes)
 {
     private const string Key = "switches.json";
 
-    private const int MostEntries = 10;
+    private const int MaxEntries = 10;
 
     /// <returns>The newest entry comes first. A damaged list counts as empty.</returns>
     public async Task<IReadOnlyList<SwitchEntry>> ReadAsync(ValidatorSpec validator, CancellationToken cancellationToken)
@@ -53,7 +53,7 @@ internal sealed class SwitchHistory(ICluster kubernetes)
 
     private async Task WriteAsync(ValidatorSpec validator, IEnumerable<SwitchEntry> entries, CancellationToken cancellationToken)
     {
-        var text = JsonSerializer.Serialize([.. entries.Take(MostEntries)], SwitchJson.Default.SwitchEntryArray);
+        var text = JsonSerializer.Serialize([.. entries.Take(MaxEntries)], SwitchJson.Default.SwitchEntryArray);
         await kubernetes.ApplyAsync(Map(validator, text), cancellationToken);
     }
 

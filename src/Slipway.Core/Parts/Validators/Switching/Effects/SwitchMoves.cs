@@ -20,7 +20,7 @@ internal sealed class SwitchMoves(
 )
 {
     /// <summary>Each of two nodes may be ended twice.</summary>
-    private const int MostEnds = 4;
+    private const int MaxEnds = 4;
 
     /// <summary>Nobody starts the identity elsewhere this soon after its holder was seen to have it.</summary>
     private static readonly TimeSpan s_shortGap = TimeSpan.FromSeconds(30);
@@ -202,7 +202,7 @@ internal sealed class SwitchMoves(
 
     private async Task<MoveResult> EndAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
-        if (course.Memory.Ends == MostEnds)
+        if (course.Memory.Ends == MaxEnds)
         {
             throw SwitchFailures.KeepsFailing(pair.Name, member.Node);
         }

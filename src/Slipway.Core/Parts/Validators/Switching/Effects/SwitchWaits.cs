@@ -212,7 +212,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         await foreach (var _ in clock.Time.AttemptsAsync(s_firstVote, s_poll, cancellationToken))
         {
             var votes = await pairs.FindRpc(pair, witness).FindVotesAsync(pair.VoteAccount!, cancellationToken);
-            if (votes?.Slot - votes?.LastVote > CatchUp.MostSlotsMissed)
+            if (votes?.Slot - votes?.LastVote > CatchUp.MaxSlotsMissed)
             {
                 return false;
             }

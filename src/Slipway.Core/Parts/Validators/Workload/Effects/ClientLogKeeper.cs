@@ -12,7 +12,7 @@ namespace Slipway.Core.Validators.Effects;
 internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
     /// <summary>A backtrace and the lines of other threads follow a panic.</summary>
-    private const int MostLines = 1000;
+    private const int MaxLines = 1000;
 
     private const int LongestLine = 1000;
 
@@ -81,11 +81,11 @@ internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effect
 
     private async Task<string> ReadAsync(SetView set, bool isPrevious, CancellationToken cancellationToken)
     {
-        var reader = new PodLog(kubernetes, new(MostLines, Follows: false, isPrevious));
+        var reader = new PodLog(kubernetes, new(MaxLines, Follows: false, isPrevious));
         List<string> lines = [];
         try
         {
-            await foreach (var line in reader.ReadAsync(set.PodId, ValidatorObjects.Container, cancellationToken).Take(MostLines))
+            await foreach (var line in reader.ReadAsync(set.PodId, ValidatorObjects.Container, cancellationToken).Take(MaxLines))
             {
                 lines.Add($"{Excerpt.Clean(line, LongestLine)}\n");
             }
