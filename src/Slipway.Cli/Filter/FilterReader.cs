@@ -71,7 +71,7 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
                 Problems = [$"the agent is {state}; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it"],
             };
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return report with { Problems = [error.Message] };
         }

@@ -92,7 +92,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
             var machine = await MaintenanceSurvey.ReadHardwareAsync(_clients[node.Seen.Name], node.Seen, cancellationToken);
             return node with { Detail = machine.Detail, NumaNodes = machine.NumaNodes, Queues = machine.Queues };
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             _unread.Enqueue($"{node.Address}: its hardware and routes could not be read: {error.Message}");
             return node;

@@ -45,7 +45,7 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
             {
                 await reading;
             }
-            catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+            catch (SlipwayException error)
             {
                 context.Output.Warn($"{node.Name}: {error.Message}");
                 exitCode = ExitCodes.Unreachable;

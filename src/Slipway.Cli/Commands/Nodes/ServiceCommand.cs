@@ -135,7 +135,7 @@ internal sealed class ServiceCommand : SlipwayCommand
                 var services = prompt?.GetValueOrDefault(node.Name) ?? await fleet.Node(node).ServicesAsync(token);
                 return new NodeServices(node.Name, [.. services.Where(service => only is null || service.Id == only)], null);
             }
-            catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+            catch (SlipwayException error)
             {
                 return new NodeServices(node.Name, [], error.Message);
             }

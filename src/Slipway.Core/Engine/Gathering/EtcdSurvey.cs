@@ -47,7 +47,7 @@ public static class EtcdSurvey
             var folders = await node.ListFoldersAsync([DatabaseFolder], cancellationToken);
             return folders.GetValueOrDefault(DatabaseFolder)?.Contains(DatabaseFile) == true;
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return null;
         }
@@ -64,7 +64,7 @@ public static class EtcdSurvey
             var members = canList ? await fleet.Node(node).EtcdMembersAsync(local: true, cancellationToken) : null;
             return new EtcdNode(node.Name, status, null) { Members = members, HasData = true };
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             // The caller adds the node's name when it prints the problem.
             var names = error.Message.StartsWith($"{node.Name} (", StringComparison.Ordinal);
@@ -99,7 +99,7 @@ public static class EtcdSurvey
         {
             return (await node.ServicesAsync(cancellationToken)).FirstOrDefault(service => service.Id == "etcd");
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return null;
         }

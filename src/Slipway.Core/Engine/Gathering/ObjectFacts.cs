@@ -26,7 +26,7 @@ internal abstract class ObjectFacts(string name, KubernetesFacts api, FactStore 
         {
             await ObserveAsync(cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             SetGap(error.Message);
         }

@@ -8,6 +8,7 @@ using Slipway.Core.Policies;
 namespace Slipway.Core.Ports;
 
 /// <summary>The Kubernetes API of one cluster. Calls fail with a <see cref="SlipwayException"/>.</summary>
+/// <remarks>A cancelled call throws <see cref="OperationCanceledException"/>. Any other exception counts as a failure.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICluster : INodeWork, ILeases, IPods, IDisposable
 {

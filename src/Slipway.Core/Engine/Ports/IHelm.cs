@@ -7,6 +7,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Ports;
 
 /// <summary>The helm program. Calls fail with a <see cref="Core.Failures.SlipwayException"/> that shows helm's whole stderr.</summary>
+/// <remarks>A cancelled call throws <see cref="OperationCanceledException"/>. Any other exception counts as a failure.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IHelm
 {

@@ -40,7 +40,7 @@ internal static class MeasuredNetwork
 
             return parts.Contains(null) ? null : SpecChecksum.Hash(parts.OfType<string>().Order(StringComparer.Ordinal));
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return null;
         }

@@ -102,7 +102,7 @@ public sealed class NodeExaminer(ITalosFleet fleet)
                 ? await ApiServerPod.FindProblemAsync(port, cancellationToken)
                 : null;
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             // A reader's role may not see the pods. The node's own reasons stand.
             return null;

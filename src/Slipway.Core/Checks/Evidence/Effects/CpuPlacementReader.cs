@@ -48,7 +48,7 @@ internal sealed class CpuPlacementReader(ICluster kubernetes, ITalosFleet fleet)
 
             return null;
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new(Command, null, error.Message);
         }

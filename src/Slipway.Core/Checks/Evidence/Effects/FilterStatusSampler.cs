@@ -71,7 +71,7 @@ internal sealed class FilterStatusSampler(ITalosFleet fleet, TimeProvider time)
                 )
                 : new(Command, null, file.Problem ?? "the filter's agent has written nothing: it does not run");
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new(Command, null, error.Message);
         }

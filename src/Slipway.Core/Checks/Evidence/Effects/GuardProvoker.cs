@@ -70,7 +70,7 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
                 ? NotMeasured(problem)
                 : new(Command(), new GuardTrial(before, after, sent) { Datagrams = datagrams, Overflowed = overflowed });
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return NotMeasured(error.Message);
         }

@@ -152,7 +152,7 @@ internal sealed class NodesConnected(
         {
             reading = await fleet.Node(node).ClockAsync(cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             // This machine's clock is the next best.
         }

@@ -87,7 +87,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
                 )
                 : answers;
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return ProbeAnswers.Failed(error.Message);
         }
@@ -195,7 +195,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
             var entry = new IPEndPoint(FindInternalAddress(placement.Client, probes), port);
             answer = await AskAsync(probes, "dsr", ProbeCommand.Syn(entry, s_settling), cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             // An admission policy may forbid NodePorts. The other probes are still valid then.
             answer = new("slipway-probe syn", null, error.Message);
@@ -305,7 +305,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
             var report = await probes.RunAsync(pod, command, cancellationToken);
             return new Answer<AnswerReport>(line, report.Answer, report.Problem);
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new Answer<AnswerReport>(line, null, error.Message);
         }

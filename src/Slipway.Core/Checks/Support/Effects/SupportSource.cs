@@ -92,7 +92,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
                 ),
             ];
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             items.Add(new SupportItem("pods", null, error.Message));
         }
@@ -197,7 +197,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
             Interlocked.Add(ref _gathered, item.Text?.Length ?? 0);
             return item;
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new SupportItem(wanted.Path, null, error.Message);
         }
@@ -210,7 +210,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         {
             return [.. (await AgentLogs.FindAsync(fleet.Node(node), cancellationToken)).SelectMany(pod => pod.Reverse())];
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             // Every file of this node will say so.
             return [];

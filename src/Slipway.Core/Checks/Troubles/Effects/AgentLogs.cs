@@ -94,7 +94,7 @@ public static partial class AgentLogs
         {
             return await examine();
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return [Unknown(error.Message) with { Fix = error.Hint }];
         }

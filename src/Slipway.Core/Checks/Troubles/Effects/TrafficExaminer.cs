@@ -38,7 +38,7 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
             var flows = running.Count == 0 ? null : await source.ReadAsync(cancellationToken);
             return [.. asked.SelectMany(lines => lines), .. flows is null ? [] : Refused(flows, nodes)];
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             var verdict = Verdict.Unknown(
                 $"could not ask Kubernetes: {error.Message}",

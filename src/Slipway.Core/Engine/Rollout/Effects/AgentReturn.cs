@@ -36,7 +36,7 @@ internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFa
                 ? null
                 : Select(node, await ListAsync(cancellationToken));
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             log.Report(node, "could not look at its Cilium agent", error.Message);
             return null;
@@ -92,7 +92,7 @@ internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFa
             var fresh = Select(node, agents.Where(pod => pod.Started is null || pod.Started != before.Started));
             return fresh is null && Select(node, agents) is { } stale ? $"pod {stale.Name} has not started again yet" : Describe(fresh);
         }
-        catch (SlipwayException error) when (error.Reason is not (FailureReason.Interrupted or FailureReason.PermissionDenied))
+        catch (SlipwayException error) when (error.Reason != FailureReason.PermissionDenied)
         {
             return error.Message;
         }

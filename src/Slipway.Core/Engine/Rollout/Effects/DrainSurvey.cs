@@ -59,7 +59,7 @@ internal sealed class DrainSurvey(ICluster kubernetes, ClusterSpec spec, IFacts 
                 ? []
                 : DrainRules.Leaving(await kubernetes.PodsAsync(latest.Cluster.NodeFor(node)?.Name ?? node.Name, cancellationToken));
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return [];
         }

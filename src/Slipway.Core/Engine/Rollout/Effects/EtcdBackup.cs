@@ -49,8 +49,7 @@ internal sealed class EtcdBackup(
                 log.Notice($"etcd was saved to {path}");
                 return;
             }
-            catch (SlipwayException error)
-                when (error.Reason is not (FailureReason.LocalState or FailureReason.Interrupted or FailureReason.Unsafe))
+            catch (SlipwayException error) when (error.Reason is not (FailureReason.LocalState or FailureReason.Unsafe))
             {
                 first ??= error;
             }

@@ -46,7 +46,7 @@ public static class AuditSwitch
             var ports = await ValidatorFacts.ReadPortsAsync(run.Kubernetes, nodes, sets, cancellationToken);
             return [.. ports.Where(one => one.OpenRpc is not null).Select(one => one.Node).Distinct()];
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             run.Log.Notice($"could not check where the validators' RPC listens: {error.Message}", warning: true);
             return [];

@@ -57,7 +57,7 @@ public static class ServiceOrder
                         )
                     );
                 }
-                catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+                catch (SlipwayException error)
                 {
                     answers.Add(new(node.Name, null, error.Message));
                     failed = true;

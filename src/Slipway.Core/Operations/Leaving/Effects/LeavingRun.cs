@@ -54,7 +54,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 var found = await ValidatorFacts.FindAsync(readOnly.Kubernetes, departure.Node, cancellationToken);
                 departures.Add(departure with { Validators = found });
             }
-            catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+            catch (SlipwayException)
             {
                 departures.Add(departure with { Validators = null });
             }

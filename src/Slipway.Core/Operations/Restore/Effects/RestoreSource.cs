@@ -94,7 +94,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
             );
             return saved is null || saved.IsCopy ? saved : await CheckAsync(machine, path, cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason is not (FailureReason.LocalState or FailureReason.Interrupted))
+        catch (SlipwayException error) when (error.Reason != FailureReason.LocalState)
         {
             throw new SlipwayException(
                 FailureReason.Unsafe,

@@ -271,7 +271,7 @@ public static class EvidenceGatherer
             var value = await ask();
             return new Answer<T>(command, value, value is null ? "not found" : null);
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new Answer<T>(command, null, error.Message);
         }

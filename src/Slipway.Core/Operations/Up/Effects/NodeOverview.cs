@@ -176,7 +176,7 @@ public sealed record NodeOverview
                 : file is { Text: null, Problem: null } ? "not active"
                 : "unknown";
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return "unknown";
         }

@@ -70,7 +70,7 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
             var isOff = status!.Guarded.All(link => link.Attach == "none");
             return (isOff ? "off" : status.Mode.ToString().ToLowerInvariant(), status.Problems is [_, ..]);
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return (Unknown, false);
         }

@@ -52,7 +52,7 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
                     Step = verdict.Step?.UnlessOnlyText(),
                 };
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new UnmetVerification(phase, condition.Description, condition.Node ?? error.Node, LateAnswer.Describe(error))
             {

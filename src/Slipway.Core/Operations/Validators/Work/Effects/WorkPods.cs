@@ -103,7 +103,7 @@ internal sealed class WorkPods(ICluster kubernetes, EffectRecorder effects, RunL
                 isOver = failure is not null || !WorkPod.IsActive(pod);
                 return hasStarted || isOver ? null : Report("its pod has not started");
             }
-            catch (SlipwayException error) when (error.Reason is not (FailureReason.Interrupted or FailureReason.PermissionDenied))
+            catch (SlipwayException error) when (error.Reason != FailureReason.PermissionDenied)
             {
                 return hasPrinted ? null : Report(error.Message);
             }

@@ -75,7 +75,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
             {
                 refusals[node.Name] = error;
             }
-            catch (SlipwayException error) when (error.Reason is not (FailureReason.Interrupted or FailureReason.Unsafe))
+            catch (SlipwayException error) when (error.Reason != FailureReason.Unsafe)
             {
                 // The phase that sends the config waits for the node, and knows what to do when it stays away.
                 log.Notice($"{node.Name}: could not test the config on the node: {error.Message}", warning: true);

@@ -31,7 +31,7 @@ internal sealed class AgentPods(IPods kubernetes, IFacts latest)
         {
             pods = await FindByNodeAsync(kubernetes, cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             silent = error.Message;
         }

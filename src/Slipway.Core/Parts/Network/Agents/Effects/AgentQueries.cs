@@ -57,7 +57,7 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
             var result = await pods.ExecAsync(agent, AgentQuestions.Container, command, default, s_deadline, cancellationToken);
             return result.ExitCode == 0 ? Answer.Read(line, choose(result), read) : Failed<T>(line, result);
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new Answer<T>(line, null, error.Message);
         }
@@ -100,7 +100,7 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
                 MetricSample.Read(text, name)
             );
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new Answer<IReadOnlyList<MetricSample>>(command, null, error.Message);
         }
@@ -115,7 +115,7 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
                 ? []
                 : (await pods.FindPodsAsync(agent.Namespace, labels, cancellationToken)).Where(pod => pod.Node == agent.Node);
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return [];
         }

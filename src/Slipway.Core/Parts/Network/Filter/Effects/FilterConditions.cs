@@ -95,7 +95,7 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
                 }
                 : Verdict.Met;
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return Verdict.Waiting($"{node.Name}: {error.Message}", node.Name, error.Reason);
         }

@@ -187,7 +187,7 @@ public sealed class EnforcementStop
             await open();
             return null;
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return error.Message;
         }

@@ -172,7 +172,7 @@ internal sealed class EnforcementTrial(
             _ = node.Role == NodeRole.ControlPlane ? await fleet.Node(node).EtcdMembersAsync(local: true, cancellationToken) : [];
             return null;
         }
-        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return $"etcd: {error.Message}";
         }

@@ -58,8 +58,7 @@ internal sealed class IdentitySecretsPhase(
         {
             await kubernetes.ApplyAsync(new Manifest(id, secret), cancellationToken);
         }
-        catch (SlipwayException error)
-            when (error.Reason is not (FailureReason.Interrupted or FailureReason.Unreachable or FailureReason.TimedOut))
+        catch (SlipwayException error) when (error.Reason is not (FailureReason.Unreachable or FailureReason.TimedOut))
         {
             throw new SlipwayException(error.Reason, $"Kubernetes refused {id}; its answer is not shown, because it may quote the key")
             {

@@ -55,7 +55,7 @@ internal sealed class SuccessorCheck(
             var all = await InParallel.SelectAsync(workers, (node, token) => FindRefusalAsync(node, AfterReboot, token), cancellationToken);
             return all.FirstOrDefault(refusal => refusal is not null);
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return null;
         }
@@ -247,7 +247,7 @@ internal sealed class SuccessorCheck(
                 log.Report(node, "pulling images", image);
                 await fleet.Node(node).PrefetchAsync(image, ImageStore.Kubernetes, cancellationToken);
             }
-            catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+            catch (SlipwayException error)
             {
                 var hint =
                     $"check the image's name and tag. If the spec has new registry settings, first run: slipway up --node {node.Name}";

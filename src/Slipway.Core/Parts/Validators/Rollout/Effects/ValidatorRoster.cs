@@ -63,7 +63,7 @@ internal sealed class ValidatorRoster(
             await facts.ObserveReleaseAsync(cancellationToken);
             return latest.Cluster.Release is not null;
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return true;
         }
@@ -107,7 +107,7 @@ internal sealed class ValidatorRoster(
                 status = ValidatorStatus.OnOtherPorts;
             }
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return status.State == ValidatorState.Absent ? new(ValidatorState.Silent, $"cannot be looked up: {error.Message}") : status;
         }
@@ -231,7 +231,7 @@ internal sealed class ValidatorRoster(
                     )
                 );
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return true;
         }
@@ -244,7 +244,7 @@ internal sealed class ValidatorRoster(
         {
             sets = latest.Cluster.ApiReady ? await kubernetes.ValidatorsAsync(cancellationToken) : [];
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             WarnOnce($"validators are known by the spec and by the labels of nodes alone: {error.Message}");
         }

@@ -52,7 +52,7 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
             Pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
             IsStopped = Pod is not { ClientRuns: true };
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             Pod = null;
             IsStopped = false;
@@ -96,7 +96,7 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
                 ? (Answer.Read(line, result.Output, read), true)
                 : (AgentQueries.Failed<T>(line, result), result.ExitCode is not (CannotRun or NotFound));
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             Kubelet = KubeletSigns.Read(error);
             return (new(line, null, error.Message), error.Reason == FailureReason.TimedOut);

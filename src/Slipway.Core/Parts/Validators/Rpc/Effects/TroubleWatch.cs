@@ -58,7 +58,7 @@ internal sealed class TroubleWatch(ICluster kubernetes)
             var seen = (await kubernetes.NodesAsync(cancellationToken)).FirstOrDefault(known => known.Name == node);
             return pod.Node is null && seen is not null ? PodTrouble.FindOnNode(set, seen) : null;
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return null;
         }

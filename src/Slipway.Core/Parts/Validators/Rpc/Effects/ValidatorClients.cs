@@ -37,7 +37,7 @@ internal sealed class ValidatorClients(ClusterSpec spec, ICluster kubernetes, Ag
         {
             sets = await kubernetes.ValidatorsAsync(cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             sets = [];
         }

@@ -95,7 +95,7 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
                 ? await kubernetes.FindMissingIdentityAsync(set, cancellationToken)
                 : null;
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return null;
         }
@@ -136,7 +136,7 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
             var disks = await fleet.Node(node).DiskSpaceAsync(cancellationToken);
             return disks?.Select(disk => new DiskSpace(disk.Key, disk.Value.Size, disk.Value.Free)).ToList();
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return null;
         }
@@ -161,7 +161,7 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
             var problem = missing is null ? pod?.Problem : $"it waits for the Secret {missing.Name}, which does not exist";
             return new(name, state, problem, pod is not null && await IsOutdatedAsync(set, cancellationToken));
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return new(name, "unknown", error.Message, Outdated: false);
         }

@@ -36,7 +36,7 @@ public static class ValidatorSurvey
                 : cluster.AreStatefulSetsRead ? cluster.Validators
                 : await run.Kubernetes.ValidatorsAsync(cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             gap = error.Message;
         }
@@ -193,7 +193,7 @@ public static class ValidatorSurvey
             List<string> silent = [.. reports.Where(report => report.Identity is null).Select(report => report.Node)];
             pair = await pairs.ObserveAsync(validator, new() { Sets = sets, Suspects = silent }, cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException)
         {
             return;
         }

@@ -46,7 +46,7 @@ internal sealed class DiskRecords(ClusterSpec spec, ITalosFleet fleet)
         {
             return (await fleet.Node(node).ReadFilesAsync([path], cancellationToken))[path];
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return FileContent.Unreadable(error.Message);
         }

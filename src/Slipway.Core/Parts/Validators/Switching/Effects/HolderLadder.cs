@@ -148,7 +148,7 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
                 var answer = await kill.FinishAsync("\n"u8.ToArray(), cancellationToken);
                 isRevoked = answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member);
             }
-            catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+            catch (SlipwayException error)
             {
                 if (sign == KubeletSign.None)
                 {

@@ -166,7 +166,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
                 BlockAge = blockAge,
             };
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             return member with
             {

@@ -102,7 +102,7 @@ internal sealed class SwitchNotes(SwitchRequest request, SwitchHistory history, 
         {
             await writing;
         }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        catch (SlipwayException error)
         {
             log.Notice($"could not note this switch for the status page: {error.Message}", warning: true);
         }
