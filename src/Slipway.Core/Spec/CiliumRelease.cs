@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Cilium;
 

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Configs.Generation;
 using Slipway.MachineConfig.Formats;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec;
 

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Spec.Keys;
 using Slipway.Core.Spec.Shapes;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;

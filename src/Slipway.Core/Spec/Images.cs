@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Configs.Generation;
 
 /// <summary>Where Talos takes images from (Talos pkg/machinery/constants/constants.go, pkg/images).</summary>

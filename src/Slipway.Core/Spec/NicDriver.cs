@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Doctor;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using Slipway.Core.Policies;
-
 namespace Slipway.Core.Spec;
 
 /// <summary>Where packets of nodes come from: what firewall, policies and filter must let in.</summary>

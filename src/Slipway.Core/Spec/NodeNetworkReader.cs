@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Formats;
 using YamlDotNet.RepresentationModel;
 

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Net;
-using Slipway.Core.Failures;
 using Slipway.Core.Spec.Formats;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Spec;
 
 /// <summary>

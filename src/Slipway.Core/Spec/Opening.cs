@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Net;
-using Slipway.Core.Policies;
 using Slipway.Core.Spec.Formats;
 
 namespace Slipway.Core.Spec;

@@ -1,7 +1,5 @@
 using System.Text.RegularExpressions;
 using Slipway.Core.Spec.Reading;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Spec;
 

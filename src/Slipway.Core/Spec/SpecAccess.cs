@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Spec.Keys;
 using Slipway.Core.Spec.Reading;
 using Slipway.Core.Spec.Shapes;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

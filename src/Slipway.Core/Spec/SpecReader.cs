@@ -2,7 +2,6 @@ using System.ComponentModel;
 using Slipway.Core.Spec.Keys;
 using Slipway.Core.Spec.Reading;
 using Slipway.Core.Spec.Rules;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

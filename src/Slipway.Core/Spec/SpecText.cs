@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Spec.Keys;
 using Slipway.Core.Spec.Reading;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;

@@ -1,6 +1,3 @@
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Spec;
 
 /// <summary>A version that a spec names, or gets by default.</summary>

@@ -193,7 +193,7 @@ internal sealed class PairBench : IDisposable
             }
         );
         var agents = new AgentPods(cluster, Stub.Create<IFacts>(() => new ClusterObservation()));
-        var clients = new Core.Validators.Effects.ValidatorClients(s_spec, cluster, agents, _time);
+        var clients = new ValidatorRpcFinder(s_spec, cluster, agents, _time);
         var pairs = new PairAccess(s_spec, cluster, clients, new(s_spec with { Nodes = [] }, null!), _time);
         var waits = new SwitchWaits(pairs, cluster, log, clock);
 
@@ -394,7 +394,7 @@ internal sealed class PairBench : IDisposable
         IdentitySwitch Identities,
         HolderTrial Trial,
         PairAccess Pairs,
-        Core.Validators.Effects.ValidatorClients Clients,
+        ValidatorRpcFinder Clients,
         EffectRecorder Effects
     );
 }

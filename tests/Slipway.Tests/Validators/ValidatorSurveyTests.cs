@@ -232,7 +232,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         _keys["w1"] = s_staked with { IsFrozen = isFrozen };
         var usual = _world.OnExec!;
         _world.OnExec = (node, words) => words[^2].Contains("getAccountInfo", StringComparison.Ordinal) ? new(1, "") : usual(node, words);
-        var rpc = await ValidatorClients.For(ReadOnly).FindAsync(_world.Nodes["w2"].Spec, Cancel);
+        var rpc = await ValidatorRpcFinder.For(ReadOnly).FindAsync(_world.Nodes["w2"].Spec, Cancel);
         var started = _world.Time.Elapsed;
 
         var status = await rpc.AskStatusAsync(Cancel);

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>The settings that an operator chooses on the command line of 'init' or 'import'. Null means no choice was made.</summary>

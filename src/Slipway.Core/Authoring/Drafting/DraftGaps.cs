@@ -1,7 +1,5 @@
 using Slipway.Core.Guard;
-using Slipway.Core.Observing;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;

@@ -1,12 +1,10 @@
 using Slipway.Core.Doctor;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Rules;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;

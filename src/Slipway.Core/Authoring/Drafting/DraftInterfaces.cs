@@ -1,6 +1,5 @@
 using System.Globalization;
 using Slipway.Core.Configs;
-using Slipway.Core.Observing;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 

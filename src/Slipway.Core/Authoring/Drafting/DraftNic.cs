@@ -1,5 +1,4 @@
 using Slipway.Core.Doctor;
-using Slipway.Core.Observing;
 
 namespace Slipway.Core.Spec.Drafting;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>The versions of a new cluster, by the table: the newest lines that fit together, each at its newest known patch.</summary>

@@ -1,5 +1,3 @@
-using Slipway.Core.Observing;
-
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>

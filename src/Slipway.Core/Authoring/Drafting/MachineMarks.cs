@@ -1,5 +1,4 @@
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
 using Slipway.MachineConfig.Formats;
 

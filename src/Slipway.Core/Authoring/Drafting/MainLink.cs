@@ -1,4 +1,3 @@
-using Slipway.Core.Observing;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Drafting;

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Globalization;
-using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;

@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Doctor;
-using Slipway.Core.Observing;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec.Drafting;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using Slipway.Core.Cilium;
 using Slipway.MachineConfig.Formats;
-using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;

@@ -1,6 +1,4 @@
 using Slipway.Core.Spec.Drafting;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Importing;
 

@@ -1,8 +1,5 @@
 using Slipway.Core.Configs;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Importing;
 

@@ -1,12 +1,7 @@
 using System.ComponentModel;
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Importing;
 

@@ -1,9 +1,5 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

@@ -1,8 +1,5 @@
 using System.ComponentModel;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Importing;
 

@@ -4,11 +4,6 @@ using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Importing;
 

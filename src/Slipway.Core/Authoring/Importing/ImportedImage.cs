@@ -1,10 +1,8 @@
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Rules;
 using Slipway.Core.Upgrades;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing;

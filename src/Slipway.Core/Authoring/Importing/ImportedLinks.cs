@@ -2,9 +2,7 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Fit;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Formats;
 using YamlDotNet.RepresentationModel;
 

@@ -1,11 +1,7 @@
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Installers;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.Core.Upgrades;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing;

@@ -1,9 +1,5 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Importing;
 

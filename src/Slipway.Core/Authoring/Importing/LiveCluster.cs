@@ -3,14 +3,8 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Importing;
 

@@ -1,8 +1,5 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing;

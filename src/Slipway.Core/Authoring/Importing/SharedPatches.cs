@@ -1,5 +1,3 @@
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing;

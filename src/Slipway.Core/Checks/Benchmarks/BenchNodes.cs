@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Benchmarks;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Benchmarks;
 
 /// <summary>Decides whether a stored measurement says anything about the network that validators have now.</summary>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Doctor;
 

@@ -1,11 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Doctor;
 

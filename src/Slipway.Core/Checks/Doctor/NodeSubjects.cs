@@ -2,11 +2,7 @@ using Slipway.Core.Configs;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Doctor;
 

@@ -1,9 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Benchmarks;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Evidence;

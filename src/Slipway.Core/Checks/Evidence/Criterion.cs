@@ -1,5 +1,3 @@
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Evidence;
 
 /// <summary>Something that was asked for, and how answers show whether it is so. Pure: it asks nobody.</summary>

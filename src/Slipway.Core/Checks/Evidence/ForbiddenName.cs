@@ -1,4 +1,3 @@
-using Slipway.Core.Planning;
 using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Evidence;

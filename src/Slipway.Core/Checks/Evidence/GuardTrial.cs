@@ -2,10 +2,7 @@ using System.Globalization;
 using System.Net;
 using Slipway.Core.Cilium;
 using Slipway.Core.Filter;
-using Slipway.Core.Planning;
 using Slipway.Core.Probes;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence;
 

@@ -3,7 +3,6 @@ using Slipway.Core.Doctor;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Filter;
 using Slipway.Core.Flows;
-using Slipway.Core.Observing;
 
 namespace Slipway.Core.Evidence;
 

@@ -3,7 +3,6 @@ using System.Net;
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
 using Slipway.Core.Probes;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence;
 

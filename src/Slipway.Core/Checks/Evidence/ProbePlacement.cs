@@ -1,7 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Evidence;
 
 /// <summary>The nodes on which 'verify' runs its probe pods. Healthy nodes, which are Ready and reachable, come first.</summary>

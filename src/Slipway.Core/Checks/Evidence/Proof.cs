@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence;
 

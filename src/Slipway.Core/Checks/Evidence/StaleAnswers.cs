@@ -1,5 +1,3 @@
-using Slipway.Core.Observing;
-
 namespace Slipway.Core.Evidence;
 
 /// <summary>Finds bad answers that may only be old: Cilium's probes and Hubble's relay notice minutes later that a node is back.</summary>

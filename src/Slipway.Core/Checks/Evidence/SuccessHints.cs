@@ -1,6 +1,4 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence;
 

@@ -3,15 +3,10 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.KubernetesUpgrades;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Refusals;
 

@@ -1,13 +1,8 @@
 using System.Globalization;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Guard;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Refusals;

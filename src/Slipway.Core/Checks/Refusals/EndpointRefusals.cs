@@ -1,10 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Fit;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Refusals;
 

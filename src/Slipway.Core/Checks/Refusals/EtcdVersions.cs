@@ -1,11 +1,5 @@
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Refusals;
 

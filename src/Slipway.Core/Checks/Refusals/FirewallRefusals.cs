@@ -1,9 +1,5 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Final;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Refusals;
 

@@ -3,9 +3,6 @@ using Slipway.Core.Doctor.Checks;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Layouts;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Refusals;
 

@@ -1,8 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Refusals;
 
 /// <summary>Refuses to install a machine that would not answer where the run looks for it afterwards.</summary>

@@ -1,7 +1,4 @@
 using Slipway.Core.Etcd;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Refusals;
 

@@ -1,8 +1,5 @@
 using Slipway.Core.Etcd;
 using Slipway.Core.Fit;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Refusals;
 

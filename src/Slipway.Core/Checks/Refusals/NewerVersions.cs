@@ -1,6 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Refusals;
 
 /// <summary>

@@ -1,7 +1,5 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Fit;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Refusals;
 

@@ -1,11 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Policies.Simulation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Refusals;
 

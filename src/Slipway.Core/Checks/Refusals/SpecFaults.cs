@@ -1,11 +1,7 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Refusals;
 

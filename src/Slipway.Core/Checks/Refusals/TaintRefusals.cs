@@ -1,7 +1,4 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Registration;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Refusals;

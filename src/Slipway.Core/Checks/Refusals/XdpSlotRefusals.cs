@@ -1,8 +1,5 @@
 using System.Text.RegularExpressions;
 using Slipway.Core.Layouts;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Refusals;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Support;
 

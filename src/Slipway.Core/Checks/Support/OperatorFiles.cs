@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

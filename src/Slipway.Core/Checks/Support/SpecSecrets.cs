@@ -1,10 +1,6 @@
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Reading;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;

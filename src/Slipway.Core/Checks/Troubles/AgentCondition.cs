@@ -4,8 +4,6 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Criteria;
-using Slipway.Core.Running;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Troubles;
 

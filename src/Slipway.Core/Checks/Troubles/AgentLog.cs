@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Troubles;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Slipway.Core.Failures;
 
 namespace Slipway.Core.Verdicts;
 

@@ -1,12 +1,7 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Verdicts;
 

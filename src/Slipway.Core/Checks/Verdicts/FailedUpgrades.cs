@@ -1,7 +1,4 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 
 namespace Slipway.Core.Verdicts;

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Versions;
 
 /// <summary>The table of versions as a result for people and scripts.</summary>

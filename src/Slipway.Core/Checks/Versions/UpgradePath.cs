@@ -1,6 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Versions;
 
 /// <summary>One edit of a spec towards the newest known versions.</summary>

@@ -1,7 +1,5 @@
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Installers;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Versions;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Text;
-using Slipway.Core.Failures;
 
 namespace Slipway.Core.Files;
 

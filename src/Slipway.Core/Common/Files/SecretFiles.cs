@@ -1,8 +1,5 @@
 using System.ComponentModel;
 using System.Text;
-using Slipway.Core.Failures;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Files;
 

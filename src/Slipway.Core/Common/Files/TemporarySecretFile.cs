@@ -2,8 +2,6 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
-using Slipway.Core.Failures;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Files;
 

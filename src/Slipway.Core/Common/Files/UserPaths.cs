@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Files;
 

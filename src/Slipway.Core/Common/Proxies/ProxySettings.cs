@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Net;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Proxies;

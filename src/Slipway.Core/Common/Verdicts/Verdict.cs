@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Running;

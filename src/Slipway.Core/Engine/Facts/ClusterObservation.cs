@@ -4,11 +4,6 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Slipway.Core.Cilium;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Observing;
 

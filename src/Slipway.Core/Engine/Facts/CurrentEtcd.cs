@@ -1,5 +1,3 @@
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Etcd;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using Slipway.Core.Configs;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Slipway.Core.Failures;
 
 namespace Slipway.Core.Observing;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Failures;
-
 namespace Slipway.Core.Etcd;
 
 /// <summary>Describes what old members do to etcd, in the same words for every view.</summary>

@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Access;
 

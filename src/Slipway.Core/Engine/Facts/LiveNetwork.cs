@@ -1,6 +1,5 @@
 using System.Net;
 using Slipway.Core.Doctor;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Observing;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Observing;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Doctor;

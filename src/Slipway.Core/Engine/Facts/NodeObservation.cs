@@ -1,9 +1,5 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Observing;

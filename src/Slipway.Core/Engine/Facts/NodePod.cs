@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using System.ComponentModel;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Draining;
 

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
-using Slipway.Core.Policies;
 
 namespace Slipway.Core.Observing;
 

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
-using Slipway.Core.Failures;
 
 namespace Slipway.Core.Daemon;
 

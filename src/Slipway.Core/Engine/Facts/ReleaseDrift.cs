@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Policies;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Cilium;
 

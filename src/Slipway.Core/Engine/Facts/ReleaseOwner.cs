@@ -1,5 +1,3 @@
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Cilium;
 
 /// <summary>The tool that manages a running Cilium in Slipway's place.</summary>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Leaving;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Observing;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Observing;
 
 /// <summary>Where a deployed validator listens. It keeps its arguments until it restarts, whatever the spec says by then.</summary>

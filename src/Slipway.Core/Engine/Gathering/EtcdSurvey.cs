@@ -1,10 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Doctor;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Etcd.Effects;
 

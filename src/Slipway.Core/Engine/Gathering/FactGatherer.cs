@@ -1,8 +1,4 @@
 using Slipway.Core.Etcd;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Formats.Tar;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 
 namespace Slipway.Core.Installers.Effects;

@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Installers.Effects;
 

@@ -5,7 +5,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
 using Slipway.Core.Files;
-using Slipway.Core.Observing;
 
 namespace Slipway.Core.Access.Effects;
 

@@ -1,8 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Observing.Effects;

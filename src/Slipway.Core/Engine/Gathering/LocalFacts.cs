@@ -6,9 +6,6 @@ using Slipway.Core.Files;
 using Slipway.Core.Installers.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Core.Observing.Effects;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 
 namespace Slipway.Core.Observing.Effects;
 

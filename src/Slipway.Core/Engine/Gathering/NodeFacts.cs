@@ -1,10 +1,5 @@
 using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 

@@ -1,11 +1,6 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Observing.Effects;
 

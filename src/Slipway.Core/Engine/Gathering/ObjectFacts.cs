@@ -1,5 +1,3 @@
-using Slipway.Core.Failures;
-
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Reads the Kubernetes objects of one phase into the run's state. Changes nothing.</summary>

@@ -4,7 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
 using Slipway.Core.Files;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Access.Effects;
 

@@ -1,8 +1,3 @@
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>The spec's nodes as Kubernetes sees them.</summary>

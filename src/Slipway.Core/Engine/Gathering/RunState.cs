@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 

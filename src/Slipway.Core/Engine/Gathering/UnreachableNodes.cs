@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Observing.Effects;
 

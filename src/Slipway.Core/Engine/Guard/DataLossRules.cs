@@ -1,12 +1,8 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Guard;

@@ -1,12 +1,7 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Guard;
 

@@ -1,9 +1,6 @@
 using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.Core.Etcd;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Identity;
 

@@ -1,7 +1,4 @@
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Observing;
 
 /// <summary>A cluster that drops the operator's packets looks the same as one whose machines are all off.</summary>

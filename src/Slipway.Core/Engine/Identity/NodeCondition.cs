@@ -1,11 +1,8 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Identity;
-using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 

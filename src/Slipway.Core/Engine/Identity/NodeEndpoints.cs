@@ -1,6 +1,4 @@
 using Slipway.Core.Access;
-using Slipway.Core.Failures;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing;
 

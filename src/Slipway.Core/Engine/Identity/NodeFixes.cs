@@ -1,7 +1,5 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Identity;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing;
 

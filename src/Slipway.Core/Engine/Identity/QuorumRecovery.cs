@@ -1,9 +1,7 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing;
 

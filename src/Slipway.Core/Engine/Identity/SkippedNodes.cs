@@ -1,8 +1,4 @@
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Identity;
 

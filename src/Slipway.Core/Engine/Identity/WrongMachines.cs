@@ -1,7 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Identity;
 

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Text.Json;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing;
 
 namespace Slipway.Core.Etcd.Effects;
 

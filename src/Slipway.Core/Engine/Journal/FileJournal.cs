@@ -2,8 +2,6 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Slipway.Core.Files;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Serialization;
 
 namespace Slipway.Core.Journal;

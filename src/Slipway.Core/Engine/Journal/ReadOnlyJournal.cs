@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Ports;
 
 namespace Slipway.Core.Journal;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Journal;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Leaving.Effects;
 

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 
 namespace Slipway.Core.Journal;

@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Ports;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Reporting;
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Slipway.Core.Etcd;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks;
 using Slipway.Core.Serialization;

@@ -1,7 +1,5 @@
 using System.Text.Json;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Upgrades.Effects;
 

@@ -1,11 +1,6 @@
 using Slipway.Core.Daemon;
-using Slipway.Core.Failures;
 using Slipway.Core.Journal;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Operating;
 

@@ -3,14 +3,10 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Slipway.Core.Daemon;
 using Slipway.Core.Draining.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Maintenance.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Operating;
 

@@ -1,16 +1,9 @@
 using System.Text.Json;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Operating;

@@ -1,7 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Operating;
 

@@ -1,7 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
 using Slipway.Core.Serialization;
 
 namespace Slipway.Core.Operating;

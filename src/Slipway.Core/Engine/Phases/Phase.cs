@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Running;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-
 namespace Slipway.Core.Running;
 
 /// <summary>Finds what would go wrong later, before the first change.</summary>

@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Running;
 

@@ -1,7 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs;
 

@@ -1,9 +1,4 @@
 using Slipway.Core.Importing;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Schema;
 using YamlDotNet.RepresentationModel;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Planning;
 
 /// <summary>A deferral names the nodes whose changes wait for a later run, because etcd can spare no member now.</summary>

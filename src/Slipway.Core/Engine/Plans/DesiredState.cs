@@ -2,11 +2,7 @@ using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
-using Slipway.Core.Policies;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Planning;
 

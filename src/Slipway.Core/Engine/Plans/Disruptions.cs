@@ -1,6 +1,3 @@
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Maintenance;
 
 /// <summary>Actions that may begin only in a maintenance window.</summary>

@@ -1,7 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Planning;
 
 /// <summary>The cluster runs a newer version than the spec names, as when another tool has upgraded it.</summary>

@@ -1,8 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Secrets;
 

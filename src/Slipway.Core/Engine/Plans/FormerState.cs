@@ -1,9 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Rollbacks;
 

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig;
-
 namespace Slipway.Core.Planning;
 
 /// <summary>This is the identity of a validator, as an operator has given it to one command.</summary>

@@ -1,7 +1,4 @@
 using Slipway.Core.Configs;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Identity;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Configs;
 

@@ -1,8 +1,5 @@
 using System.ComponentModel;
 using System.Globalization;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs;
 

@@ -1,7 +1,4 @@
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Configs;
 

@@ -1,8 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Planning;
 

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Configs;
 using Slipway.Core.Leaving;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Planning;
 

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig;
-
 namespace Slipway.Core.Planning;
 
 /// <summary>What a change may cost. Its planner decides that once; windows, costs and the daemon's rules read it.</summary>

@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Configs;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Leaving;

@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Slipway.Core.Installers;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Daemon;
 

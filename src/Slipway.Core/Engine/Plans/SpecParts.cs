@@ -1,5 +1,3 @@
-using Slipway.Core.Planning;
-
 namespace Slipway.Core.Daemon;
 
 /// <summary>

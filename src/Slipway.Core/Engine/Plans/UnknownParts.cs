@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
-using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Observing;

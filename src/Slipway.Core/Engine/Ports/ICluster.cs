@@ -1,9 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
 
 namespace Slipway.Core.Ports;
 

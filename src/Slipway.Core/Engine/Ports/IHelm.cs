@@ -1,8 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Access;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Ports;
 

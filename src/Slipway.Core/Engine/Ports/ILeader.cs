@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Ports;
 

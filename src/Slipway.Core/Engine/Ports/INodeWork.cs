@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Draining;
-using Slipway.Core.Observing;
 
 namespace Slipway.Core.Ports;
 

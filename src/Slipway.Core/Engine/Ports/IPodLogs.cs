@@ -1,5 +1,3 @@
-using Slipway.Core.Policies;
-
 namespace Slipway.Core.Ports;
 
 /// <summary>An <see cref="ICluster"/> with this port streams the logs of containers.</summary>

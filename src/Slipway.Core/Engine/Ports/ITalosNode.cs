@@ -1,9 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.ControlPlane;
 using Slipway.Core.Doctor;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Ports;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Policies;
-
 namespace Slipway.Core.Ports;
 
 /// <summary>Offers faster forms of two calls of <see cref="ICluster"/>, for work in which each second costs votes.</summary>

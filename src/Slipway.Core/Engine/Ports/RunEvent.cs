@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Reporting;
 

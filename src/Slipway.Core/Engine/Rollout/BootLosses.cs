@@ -1,7 +1,4 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Rollouts;

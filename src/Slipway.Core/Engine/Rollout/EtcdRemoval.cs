@@ -1,6 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Leaving;
 
 /// <summary>Members of etcd, when one of them leaves.</summary>

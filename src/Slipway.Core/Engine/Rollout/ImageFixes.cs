@@ -1,7 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Rollouts;
 
 /// <summary>The steps that lead away from a failed image. Each changes the spec, or the next 'up' would install that image again.</summary>

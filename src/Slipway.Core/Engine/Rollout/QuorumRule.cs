@@ -1,7 +1,4 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Etcd;
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Slipway.Core.Ports;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Running;

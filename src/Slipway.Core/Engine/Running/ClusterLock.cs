@@ -1,12 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Timing;
 

@@ -1,11 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.ExceptionServices;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Timing;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Running;
 

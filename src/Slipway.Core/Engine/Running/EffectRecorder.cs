@@ -1,12 +1,8 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Maintenance.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Timing;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Running;
 

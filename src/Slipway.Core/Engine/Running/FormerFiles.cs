@@ -1,15 +1,8 @@
 using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Running;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Rollbacks.Effects;
 

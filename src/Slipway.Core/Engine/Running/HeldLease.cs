@@ -1,5 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Ports;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Timing;
 

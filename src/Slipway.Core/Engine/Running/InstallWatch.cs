@@ -1,10 +1,5 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Configs.Effects;

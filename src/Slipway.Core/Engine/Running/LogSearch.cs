@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Ports;
-
 namespace Slipway.Core.Running;
 
 /// <summary>Searches a node's log for the cause of a failure. A log that cannot be read, or does not end, only costs the cause.</summary>

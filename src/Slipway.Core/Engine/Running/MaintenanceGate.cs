@@ -1,8 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Maintenance.Effects;
 

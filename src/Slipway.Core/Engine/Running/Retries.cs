@@ -1,5 +1,3 @@
-using Slipway.Core.Failures;
-
 namespace Slipway.Core.Running;
 
 /// <summary>

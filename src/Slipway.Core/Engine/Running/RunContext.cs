@@ -1,14 +1,8 @@
 using System.ComponentModel;
 using Slipway.Core.Configs.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Maintenance.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Running;
 

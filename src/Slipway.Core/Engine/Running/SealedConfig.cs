@@ -1,11 +1,8 @@
 using System.Buffers.Text;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Planning;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Secrets;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Running;
 

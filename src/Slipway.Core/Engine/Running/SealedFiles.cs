@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
-using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Running;

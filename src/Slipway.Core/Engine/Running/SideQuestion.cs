@@ -1,4 +1,3 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;

@@ -1,5 +1,4 @@
 using Slipway.Core.Maintenance;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Daemon;
 

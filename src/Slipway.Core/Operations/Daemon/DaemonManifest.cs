@@ -2,9 +2,6 @@ using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Daemon;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Daemon;
 
 /// <summary>The node under a daemon, which that daemon must not take down.</summary>

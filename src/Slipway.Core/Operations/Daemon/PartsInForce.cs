@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Daemon;
 

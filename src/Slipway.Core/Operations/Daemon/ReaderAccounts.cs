@@ -1,9 +1,5 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Daemon;
 

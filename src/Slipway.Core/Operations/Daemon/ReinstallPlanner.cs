@@ -1,8 +1,5 @@
 using Slipway.Core.Guard;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.MachineConfig.Yaml;
 

@@ -1,7 +1,4 @@
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Daemon;
 

@@ -3,10 +3,6 @@ using Slipway.Core.Configs;
 using Slipway.Core.Draining;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Maintenance;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Daemon;
 

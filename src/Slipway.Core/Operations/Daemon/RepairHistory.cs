@@ -1,5 +1,3 @@
-using Slipway.Core.Planning;
-
 namespace Slipway.Core.Daemon;
 
 /// <summary>What the daemon learns from its runs: when to try again, and when to stop.</summary>

@@ -2,13 +2,8 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Doctor;
 using Slipway.Core.Filter;
 using Slipway.Core.Maintenance;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Registration;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Daemon;
 

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Leaving;

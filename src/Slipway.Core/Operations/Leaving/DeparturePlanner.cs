@@ -1,9 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Guard;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Leaving;
 

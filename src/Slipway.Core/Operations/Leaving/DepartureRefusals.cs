@@ -1,11 +1,8 @@
 using System.ComponentModel;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Leaving;
 

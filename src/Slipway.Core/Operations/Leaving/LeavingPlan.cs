@@ -2,10 +2,7 @@ using System.ComponentModel;
 using Slipway.Core.Access;
 using Slipway.Core.Doctor;
 using Slipway.Core.Guard;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Leaving;

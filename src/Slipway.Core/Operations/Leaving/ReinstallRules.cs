@@ -1,12 +1,8 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Doctor;
 using Slipway.Core.Filter;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Leaving;
 

@@ -1,8 +1,5 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.MachineConfig.Formats;
 

@@ -1,6 +1,4 @@
 using Slipway.Core.Configs;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Leaving;
 

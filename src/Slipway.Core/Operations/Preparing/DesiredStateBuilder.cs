@@ -7,15 +7,9 @@ using Slipway.Core.Fit;
 using Slipway.Core.Installers;
 using Slipway.Core.Installers.Effects;
 using Slipway.Core.Layouts;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Rules;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Preparing;
 

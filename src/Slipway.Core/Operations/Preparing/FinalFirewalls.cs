@@ -1,8 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Policies.Simulation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Preparing;
 

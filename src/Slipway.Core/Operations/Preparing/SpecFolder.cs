@@ -1,10 +1,6 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Preparing;

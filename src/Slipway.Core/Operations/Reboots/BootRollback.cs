@@ -1,11 +1,5 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Reboots;
 

@@ -1,8 +1,5 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Etcd;
 

@@ -1,10 +1,5 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Rollbacks;
 

@@ -3,15 +3,7 @@ using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Guard;
 using Slipway.Core.KubernetesUpgrades;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Rollbacks;
 

@@ -1,7 +1,5 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 
 namespace Slipway.Core.Planning;

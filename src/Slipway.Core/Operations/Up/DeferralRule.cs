@@ -1,9 +1,7 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Daemon;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.KubernetesUpgrades;
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Planning;

@@ -6,7 +6,6 @@ using Slipway.Core.Filter;
 using Slipway.Core.Fit;
 using Slipway.Core.Guard;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Registration;
 using Slipway.Core.Upgrades;

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
-using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Formats;

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Shapes;
 using Slipway.MachineConfig.Formats;
-using Slipway.MachineConfig.Versions;
 using static Slipway.Core.Spec.Shapes.KeyTypes;
 
 namespace Slipway.Core.Spec.Keys;

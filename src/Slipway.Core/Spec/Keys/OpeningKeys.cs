@@ -1,7 +1,5 @@
-using Slipway.Core.Policies;
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Shapes;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 using static Slipway.Core.Spec.Shapes.KeyTypes;
 

@@ -1,6 +1,5 @@
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Shapes;
-using Slipway.MachineConfig.Versions;
 using static Slipway.Core.Spec.Shapes.KeyTypes;
 
 namespace Slipway.Core.Spec.Keys;

@@ -1,5 +1,4 @@
 using Slipway.Core.Spec.Reading;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Spec.Keys;

@@ -2,9 +2,6 @@ using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Installers;
 

@@ -3,10 +3,7 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Installers;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Globalization;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Layouts;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Layouts;
 
 /// <summary>The quarantine is a slow lane on other CPUs for the packets that strangers send beyond their limits.</summary>

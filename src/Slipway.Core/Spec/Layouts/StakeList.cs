@@ -3,9 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 

@@ -1,9 +1,7 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Policies;
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Reading;
 using Slipway.MachineConfig.Formats;
-using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Spec.Reading;

@@ -1,8 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Shapes;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Slipway.Core.Spec.Shapes;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

@@ -1,4 +1,3 @@
-using Slipway.MachineConfig.Diagnostics;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Spec.Reading;

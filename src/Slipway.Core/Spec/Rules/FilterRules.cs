@@ -3,10 +3,7 @@ using Slipway.Core.Doctor;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Layouts;
-using Slipway.Core.Policies;
 using Slipway.Core.Spec.Reading;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec.Rules;
 

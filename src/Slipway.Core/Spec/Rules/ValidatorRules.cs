@@ -1,5 +1,4 @@
 using Slipway.Core.Spec.Reading;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Spec.Rules;
 

@@ -1,7 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Installers;
 using Slipway.Core.Spec.Reading;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec.Rules;
 

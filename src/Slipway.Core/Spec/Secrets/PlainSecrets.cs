@@ -1,7 +1,4 @@
 using System.Text.RegularExpressions;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

@@ -1,11 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 using System.Text.RegularExpressions;
-using Slipway.Core.Failures;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Secrets;

@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;

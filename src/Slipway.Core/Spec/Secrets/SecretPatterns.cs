@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Text.RegularExpressions;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Support;

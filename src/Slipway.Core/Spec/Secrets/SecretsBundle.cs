@@ -1,5 +1,3 @@
-using Slipway.MachineConfig;
-
 namespace Slipway.Core.Secrets;
 
 /// <summary>A certificate and its private key as PEM text; the key is null where only the certificate is known.</summary>

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Secrets;

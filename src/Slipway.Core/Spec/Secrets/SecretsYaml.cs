@@ -1,7 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Secrets;

@@ -1,4 +1,3 @@
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

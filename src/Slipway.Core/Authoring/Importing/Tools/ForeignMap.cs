@@ -1,4 +1,3 @@
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;

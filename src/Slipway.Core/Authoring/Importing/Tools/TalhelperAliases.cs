@@ -1,5 +1,4 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;

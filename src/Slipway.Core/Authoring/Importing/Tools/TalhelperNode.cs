@@ -1,6 +1,5 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Generation;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;

@@ -1,5 +1,4 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Spec;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;

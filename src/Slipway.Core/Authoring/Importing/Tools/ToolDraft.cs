@@ -1,13 +1,8 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Formats;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Secrets;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

@@ -1,7 +1,5 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;

@@ -1,7 +1,4 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Formats;
 using YamlDotNet.RepresentationModel;
 

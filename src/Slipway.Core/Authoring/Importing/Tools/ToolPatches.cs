@@ -1,6 +1,4 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;

@@ -1,8 +1,6 @@
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Spec.Drafting;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;

@@ -1,9 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Installers;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;

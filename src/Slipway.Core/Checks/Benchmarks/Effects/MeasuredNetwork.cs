@@ -1,10 +1,5 @@
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Daemon;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Benchmarks.Effects;
 

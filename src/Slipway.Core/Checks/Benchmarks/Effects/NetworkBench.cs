@@ -1,11 +1,7 @@
 using System.ComponentModel;
 using System.Net;
-using Slipway.Core.Failures;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Probes;
 using Slipway.Core.Probes.Effects;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Benchmarks.Effects;
 

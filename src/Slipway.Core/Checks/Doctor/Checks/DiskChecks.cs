@@ -1,11 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.Core.Configs;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

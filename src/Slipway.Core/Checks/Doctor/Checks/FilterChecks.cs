@@ -1,7 +1,5 @@
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

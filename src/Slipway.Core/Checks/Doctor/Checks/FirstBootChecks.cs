@@ -1,7 +1,4 @@
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 using static Slipway.Core.Running.Verdict;
 

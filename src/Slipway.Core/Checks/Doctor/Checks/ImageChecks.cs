@@ -1,6 +1,4 @@
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

@@ -1,8 +1,6 @@
 using Slipway.Core.Layouts;
-using Slipway.Core.Running;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Versions;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Running;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

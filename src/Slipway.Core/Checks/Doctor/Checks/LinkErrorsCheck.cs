@@ -1,6 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

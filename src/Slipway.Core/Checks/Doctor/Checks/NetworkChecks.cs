@@ -1,7 +1,4 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

@@ -1,6 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

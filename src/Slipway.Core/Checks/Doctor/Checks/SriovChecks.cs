@@ -1,7 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Running;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

@@ -1,12 +1,7 @@
 using System.Globalization;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Identity;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;

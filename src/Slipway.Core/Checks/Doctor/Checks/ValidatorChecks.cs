@@ -1,5 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Running;
 using Slipway.Core.Validators;
 using static Slipway.Core.Running.Verdict;
 

@@ -1,9 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Doctor.Effects;
 

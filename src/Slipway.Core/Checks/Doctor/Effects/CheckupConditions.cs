@@ -1,12 +1,5 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Doctor.Effects;
 

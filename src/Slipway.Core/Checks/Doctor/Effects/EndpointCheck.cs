@@ -1,11 +1,4 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Fit;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Doctor.Effects;
 

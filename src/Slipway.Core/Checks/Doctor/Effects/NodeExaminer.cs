@@ -1,11 +1,5 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Doctor.Effects;
 

@@ -1,11 +1,5 @@
 using Slipway.Core.Doctor.Checks;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Doctor.Effects;
 

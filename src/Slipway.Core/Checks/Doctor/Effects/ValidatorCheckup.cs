@@ -1,8 +1,5 @@
 using Slipway.Core.Doctor.Checks;
 using Slipway.Core.Etcd;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 

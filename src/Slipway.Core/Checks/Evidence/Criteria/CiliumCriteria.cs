@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Running;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Evidence.Criteria;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Probes.Reports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 

@@ -1,7 +1,3 @@
-using Slipway.Core.Policies;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Evidence.Criteria;
 
 /// <summary>Judges whether validators have CPUs of their own, by the CPUs that their processes may use.</summary>

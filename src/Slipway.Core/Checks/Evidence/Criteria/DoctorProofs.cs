@@ -1,5 +1,4 @@
 using Slipway.Core.Doctor;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 

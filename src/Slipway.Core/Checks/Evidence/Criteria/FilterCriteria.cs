@@ -1,8 +1,5 @@
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
-using Slipway.Core.Policies;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence.Criteria;
 

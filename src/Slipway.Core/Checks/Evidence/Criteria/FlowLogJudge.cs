@@ -1,8 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Flows;
-using Slipway.Core.Policies;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 

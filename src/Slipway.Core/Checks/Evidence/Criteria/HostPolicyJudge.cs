@@ -1,6 +1,5 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Evidence.Criteria;
 
 /// <summary>Criteria for the nodes' prerequisites.</summary>

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 

@@ -3,10 +3,7 @@ using Slipway.Core.Benchmarks;
 using Slipway.Core.Cilium;
 using Slipway.Core.Doctor;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
 using Slipway.Core.Probes.Reports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 

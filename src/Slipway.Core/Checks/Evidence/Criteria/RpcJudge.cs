@@ -1,6 +1,5 @@
 using Slipway.Core.Flows;
 using Slipway.Core.Probes.Reports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 

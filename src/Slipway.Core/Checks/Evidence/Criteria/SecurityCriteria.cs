@@ -1,8 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Flows;
-using Slipway.Core.Policies;
 using Slipway.Core.Probes.Reports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 

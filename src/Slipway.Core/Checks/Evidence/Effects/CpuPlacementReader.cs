@@ -1,8 +1,4 @@
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Failures;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 

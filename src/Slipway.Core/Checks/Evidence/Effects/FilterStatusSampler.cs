@@ -1,9 +1,5 @@
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Evidence.Effects;

@@ -1,14 +1,8 @@
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Probes;
 using Slipway.Core.Probes.Effects;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence.Effects;
 

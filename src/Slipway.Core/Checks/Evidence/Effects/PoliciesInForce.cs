@@ -1,10 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Criteria;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Policies.Effects;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Effects;
 

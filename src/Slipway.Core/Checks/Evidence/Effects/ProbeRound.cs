@@ -2,17 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Failures;
 using Slipway.Core.Flows;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Probes;
 using Slipway.Core.Probes.Effects;
 using Slipway.Core.Probes.Reports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 

@@ -5,8 +5,6 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Flows.Effects;
 

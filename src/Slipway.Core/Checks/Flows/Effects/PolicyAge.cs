@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 
 namespace Slipway.Core.Flows.Effects;
 

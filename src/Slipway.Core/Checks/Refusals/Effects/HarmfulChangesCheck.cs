@@ -1,12 +1,7 @@
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Refusals.Effects;

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 
 namespace Slipway.Core.Support.Effects;

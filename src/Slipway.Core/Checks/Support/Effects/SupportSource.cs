@@ -2,12 +2,7 @@ using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Troubles.Effects;
 
 namespace Slipway.Core.Support.Effects;

@@ -2,9 +2,6 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
-using Slipway.Core.Failures;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Troubles.Effects;
 

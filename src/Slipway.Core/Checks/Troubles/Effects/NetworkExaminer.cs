@@ -1,10 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Doctor;
 using Slipway.Core.Doctor.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Troubles.Effects;
 

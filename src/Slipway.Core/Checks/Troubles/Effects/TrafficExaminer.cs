@@ -3,13 +3,8 @@ using Slipway.Core.Doctor;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Flows;
 using Slipway.Core.Flows.Effects;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Troubles.Effects;
 

@@ -1,12 +1,6 @@
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 using Slipway.Core.Validators.Effects;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Versions.Effects;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Ports;
-
 namespace Slipway.Core.Rollouts;
 
 /// <summary>Finds the pods of Cilium's agents.</summary>

@@ -1,11 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Draining.Effects;
 
 /// <summary>Looks at the pods of the nodes that a plan drains, before anybody approves it.</summary>

@@ -1,7 +1,3 @@
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>Saves the data of etcd's members, also without a quorum and while etcd does not run.</summary>

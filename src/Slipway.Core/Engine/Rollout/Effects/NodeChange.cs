@@ -1,8 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Rollouts;
 
 /// <summary>One kind of change that a <see cref="Rollout"/> brings to nodes: an image, a config, a plain reboot.</summary>

@@ -1,15 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Draining.Effects;
 

@@ -1,9 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
-using Slipway.Core.Ports;
 
 namespace Slipway.Core.Etcd.Effects;
 

@@ -2,11 +2,6 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Daemon;
 

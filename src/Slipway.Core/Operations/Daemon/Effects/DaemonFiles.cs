@@ -4,10 +4,7 @@ using Slipway.Core.Files;
 using Slipway.Core.Installers;
 using Slipway.Core.Preparing;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
 using Slipway.Core.Support;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Daemon.Effects;

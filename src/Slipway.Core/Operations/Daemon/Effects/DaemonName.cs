@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
 

@@ -2,14 +2,7 @@ using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Policies.Effects;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 

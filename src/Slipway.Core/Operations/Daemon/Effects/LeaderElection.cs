@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
-using Slipway.Core.Ports;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Daemon.Effects;

@@ -1,8 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>One round of repairs by a leader: each effect needs the term and a saved journal, and spares the own node.</summary>

@@ -1,9 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Installers;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Daemon.Effects;
 

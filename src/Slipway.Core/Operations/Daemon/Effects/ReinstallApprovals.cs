@@ -1,12 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Daemon;

@@ -1,10 +1,5 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Daemon;
 

@@ -1,12 +1,7 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Daemon;
 

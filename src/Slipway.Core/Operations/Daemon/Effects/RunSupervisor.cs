@@ -1,10 +1,5 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Maintenance;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Daemon;
 

@@ -1,14 +1,9 @@
 using System.Buffers.Text;
 using System.ComponentModel;
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Daemon.Effects;
 

@@ -1,15 +1,9 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Policies;
 using Slipway.Core.Policies.Effects;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators.Effects;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

@@ -1,14 +1,8 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Layouts;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

@@ -1,13 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence;
-using Slipway.Core.Failures;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

@@ -1,15 +1,9 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

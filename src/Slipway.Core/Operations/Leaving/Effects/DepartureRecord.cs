@@ -1,10 +1,7 @@
 using Slipway.Core.Daemon;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Leaving.Effects;
 

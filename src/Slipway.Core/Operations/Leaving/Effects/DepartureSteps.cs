@@ -1,16 +1,8 @@
 using System.Globalization;
 using Slipway.Core.Draining.Effects;
 using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 

@@ -1,12 +1,8 @@
 using Slipway.Core.Access;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Observing;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Editing;
 
 namespace Slipway.Core.Leaving.Effects;

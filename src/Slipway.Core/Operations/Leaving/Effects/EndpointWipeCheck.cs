@@ -1,11 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Doctor;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Leaving.Effects;
 

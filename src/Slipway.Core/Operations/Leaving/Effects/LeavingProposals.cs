@@ -1,14 +1,8 @@
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Operating;
 

@@ -1,14 +1,7 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Refusals;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 

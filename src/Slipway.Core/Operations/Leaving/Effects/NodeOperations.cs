@@ -1,20 +1,12 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Refusals;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.Core.Spec.Editing;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

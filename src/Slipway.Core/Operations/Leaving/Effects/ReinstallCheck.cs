@@ -1,12 +1,7 @@
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Doctor.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Leaving.Effects;
 

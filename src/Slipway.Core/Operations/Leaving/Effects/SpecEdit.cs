@@ -1,7 +1,5 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Leaving.Effects;
 

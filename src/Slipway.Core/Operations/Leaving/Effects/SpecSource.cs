@@ -1,8 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

@@ -1,10 +1,4 @@
 using Slipway.Core.Configs;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Core.Leaving.Effects;

@@ -1,15 +1,7 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Rollbacks.Effects;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Reboots.Effects;
 

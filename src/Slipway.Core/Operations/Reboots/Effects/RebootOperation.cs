@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Reboots.Effects;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;

@@ -1,14 +1,7 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 using Slipway.Core.Upgrades.Effects;
 using Slipway.Core.Validators.Effects;

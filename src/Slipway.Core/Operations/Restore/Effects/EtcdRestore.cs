@@ -1,16 +1,8 @@
 using System.ComponentModel;
 using Slipway.Core.ControlPlane.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Etcd.Effects;
 

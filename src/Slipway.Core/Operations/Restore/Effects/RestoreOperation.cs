@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Refusals.Effects;
 
 namespace Slipway.Core.Operating;

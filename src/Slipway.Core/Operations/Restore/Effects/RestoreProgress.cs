@@ -1,8 +1,4 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Etcd.Effects;
 

@@ -1,10 +1,6 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Etcd.Effects;
 

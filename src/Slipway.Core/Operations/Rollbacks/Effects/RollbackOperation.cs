@@ -1,12 +1,9 @@
 using System.ComponentModel;
 using System.Globalization;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Journal;
-using Slipway.Core.Planning;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

@@ -1,13 +1,7 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Cilium.Effects;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 using Slipway.Core.Timing;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Evidence.Effects;
 

@@ -1,17 +1,9 @@
 using Slipway.Core.Doctor;
 using Slipway.Core.Doctor.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Configs.Effects;
 

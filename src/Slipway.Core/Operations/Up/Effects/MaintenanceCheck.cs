@@ -1,7 +1,3 @@
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Maintenance.Effects;
 
 /// <summary>Ends a run before its first change when it would have to stop at a closed maintenance window later.</summary>

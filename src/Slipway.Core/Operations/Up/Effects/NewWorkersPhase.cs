@@ -1,9 +1,4 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Configs.Effects;
 

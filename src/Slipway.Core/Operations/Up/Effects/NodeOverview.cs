@@ -1,14 +1,10 @@
 using System.ComponentModel;
 using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Identity;
 using Slipway.Core.Layouts;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 

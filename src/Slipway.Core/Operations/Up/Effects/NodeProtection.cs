@@ -1,13 +1,9 @@
 using System.ComponentModel;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Layouts;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 

@@ -1,11 +1,7 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Maintenance.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Refusals.Effects;
 

@@ -1,7 +1,4 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Doctor.Effects;
 

@@ -1,10 +1,5 @@
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Refusals.Effects;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Running;
 

@@ -1,12 +1,8 @@
 using System.ComponentModel;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.Core.Refusals.Effects;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Operating;
 

@@ -2,14 +2,9 @@ using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
 using Slipway.Core.Upgrades;
 using Slipway.Core.Validators.Effects;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Failover;

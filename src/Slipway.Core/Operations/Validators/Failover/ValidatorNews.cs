@@ -1,5 +1,3 @@
-using Slipway.Core.Failures;
-
 namespace Slipway.Core.Failover;
 
 /// <summary>The daemon tells people this about a validator.</summary>

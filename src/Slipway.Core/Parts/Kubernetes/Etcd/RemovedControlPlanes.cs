@@ -1,5 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Etcd;

@@ -1,11 +1,5 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Doctor;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Registration;

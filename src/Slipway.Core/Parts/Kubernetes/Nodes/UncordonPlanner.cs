@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Configs;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Upgrades;
 
 namespace Slipway.Core.Draining;

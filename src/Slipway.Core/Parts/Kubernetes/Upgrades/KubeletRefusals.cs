@@ -1,8 +1,5 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.KubernetesUpgrades;
 

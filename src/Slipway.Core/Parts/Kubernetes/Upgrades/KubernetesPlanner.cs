@@ -1,11 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.KubernetesUpgrades;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Configs;

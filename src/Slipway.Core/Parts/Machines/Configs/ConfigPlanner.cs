@@ -5,13 +5,7 @@ using Slipway.Core.Identity;
 using Slipway.Core.Installers;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Configs;
 

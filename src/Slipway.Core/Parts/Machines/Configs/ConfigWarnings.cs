@@ -1,6 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-
 namespace Slipway.Core.Configs;
 
 internal static class ConfigWarnings

@@ -1,8 +1,5 @@
 using Slipway.Core.Access;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Formats;
 
 namespace Slipway.Core.Configs;

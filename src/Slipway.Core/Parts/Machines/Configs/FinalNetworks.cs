@@ -1,13 +1,7 @@
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Policies;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs.Rendering;
 

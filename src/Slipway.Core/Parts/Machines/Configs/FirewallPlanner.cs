@@ -1,12 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Identity;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs;

@@ -1,10 +1,5 @@
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs;
 

@@ -1,10 +1,6 @@
 using System.Runtime.CompilerServices;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Installers;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Upgrades;
 

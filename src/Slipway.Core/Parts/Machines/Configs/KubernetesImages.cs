@@ -1,8 +1,4 @@
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.KubernetesUpgrades;

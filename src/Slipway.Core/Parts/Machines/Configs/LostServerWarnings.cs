@@ -1,10 +1,4 @@
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Configs;
 

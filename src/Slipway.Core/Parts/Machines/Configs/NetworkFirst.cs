@@ -1,11 +1,6 @@
 using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs;

@@ -1,7 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Documents;
-
 namespace Slipway.Core.Configs;
 
 /// <summary>Writes links as the value of META's key 0x0a (Talos: pkg/machinery/resources/network, PlatformConfigSpec).</summary>

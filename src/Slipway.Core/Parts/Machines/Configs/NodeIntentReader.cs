@@ -1,10 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Filter;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Doctor;

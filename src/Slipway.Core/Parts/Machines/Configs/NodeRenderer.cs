@@ -1,10 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Patching;
 
 namespace Slipway.Core.Configs.Rendering;

@@ -1,6 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 

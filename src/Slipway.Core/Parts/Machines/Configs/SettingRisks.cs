@@ -1,11 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.Core.Filter;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Configs;

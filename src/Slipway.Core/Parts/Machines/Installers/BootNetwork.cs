@@ -1,6 +1,4 @@
 using System.Net;
-using Slipway.Core.Failures;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Installers;

@@ -1,7 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Installers;
 
 /// <summary>

@@ -1,8 +1,5 @@
 using Slipway.Core.Filter;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Installers;

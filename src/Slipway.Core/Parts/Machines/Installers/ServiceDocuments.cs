@@ -1,7 +1,4 @@
 using Slipway.Core.Filter;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Installers;
 

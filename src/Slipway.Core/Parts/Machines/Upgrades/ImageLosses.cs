@@ -1,17 +1,10 @@
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
-using Slipway.Core.Failures;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Rules;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Upgrades;
 

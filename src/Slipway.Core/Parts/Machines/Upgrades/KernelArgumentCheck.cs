@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Upgrades;

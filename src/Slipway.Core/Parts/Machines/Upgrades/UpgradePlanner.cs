@@ -2,12 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Configs;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
-using Slipway.MachineConfig.Versions;
 using static Slipway.Core.Installers.ImageDifferences;
 
 namespace Slipway.Core.Upgrades;

@@ -1,12 +1,7 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Upgrades;
 

@@ -1,10 +1,6 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Upgrades;

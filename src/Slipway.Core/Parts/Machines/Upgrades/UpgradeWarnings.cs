@@ -1,11 +1,6 @@
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Layouts;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Upgrades;
 

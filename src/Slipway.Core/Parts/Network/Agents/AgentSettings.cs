@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Slipway.Core.Policies;
 
 namespace Slipway.Core.Evidence.Answers;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Policies;
-
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>These are the policies that an agent has accepted, by <c>cilium-dbg policy get -o json</c>.</summary>

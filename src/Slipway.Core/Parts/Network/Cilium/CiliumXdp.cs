@@ -1,5 +1,4 @@
 using Slipway.Core.Doctor;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Cilium;
 

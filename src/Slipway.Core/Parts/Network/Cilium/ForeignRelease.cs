@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Cilium;
 

@@ -1,7 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Cilium;
 

@@ -1,10 +1,5 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Cilium;

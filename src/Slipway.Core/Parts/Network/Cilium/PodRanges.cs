@@ -1,5 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Cilium;

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Cilium;
 

@@ -1,9 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Cilium;

@@ -1,6 +1,3 @@
-using Slipway.Core.Planning;
-using Slipway.MachineConfig;
-
 namespace Slipway.Core.Cilium;
 
 /// <summary>The risks of changes to Cilium's release.</summary>

@@ -1,4 +1,3 @@
-using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Cilium;

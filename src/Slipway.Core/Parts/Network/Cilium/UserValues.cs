@@ -1,7 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Cilium;
 

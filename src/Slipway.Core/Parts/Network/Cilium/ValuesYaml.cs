@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;

@@ -1,9 +1,5 @@
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Rollbacks.Effects;
-using Slipway.Core.Running;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Cilium.Effects;
 

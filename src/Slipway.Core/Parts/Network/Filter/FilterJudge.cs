@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Doctor;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Filter;
 

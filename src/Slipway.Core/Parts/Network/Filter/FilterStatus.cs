@@ -2,8 +2,6 @@ using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Filter;
 

@@ -1,5 +1,4 @@
 using Slipway.Core.Layouts;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Filter;

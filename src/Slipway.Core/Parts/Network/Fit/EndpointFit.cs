@@ -1,5 +1,4 @@
 using System.Net;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;

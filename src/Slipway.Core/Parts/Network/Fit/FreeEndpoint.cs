@@ -1,8 +1,4 @@
 using System.Net;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;

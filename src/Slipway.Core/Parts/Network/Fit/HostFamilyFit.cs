@@ -1,9 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;

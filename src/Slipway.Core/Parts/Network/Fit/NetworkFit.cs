@@ -1,8 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Fit;
 

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;

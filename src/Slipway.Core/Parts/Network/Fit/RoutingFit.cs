@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Slipway.Core.Cilium;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;

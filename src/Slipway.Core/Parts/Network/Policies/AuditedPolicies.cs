@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Policies;
 

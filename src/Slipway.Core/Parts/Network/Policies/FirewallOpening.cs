@@ -1,4 +1,3 @@
-using Slipway.Core.Policies;
 using Slipway.MachineConfig.Validation;
 using Slipway.MachineConfig.Validation.Kinds;
 

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Planning;
 using Slipway.Core.Policies.Simulation;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence;
 

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Filter;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies;
 

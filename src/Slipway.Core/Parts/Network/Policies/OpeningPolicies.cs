@@ -1,8 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Policies;
 

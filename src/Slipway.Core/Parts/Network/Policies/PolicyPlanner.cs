@@ -1,10 +1,7 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Policies.Simulation;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Policies;
 

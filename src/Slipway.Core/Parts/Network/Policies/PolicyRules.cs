@@ -3,8 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Policies.Simulation;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Policies;
 

@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies.Simulation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Policies;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Policies;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Net.Sockets;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies;
 

@@ -1,7 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Policies;
 
 /// <summary>Warns of nodes with a VLAN when the spec's Cilium is known not to apply host policies there.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Cilium;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Cilium;
 
 /// <summary>Whether packets between pods and the NIC skip the kernel's stack: Cilium's eBPF host routing.</summary>

@@ -1,5 +1,3 @@
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Cilium;
 
 /// <summary>Rules about what needs eBPF host routing. The values can turn it off, and so can the agent where it cannot work.</summary>

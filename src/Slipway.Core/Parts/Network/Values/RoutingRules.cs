@@ -1,6 +1,4 @@
 using Slipway.Core.Doctor;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Cilium;
 

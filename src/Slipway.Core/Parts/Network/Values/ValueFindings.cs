@@ -1,6 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Cilium;
 
 /// <summary>Collects findings about values and knows where in cluster.yaml the user wrote each.</summary>

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Cilium;
 

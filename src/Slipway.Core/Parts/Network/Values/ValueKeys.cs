@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Cilium;
 
 /// <summary>The values that one release of Cilium's chart reads, with their types.</summary>

@@ -1,7 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>This class words the refusals of the validator gate, and the next step for each of its waits.</summary>

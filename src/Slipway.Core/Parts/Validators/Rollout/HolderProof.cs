@@ -1,6 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>Adds up the proof that a holder works: a block, or votes for the trial's time where no block is due.</summary>

@@ -1,7 +1,4 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators;
 

@@ -1,8 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using static Slipway.Core.Validators.PodResources;
 
 namespace Slipway.Core.Validators;

@@ -1,7 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>

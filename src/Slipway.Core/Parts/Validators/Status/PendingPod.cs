@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>Explains a validator whose pod has not started any container, and therefore has no log to read.</summary>

@@ -1,7 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Validators;
 
 internal enum VotingState

@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>Finds why the validator of a node does not work.</summary>

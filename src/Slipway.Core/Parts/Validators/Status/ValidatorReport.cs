@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 
 namespace Slipway.Core.Validators;
 

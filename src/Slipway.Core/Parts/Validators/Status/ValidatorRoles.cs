@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>Who has a staked identity, as the validators themselves tell.</summary>

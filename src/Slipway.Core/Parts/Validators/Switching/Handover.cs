@@ -1,5 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using static Slipway.Core.Validators.MemberState;
 
 namespace Slipway.Core.Validators;

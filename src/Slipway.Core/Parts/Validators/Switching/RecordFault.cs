@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-
 namespace Slipway.Core.Validators;
 
 internal enum RecordFaultKind

@@ -1,5 +1,3 @@
-using Slipway.Core.Failures;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>These rules keep law 5 when a pod starts: it must not come up with an identity that another node may hold.</summary>

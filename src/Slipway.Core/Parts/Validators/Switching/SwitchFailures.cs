@@ -1,7 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>The kind of a failure, which decides how a switch goes on.</summary>

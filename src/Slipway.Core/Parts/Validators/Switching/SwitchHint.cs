@@ -1,5 +1,3 @@
-using Slipway.Core.Failures;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>The step that moves an identity away from a holder that has failed. Every view and message takes it from here.</summary>

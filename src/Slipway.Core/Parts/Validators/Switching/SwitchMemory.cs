@@ -1,4 +1,3 @@
-using Slipway.Core.Observing;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators;

@@ -1,5 +1,4 @@
 using System.Net;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Formats;
 using static Slipway.Core.Validators.PodFinding;
 

@@ -1,6 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>Warns of a version of Agave that cannot follow its Solana cluster, or whose options Slipway does not know.</summary>

@@ -1,8 +1,5 @@
 using System.Globalization;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Formats;
-using Slipway.MachineConfig.Diagnostics;
 using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;

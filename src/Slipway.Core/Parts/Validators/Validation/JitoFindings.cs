@@ -1,6 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using static Slipway.Core.Validators.ChainValueFindings;
 using static Slipway.Core.Validators.JitoOptions;
 using static Slipway.Core.Validators.PodFinding;

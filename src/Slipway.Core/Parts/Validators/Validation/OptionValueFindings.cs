@@ -1,5 +1,4 @@
 using System.Globalization;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Validators;
 

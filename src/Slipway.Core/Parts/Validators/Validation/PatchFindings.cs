@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.MachineConfig.Diagnostics;
 using static Slipway.Core.Validators.PodFinding;
 using static Slipway.Core.Validators.PodResources;
 

@@ -1,4 +1,3 @@
-using Slipway.Core.Spec;
 using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;

@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>This is a finding about a <see cref="FinalPod"/>. It names its cause, from which the caller finds the user's line.</summary>

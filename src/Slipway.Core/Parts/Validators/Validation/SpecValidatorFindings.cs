@@ -1,5 +1,3 @@
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;

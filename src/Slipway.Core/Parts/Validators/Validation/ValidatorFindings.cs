@@ -1,7 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;

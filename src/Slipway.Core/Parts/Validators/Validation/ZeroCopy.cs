@@ -1,6 +1,5 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Doctor;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators;
 

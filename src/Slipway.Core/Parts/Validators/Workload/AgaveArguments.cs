@@ -1,6 +1,3 @@
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>

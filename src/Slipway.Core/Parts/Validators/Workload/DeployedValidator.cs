@@ -1,9 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Formats;
 
 namespace Slipway.Core.Validators;

@@ -1,8 +1,5 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Leaving;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>Jito's build adds these options to Agave's (jito-solana 4.3: validator/src/commands/run and commands/bam).</summary>

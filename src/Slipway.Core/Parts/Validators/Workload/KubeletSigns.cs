@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 
 namespace Slipway.Core.Validators;
 

@@ -1,4 +1,3 @@
-using Slipway.Core.Spec;
 using Slipway.Core.Spec.Formats;
 
 namespace Slipway.Core.Validators;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators;

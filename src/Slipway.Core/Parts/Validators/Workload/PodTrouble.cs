@@ -1,5 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators;

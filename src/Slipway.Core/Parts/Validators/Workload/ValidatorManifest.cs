@@ -3,9 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Validators;
 

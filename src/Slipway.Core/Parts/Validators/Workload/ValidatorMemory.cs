@@ -1,5 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators;
 

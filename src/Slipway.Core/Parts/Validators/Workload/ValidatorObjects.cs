@@ -2,9 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators;
 

@@ -1,8 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators;
 

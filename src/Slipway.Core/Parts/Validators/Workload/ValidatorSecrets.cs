@@ -1,5 +1,4 @@
 using Slipway.Core.Support;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Validators;
 

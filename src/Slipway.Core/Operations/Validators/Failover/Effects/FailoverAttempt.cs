@@ -1,10 +1,5 @@
 using Slipway.Core.Daemon;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 using Slipway.Core.Operating;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;

@@ -1,11 +1,6 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
-using ValidatorClients = Slipway.Core.Validators.Effects.ValidatorClients;
 
 namespace Slipway.Core.Failover.Effects;
 
@@ -15,7 +10,7 @@ internal sealed class FailoverGuard(
     PairObservation first,
     Outage outage,
     ClusterSpec spec,
-    ValidatorClients clients,
+    ValidatorRpcFinder clients,
     EffectRecorder effects,
     IPowerFence? fence,
     Action<ValidatorNews> tell,
@@ -39,7 +34,7 @@ internal sealed class FailoverGuard(
     private string Name => first.Name;
 
     public static FailoverGuard For(RunContext run, PairObservation first, Outage outage, IPowerFence? fence, Action<ValidatorNews> tell) =>
-        new(first, outage, run.Desired.Spec, ValidatorClients.For(run), run.Effects, fence, tell, run.Ports.Time);
+        new(first, outage, run.Desired.Spec, ValidatorRpcFinder.For(run), run.Effects, fence, tell, run.Ports.Time);
 
     /// <summary>A switch may be stopped at any step, and its own deadlines are too long for a validator that does not vote.</summary>
     public async Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken)

@@ -1,7 +1,5 @@
 using Slipway.Core.Journal;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Failover.Effects;
 

@@ -1,7 +1,4 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Operating;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;

@@ -1,12 +1,5 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 

@@ -1,11 +1,5 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

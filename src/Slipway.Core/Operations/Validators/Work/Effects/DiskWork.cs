@@ -1,12 +1,5 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 

@@ -1,8 +1,4 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 using Slipway.MachineConfig.Yaml;

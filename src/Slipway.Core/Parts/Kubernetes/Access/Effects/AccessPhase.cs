@@ -1,8 +1,5 @@
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Access.Effects;
 

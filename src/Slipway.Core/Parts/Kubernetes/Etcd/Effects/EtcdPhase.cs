@@ -1,10 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>Every control plane is a voting member of one etcd cluster.</summary>

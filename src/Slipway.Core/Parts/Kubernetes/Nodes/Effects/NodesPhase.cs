@@ -1,7 +1,3 @@
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Running;
 
 /// <summary>Every node is Ready in Kubernetes, now that there is a CNI.</summary>

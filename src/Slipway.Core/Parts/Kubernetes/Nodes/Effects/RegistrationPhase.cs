@@ -1,8 +1,3 @@
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Registration.Effects;
 
 /// <summary>Restarts kubelets whose Node was deleted. Before upgrades, which cannot drain a node that Kubernetes does not know.</summary>

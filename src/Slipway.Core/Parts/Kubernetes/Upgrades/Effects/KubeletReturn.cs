@@ -1,13 +1,6 @@
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.KubernetesUpgrades.Effects;
 

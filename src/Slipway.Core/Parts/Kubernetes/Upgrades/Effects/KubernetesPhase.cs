@@ -2,16 +2,9 @@ using Slipway.Core.Configs;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.KubernetesUpgrades.Effects;
 

@@ -1,14 +1,6 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
 using Slipway.Core.Filter;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Configs.Effects;
 

@@ -2,11 +2,7 @@ using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
 using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Configs.Effects;

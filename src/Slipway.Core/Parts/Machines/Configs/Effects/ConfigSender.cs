@@ -1,12 +1,5 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Configs.Effects;
 

@@ -1,11 +1,5 @@
 using Slipway.Core.Guard.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Configs.Effects;

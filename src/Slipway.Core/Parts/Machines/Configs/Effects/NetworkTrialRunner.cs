@@ -1,16 +1,8 @@
 using System.Globalization;
 using Slipway.Core.Doctor;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Configs.Effects;
 

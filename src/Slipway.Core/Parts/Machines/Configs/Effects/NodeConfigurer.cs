@@ -5,17 +5,10 @@ using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades.Effects;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Configs.Effects;
 

@@ -1,8 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;

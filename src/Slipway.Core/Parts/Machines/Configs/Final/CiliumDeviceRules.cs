@@ -1,6 +1,5 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;

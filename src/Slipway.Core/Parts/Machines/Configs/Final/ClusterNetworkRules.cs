@@ -2,10 +2,6 @@ using Slipway.Core.Access;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 using YamlDotNet.RepresentationModel;
 

@@ -1,7 +1,5 @@
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Installers;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;

@@ -1,8 +1,5 @@
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Filter;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;

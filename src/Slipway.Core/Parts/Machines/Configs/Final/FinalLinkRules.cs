@@ -1,6 +1,4 @@
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;

@@ -1,9 +1,4 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;

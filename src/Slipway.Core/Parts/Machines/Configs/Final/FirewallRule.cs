@@ -3,12 +3,8 @@ using System.Net;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Fit;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Validation;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs.Final;
 

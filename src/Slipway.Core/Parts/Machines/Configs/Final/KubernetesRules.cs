@@ -2,10 +2,7 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Layouts;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Final;

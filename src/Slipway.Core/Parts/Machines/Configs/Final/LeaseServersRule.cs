@@ -1,6 +1,4 @@
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Observing;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;

@@ -1,8 +1,6 @@
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Identity;
 using Slipway.Core.Installers;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 using YamlDotNet.RepresentationModel;
 

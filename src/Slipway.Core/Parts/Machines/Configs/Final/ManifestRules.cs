@@ -2,8 +2,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Validation;
 using Slipway.MachineConfig.Yaml;
 

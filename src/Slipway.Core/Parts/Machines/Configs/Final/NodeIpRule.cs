@@ -1,6 +1,4 @@
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Validation;
 

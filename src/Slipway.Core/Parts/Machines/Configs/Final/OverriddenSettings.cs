@@ -1,5 +1,4 @@
 using Slipway.Core.Configs.Rendering;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 using YamlDotNet.RepresentationModel;
 

@@ -1,7 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Installers;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;

@@ -1,6 +1,5 @@
 using Slipway.Core.Access;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Generation;

@@ -1,8 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Generation;

@@ -1,5 +1,4 @@
 using Slipway.Core.Access;
-using Slipway.Core.Spec;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Generation;

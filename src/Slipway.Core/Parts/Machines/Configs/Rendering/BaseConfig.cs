@@ -1,5 +1,3 @@
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;

@@ -1,8 +1,4 @@
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Failures;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Configs.Rendering;

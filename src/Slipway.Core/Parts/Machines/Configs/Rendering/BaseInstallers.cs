@@ -1,10 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Configs.Rendering;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Installers;
 

@@ -3,10 +3,6 @@ using System.Runtime.CompilerServices;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 using YamlDotNet.RepresentationModel;
 

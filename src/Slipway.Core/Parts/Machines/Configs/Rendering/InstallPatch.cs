@@ -1,9 +1,7 @@
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Installers;
 using Slipway.Core.Layouts;
-using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Net;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;

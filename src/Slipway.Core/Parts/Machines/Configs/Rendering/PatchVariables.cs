@@ -1,8 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Layouts;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;

@@ -1,5 +1,4 @@
 using Slipway.Core.Doctor;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;

@@ -1,8 +1,5 @@
 using Slipway.Core.Access;
 using Slipway.Core.Configs.Generation;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Documents;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;

@@ -1,10 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Secrets;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Configs.Rendering;
 

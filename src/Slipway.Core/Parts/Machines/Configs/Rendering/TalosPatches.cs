@@ -1,8 +1,5 @@
 using System.Globalization;
 using Slipway.Core.Doctor;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;

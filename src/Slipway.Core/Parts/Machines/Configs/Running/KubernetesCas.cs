@@ -1,8 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-
 namespace Slipway.Core.Refusals;
 
 /// <summary>Reads Kubernetes' CAs from machine configs, in the form of <see cref="PemIdentity"/>.</summary>

@@ -1,11 +1,6 @@
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.KubernetesUpgrades;
-using Slipway.Core.Policies;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Refusals;

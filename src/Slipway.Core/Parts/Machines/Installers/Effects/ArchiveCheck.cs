@@ -1,8 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Installers.Effects;
 
 /// <summary>Refuses installers that are outdated or cannot be used: nodes get them half-way through the run.</summary>

@@ -1,9 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Slipway.Core.Failures;
 using Slipway.Core.Files;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Installers.Effects;
 

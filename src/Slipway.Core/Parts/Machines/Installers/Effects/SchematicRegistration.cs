@@ -1,9 +1,4 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Installers.Effects;
 

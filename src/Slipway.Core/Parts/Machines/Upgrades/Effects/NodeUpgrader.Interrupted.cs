@@ -1,7 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Upgrades.Effects;
 
 /// <content>Finds out what became of an installer's call whose answer was lost, or whose run was killed.</content>

@@ -1,18 +1,11 @@
 using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Installers;
 using Slipway.Core.Installers.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Upgrades.Effects;
 

@@ -1,9 +1,4 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
 using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Upgrades.Effects;

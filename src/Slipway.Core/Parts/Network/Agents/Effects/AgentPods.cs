@@ -1,9 +1,4 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence.Effects;
 

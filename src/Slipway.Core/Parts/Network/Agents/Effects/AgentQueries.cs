@@ -1,8 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Failures;
 using Slipway.Core.Flows;
-using Slipway.Core.Ports;
 
 namespace Slipway.Core.Evidence.Effects;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Ports;
-
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>

@@ -1,10 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>Reads helm's release of Cilium, and compares the live objects with it.</summary>

@@ -1,10 +1,3 @@
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.MachineConfig.Diagnostics;
-
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>Whether Cilium runs.</summary>

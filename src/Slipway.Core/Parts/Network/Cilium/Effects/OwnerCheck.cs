@@ -1,8 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>Run condition: a Cilium that another tool manages has the values that the spec needs.</summary>

@@ -1,9 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Cilium.Effects;
 

@@ -1,7 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>

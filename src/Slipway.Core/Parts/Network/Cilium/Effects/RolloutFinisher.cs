@@ -1,8 +1,4 @@
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Cilium.Effects;
 

@@ -1,12 +1,7 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Layouts;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Filter.Effects;
 

@@ -1,10 +1,4 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig;
 
 namespace Slipway.Core.Filter.Effects;
 

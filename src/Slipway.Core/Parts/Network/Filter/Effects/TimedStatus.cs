@@ -1,5 +1,4 @@
 using Slipway.Core.Doctor;
-using Slipway.Core.Ports;
 
 namespace Slipway.Core.Filter.Effects;
 

@@ -1,11 +1,6 @@
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Policies.Effects;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Ports;
 
 namespace Slipway.Core.Policies.Effects;
 

@@ -2,12 +2,8 @@ using System.ComponentModel;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks;
-using Slipway.Core.Running;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Policies.Effects;

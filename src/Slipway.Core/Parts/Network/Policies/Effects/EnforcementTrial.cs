@@ -1,14 +1,7 @@
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Policies.Effects;

@@ -1,8 +1,5 @@
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Policies.Effects;
 

@@ -2,12 +2,7 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Probes;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Policies.Effects;
 

@@ -1,8 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 
 namespace Slipway.Core.Policies.Effects;
 

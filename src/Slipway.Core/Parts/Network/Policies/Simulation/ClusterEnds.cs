@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Net;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 

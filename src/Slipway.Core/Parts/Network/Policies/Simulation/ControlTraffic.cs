@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Cilium;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 

@@ -1,6 +1,4 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Policies.Simulation;

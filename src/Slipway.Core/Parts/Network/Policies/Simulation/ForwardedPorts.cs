@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 

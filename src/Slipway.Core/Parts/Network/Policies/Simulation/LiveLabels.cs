@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 

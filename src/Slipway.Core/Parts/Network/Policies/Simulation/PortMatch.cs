@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 

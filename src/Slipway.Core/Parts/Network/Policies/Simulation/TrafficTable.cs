@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Cilium;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 

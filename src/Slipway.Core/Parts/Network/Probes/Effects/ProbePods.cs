@@ -7,9 +7,6 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Probes.Reports;
 using Slipway.Core.Timing;
 

@@ -1,11 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 

@@ -1,9 +1,5 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 

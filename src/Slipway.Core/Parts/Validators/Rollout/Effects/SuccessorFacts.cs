@@ -1,11 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators.Effects;

@@ -1,10 +1,6 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
@@ -16,7 +12,7 @@ namespace Slipway.Core.Validators.Effects;
 /// <param name="spec">With the nodes that the run leaves out: their validators count too.</param>
 internal sealed class ValidatorGate(
     ClusterSpec spec,
-    ValidatorClients clients,
+    ValidatorRpcFinder clients,
     SwitchBarrier switches,
     TroubleWatch troubles,
     ValidatorRoster roster,
@@ -45,7 +41,7 @@ internal sealed class ValidatorGate(
 
     public static ValidatorGate For(RunContext run, bool wipes = false)
     {
-        var clients = ValidatorClients.For(run);
+        var clients = ValidatorRpcFinder.For(run);
         var troubles = TroubleWatch.For(run);
         return new(
             run.Desired.Spec,

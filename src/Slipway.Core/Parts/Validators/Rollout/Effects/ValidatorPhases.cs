@@ -1,13 +1,5 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Rollbacks.Effects;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 

@@ -1,13 +1,8 @@
 using System.Collections.Concurrent;
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Journal;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -15,7 +10,7 @@ namespace Slipway.Core.Validators.Effects;
 /// <param name="spec">With the nodes that the run leaves out: their validators count too.</param>
 internal sealed class ValidatorRoster(
     ClusterSpec spec,
-    ValidatorClients clients,
+    ValidatorRpcFinder clients,
     TroubleWatch troubles,
     CiliumFacts facts,
     ICluster kubernetes,
@@ -38,7 +33,7 @@ internal sealed class ValidatorRoster(
 
     private readonly Lock _lock = new();
 
-    public static ValidatorRoster For(RunContext run, ValidatorClients clients, TroubleWatch troubles) =>
+    public static ValidatorRoster For(RunContext run, ValidatorRpcFinder clients, TroubleWatch troubles) =>
         new(run.Desired.Spec, clients, troubles, CiliumFacts.For(run), run.Kubernetes, run.Folder, run.Facts, run.Log, run.Clock);
 
     /// <summary>False where no validator can run: on a machine that this run installed, and before there is Cilium.</summary>

@@ -1,8 +1,5 @@
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
 
 namespace Slipway.Core.Validators.Effects;
 

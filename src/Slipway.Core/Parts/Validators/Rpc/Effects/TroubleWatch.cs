@@ -1,7 +1,4 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;

@@ -1,12 +1,10 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
-using Slipway.Core.Observing;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Asks the RPC of one validator. <see cref="ValidatorClients"/> finds it.</summary>
+/// <summary>Asks the RPC of one validator. <see cref="ValidatorRpcFinder"/> finds it.</summary>
 internal sealed class ValidatorRpc(
     ClientShell shell,
     PolicySpec policies,

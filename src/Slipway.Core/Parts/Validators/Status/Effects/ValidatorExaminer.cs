@@ -1,8 +1,4 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 

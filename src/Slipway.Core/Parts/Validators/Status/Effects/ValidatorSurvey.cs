@@ -1,9 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -53,7 +48,7 @@ public static class ValidatorSurvey
         );
         var pairs = chosen.SelectMany(sets.WantedOn).Select(set => set.Pair).OfType<string>().ToList();
         var examiner = new ValidatorExaminer(run.Kubernetes, run.Ports.Fleet, cluster, sets);
-        var clients = ValidatorClients.For(run);
+        var clients = ValidatorRpcFinder.For(run);
         var seen = await InParallel.SelectAsync(
             chosen.Concat(others).ToList(),
             async (node, token) => await examiner.ExamineAsync(node, await clients.FindAsync(node, sets, token), IsWhole(node), token),
@@ -106,7 +101,7 @@ public static class ValidatorSurvey
                 { IsStopped: true } => ValidatorStatus.StoppedOnPurpose,
                 { Votes: { } votes } => JudgeReplay(pair, member, votes, stands(member.Node, votes.Slot)),
                 { Identity: not null } => ValidatorStatus.NoAnswer("it tells no slots"),
-                { Problem: null } => await ValidatorClients.For(run).FindBriefly(member).IdentifyAsync(cancellationToken) switch
+                { Problem: null } => await ValidatorRpcFinder.For(run).FindBriefly(member).IdentifyAsync(cancellationToken) switch
                 {
                     { Hangs: true } hung => hung,
                     { State: ValidatorState.Absent } => ValidatorStatus.Stopped,

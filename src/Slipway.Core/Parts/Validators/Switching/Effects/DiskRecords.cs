@@ -1,9 +1,4 @@
 using Slipway.Core.Doctor;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 

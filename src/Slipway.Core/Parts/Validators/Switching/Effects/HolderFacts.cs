@@ -1,6 +1,4 @@
 using Slipway.Core.Refusals;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 

@@ -1,8 +1,4 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;

@@ -1,13 +1,7 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Looks at the pods of a validator of the spec, with one command for each. It changes nothing.</summary>
-internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, ValidatorClients clients, DiskRecords disks, TimeProvider time)
+internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, ValidatorRpcFinder clients, DiskRecords disks, TimeProvider time)
 {
     /// <summary>A record has less than 40 characters, and travels in a URL.</summary>
     private const int LongestRecord = 200;
@@ -19,7 +13,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     public static TimeSpan ShortLook { get; } = TimeSpan.FromSeconds(4);
 
     public static PairAccess For(RunContext run) =>
-        new(run.Desired.Spec, run.Kubernetes, ValidatorClients.For(run), DiskRecords.For(run), run.Ports.Time);
+        new(run.Desired.Spec, run.Kubernetes, ValidatorRpcFinder.For(run), DiskRecords.For(run), run.Ports.Time);
 
     public Task<PairObservation> ObserveAsync(ValidatorSpec validator, CancellationToken cancellationToken) =>
         ObserveAsync(validator, new LookOptions(), cancellationToken);

@@ -1,8 +1,4 @@
 using System.Text;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators.Effects;

@@ -1,6 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Running;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;

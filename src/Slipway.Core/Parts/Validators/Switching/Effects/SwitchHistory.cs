@@ -2,12 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Slipway.Core.Daemon;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 

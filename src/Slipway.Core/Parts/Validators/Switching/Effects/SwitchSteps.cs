@@ -1,11 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;

@@ -1,8 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Finds why the target of a switch cannot take the identity yet, and whether waiting would help. It changes nothing.</summary>

@@ -1,9 +1,5 @@
 using System.Globalization;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators.Effects;

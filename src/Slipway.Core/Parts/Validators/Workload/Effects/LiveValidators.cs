@@ -1,9 +1,3 @@
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
-using Slipway.Core.Spec;
-
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Asks Kubernetes for the objects of validators.</summary>

@@ -1,7 +1,4 @@
 using System.Runtime.CompilerServices;
-using Slipway.Core.Failures;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 
 namespace Slipway.Core.Validators.Effects;
 

@@ -1,9 +1,4 @@
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Ports;
-using Slipway.Core.Running;
-using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -11,9 +6,9 @@ namespace Slipway.Core.Validators.Effects;
 /// Finds the RPC of a node's validator, with the other node of its pair as the witness of its status. A failure of Kubernetes shows in the
 /// answers, and is never thrown.
 /// </summary>
-internal sealed class ValidatorClients(ClusterSpec spec, ICluster kubernetes, AgentPods agents, TimeProvider time)
+internal sealed class ValidatorRpcFinder(ClusterSpec spec, ICluster kubernetes, AgentPods agents, TimeProvider time)
 {
-    public static ValidatorClients For(RunContext run) => new(run.Desired.Spec, run.Kubernetes, AgentPods.For(run), run.Ports.Time);
+    public static ValidatorRpcFinder For(RunContext run) => new(run.Desired.Spec, run.Kubernetes, AgentPods.For(run), run.Ports.Time);
 
     /// <summary>Uses the pods that a look has read, which saves asking Kubernetes again.</summary>
     public ValidatorRpc Find(PairObservation pair, string node)
