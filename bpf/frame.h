@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* "Layouts" of README.md: the rules read a frame in one piece, either where it lies or in a copy. */
+/* Presents a frame to the rules as contiguous memory, either in place or as a copy. See "Layouts" in README.md. */
 #ifndef SLIPWAY_FRAME_H
 #define SLIPWAY_FRAME_H
 
 #include "maps.h"
 
 #define CHAIN_MAX     8			      /* IPv6 extension headers */
-#define CHAIN_BYTES   (40 + CHAIN_MAX * 2048) /* the most that they take, with the base header */
-#define CONTENT_BYTES 132		      /* of a payload: no rule reads further */
+#define CHAIN_BYTES   (40 + CHAIN_MAX * 2048) /* their maximum size, including the base header */
+#define CONTENT_BYTES 132		      /* no rule reads more of a payload */
 #define HEAD_BYTES    224		      /* Ethernet, two tags, IPv4 with all options, UDP and CONTENT_BYTES */
 #define PLAIN_BYTES   42		      /* Ethernet, IPv4 without options, and UDP */
 
-/* Always a constant, so each use of the rules is compiled for its own view. */
+/* Where the rules read the frame. Always a compile-time constant, so the rules are specialized for each view. */
 enum view {
 	IN_PLACE,
 	COPY_OF_XDP,
@@ -21,33 +21,33 @@ enum view {
 struct packet {
 	enum view view;
 	const struct slw_config *config;
-	void *ctx; /* the hook's own; only with a copy */
+	void *ctx;          /* the hook's context; set only for a copy */
 	void *data;
-	void *end; /* of the frame; a copy is filled only as far as the rules read */
+	void *end;          /* end of the frame; a copy is filled only as far as the rules read */
 	void *l3;
 	void *l4;
-	__u64 near;  /* hash of the address (IPv6: of its /64) */
-	__u64 whole; /* hash of the whole address */
-	__u32 rest;  /* bytes behind layer 2 in the frame, later of layer 4 by the lengths of the headers */
+	__u64 prefix_hash;  /* hash of the source address, or of its /64 for IPv6 */
+	__u64 address_hash; /* hash of the full source address */
+	__u32 rest;         /* bytes after layer 2; once IP is parsed, the layer 4 length from its headers */
 	__u32 role;
-	__u32 service;	 /* what its source is limited on: see SLW_SERVICE_OF_ROLE */
-	__u32 cost;	 /* packets that it counts for */
-	__u32 datagrams; /* that GRO has joined into it, once rule 9 has counted them; else 0 */
+	__u32 service;      /* selects the source's rate limit bucket: see SLW_SERVICE_OF_ROLE */
+	__u32 cost;         /* number of packets charged to the rate limits */
+	__u32 datagrams;    /* number of datagrams that GRO joined, set by rule 9; otherwise 0 */
 	__u16 source_port;
 	__u8 protocol;
 	bool ipv6;
 	bool first_fragment;
 };
 
-/* For the verifier alone. The rules have compared the lengths by then, so the bytes are always there. */
-#define SEEN(p, at, size) ((p)->view != IN_PLACE || likely((void *)(at) + (size) <= (p)->end))
+/* A bounds check that only the verifier needs. The rules have already compared the lengths, so it always succeeds. */
+#define IS_READABLE(p, at, size) ((p)->view != IN_PLACE || likely((void *)(at) + (size) <= (p)->end))
 
 struct copy {
 	__u8 frame[CHAIN_BYTES + HEAD_BYTES];
-	__u8 content[CONTENT_BYTES]; /* of one datagram of a joined packet */
+	__u8 content[CONTENT_BYTES]; /* payload of one datagram of a joined packet */
 };
 
-/* Holds nothing from one packet to the next, so the loader neither pins it nor knows of it. */
+/* Scratch space. It keeps no state between packets, so the loader neither pins it nor refers to it. */
 struct {
 	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
 	__uint(max_entries, 1);
@@ -60,7 +60,7 @@ static __always_inline struct copy *copy_of_cpu(void)
 	return bpf_map_lookup_elem(&slw_copy, &(__u32){0});
 }
 
-/* Hides the value, or the verifier explores the rest once per result. */
+/* Hides a value from the verifier, which would otherwise explore the remaining code once for each possible value. */
 static __always_inline __u32 hide_from_verifier(const struct slw_config *config, __u32 value)
 {
 	return value + (__u32)READ(config->zero);
@@ -75,7 +75,10 @@ static __always_inline __u32 hide_masked(__u32 value, __u32 mask)
 	return hide_from_verifier(&slw_config, value) & mask;
 }
 
-/* Subtracts in 64 bits and by itself: the verifier refuses a sum of pointers and numbers that the compiler has rearranged. */
+/*
+ * Returns the bytes between two pointers. The barrier isolates the 64-bit subtraction, because the verifier rejects pointer
+ * arithmetic that the compiler has rearranged.
+ */
 static __always_inline __u32 distance(const void *from, const void *to)
 {
 	__u64 bytes = to - from;
@@ -84,10 +87,10 @@ static __always_inline __u32 distance(const void *from, const void *to)
 	return bytes;
 }
 
-/* Copies as many of the bytes as there is room for, from whichever buffers hold them. Returns how many. */
+/* Copies up to room bytes of the frame, across buffers if necessary. Returns the number copied, or 0 on failure. */
 static __always_inline __u32 load_bytes(void *ctx, enum view view, __u32 offset, __u64 size, void *to, __u32 room)
 {
-	/* The verifier wants both ends of the range; merged by the compiler into one comparison, the two checks prove neither. */
+	/* The verifier needs both bounds. Without the barriers, the compiler merges the checks into one that proves neither. */
 	barrier_var(size);
 	if (size > room)
 		size = room;
@@ -104,14 +107,14 @@ static __always_inline __u32 load_bytes(void *ctx, enum view view, __u32 offset,
 	((struct packet){.view = IN_PLACE, .config = &slw_config, .data = (void *)(long)(of)->data, \
 			 .end = (void *)(long)(of)->data_end, .cost = 1})
 
-/* Points the packet at this CPU's copy, as it is. */
+/* Points the packet at this CPU's copy buffer, without filling the buffer. */
 static __always_inline bool open_copy(struct packet *p, void *ctx, enum view view, __u32 length)
 {
 	struct copy *copy = copy_of_cpu();
 
 	if (unlikely(!copy))
 		return false;
-	/* The verifier wants a bound on what is added to a pointer. GRO stops at half of this one. */
+	/* The verifier needs a bound on a pointer offset. The mask allows twice the size of GRO's largest packet. */
 	*p = (struct packet){.view = view, .config = &slw_config, .ctx = ctx, .data = copy->frame,
 			     .end = copy->frame + (length & 0xfffff), .cost = 1};
 	return true;
@@ -143,7 +146,7 @@ static __always_inline bool copy_head_of_split(struct packet *p, struct xdp_md *
 	return load_bytes(ctx, COPY_OF_XDP, PLAIN_BYTES, length - PLAIN_BYTES, p->data + PLAIN_BYTES, HEAD_BYTES - PLAIN_BYTES);
 }
 
-/* The payload of each but the last of the packets that GRO has joined; 0 for a single packet. */
+/* Returns the payload size of the datagrams that GRO joined (the last may be shorter), or 0 for a single packet. */
 static __always_inline __u32 segment_size(const struct packet *p)
 {
 	return p->view == COPY_OF_SKB ? ((const struct __sk_buff *)p->ctx)->gso_size : 0;

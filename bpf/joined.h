@@ -11,7 +11,7 @@
 
 #define JOINED_MAX 64 /* UDP_GRO_CNT_MAX of Linux */
 
-/* Rule 10 for the datagram of this number, in a payload of n bytes at this offset of the frame. */
+/* Applies rule 10 to one datagram, selected by number. The joined payload has n bytes and starts at offset in the frame. */
 OUT_OF_LINE int check_segment(struct __sk_buff *skb, __u32 role, __u32 offset, __u32 n, __u32 number)
 {
 	const struct packet p = {.view = COPY_OF_SKB, .role = role};
@@ -19,8 +19,8 @@ OUT_OF_LINE int check_segment(struct __sk_buff *skb, __u32 role, __u32 offset, _
 	__u32 before = number * skb->gso_size, size;
 
 	if (before >= n)
-		return GO_ON;
-	size = least(n - before, skb->gso_size);
+		return UNDECIDED;
+	size = min_u64(n - before, skb->gso_size);
 	if (!copy || !load_bytes(skb, p.view, offset + before, size, copy->content, CONTENT_BYTES))
 		return SLW_ACCEPTED;
 	return check_content(&p, active_policy(&slw_config), copy->content, size);
@@ -35,31 +35,31 @@ OUT_OF_LINE int check_joined_content(struct __sk_buff *skb, __u32 role, __u32 of
 	for (__u32 number = 0; number < JOINED_MAX && reason >= SLW_REASON_DROPS; number++) {
 		int next = check_segment(skb, role, offset, n, number);
 
-		if (next == GO_ON)
+		if (next == UNDECIDED)
 			break;
 		reason = next;
 	}
 	return reason;
 }
 
-/* Whole packets only: the lowest bits of a peer's debt are a credit. */
+/* Adds debt in whole packets, because the lowest bits of a peer's debt store a credit. */
 static __always_inline void add_debt(__u64 *bucket, __u32 packets)
 {
 	__u64 room = (U32_MAX - (READ(*bucket) >> 32)) / SLW_PACKET_UNITS;
 
-	__sync_fetch_and_add(bucket, least(packets, room) * SLW_PACKET_UNITS << 32);
+	__sync_fetch_and_add(bucket, min_u64(packets, room) * SLW_PACKET_UNITS << 32);
 }
 
 /* Charges packets that pass although they are over a limit. Nothing more passes until that debt has drained. */
 OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 service, __u32 packets, __u32 meta)
 {
-	__u64 group = standing_of(meta).class, *reserve = reserve_of(meta, service);
-	__u64 *bucket = group == SLW_GROUP_UNKNOWN ? bucket_of_stranger(key) : bucket_of_peer(key);
+	__u64 group = unpack_meta(meta).class, *reserve = reserve_of(meta, service);
+	__u64 *bucket = group == SLW_GROUP_UNKNOWN ? bucket_of_unknown(key) : bucket_of_peer(key);
 	const struct slw_limit *limit;
 
 	barrier_var(group);
 	if (!bucket || role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
-		return WITHIN;
+		return WITHIN_LIMITS;
 	limit = &active_policy(&slw_config)->limits[role].of[group];
 	if (READ(limit->source))
 		add_debt(bucket, packets);
@@ -67,24 +67,24 @@ OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 service, __u32 packets, __
 		add_debt(&pool_of(service, role, group)->bucket, packets);
 	if (READ(limit->total) && reserve)
 		add_debt(reserve, packets);
-	return WITHIN;
+	return WITHIN_LIMITS;
 }
 
 /*
  * Charges the datagrams one by one, and lets the first decide. If all had to fit, a burst that is smaller than a joined packet
  * would never let one through.
  */
-OUT_OF_LINE int check_joined_limits(__u64 near, __u32 role, __u32 service, __u32 datagrams, __u32 meta)
+OUT_OF_LINE int check_joined_limits(__u64 prefix_hash, __u32 role, __u32 service, __u32 datagrams, __u32 meta)
 {
-	int over = check_any_source(near, role, service, 1, meta);
+	int over = check_any_source(prefix_hash, role, service, 1, meta);
 
 	if (over)
 		return over;
 #pragma nounroll
 	for (__u32 charged = 1; charged < datagrams; charged++)
-		if (charged == JOINED_MAX || check_any_source(near, role, service, 1, meta))
-			return overdraw(key_of_source(near, service), role, service, datagrams - charged, meta);
-	return WITHIN;
+		if (charged == JOINED_MAX || check_any_source(prefix_hash, role, service, 1, meta))
+			return overdraw(key_of_source(prefix_hash, service), role, service, datagrams - charged, meta);
+	return WITHIN_LIMITS;
 }
 
 #endif

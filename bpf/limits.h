@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Rule 11 of README.md. A packet over a limit only reads, and one of a peer within its limits mostly writes what is its
- * CPU's alone: neither a flood on several CPUs nor a peer on several queues pulls a cache line about.
+ * Rate limits (rule 11 of README.md). A packet over a limit writes nothing, and a peer's packet within its limits mostly writes
+ * per-CPU memory. This avoids cache line contention when a flood or a peer arrives on several CPUs.
  */
 #ifndef SLIPWAY_LIMITS_H
 #define SLIPWAY_LIMITS_H
@@ -9,25 +9,25 @@
 #include "peers.h"
 
 #define U32_MAX 0xffffffffull
-#define WITHIN	0 /* no limit is exceeded; else the reason says which */
+#define WITHIN_LIMITS 0 /* returned instead of a drop reason */
 
 #define DRAIN_OF(limit) ((__u64)(__u32)(limit))
 #define BURST_OF(limit) ((limit) >> 32)
 #define CREDIT_OF(word) ((word) & (SLW_BATCH - 1))
 
-static __always_inline __u64 least(__u64 a, __u64 b)
+static __always_inline __u64 min_u64(__u64 a, __u64 b)
 {
 	return a < b ? a : b;
 }
 
-static __always_inline __u64 most(__u64 a, __u64 b)
+static __always_inline __u64 max_u64(__u64 a, __u64 b)
 {
 	return a > b ? a : b;
 }
 
 /*
- * A bucket holds what is owed, not what is left: untouched memory is a full allowance, whatever the clock says. It is always
- * read before the clock: a later stamp of another CPU would look like a long pause, and forgive all debt.
+ * Returns a bucket's debt after draining. A bucket stores debt instead of tokens, so zeroed memory is a full allowance at any
+ * time. Always read the bucket before the clock: a newer timestamp from another CPU would wrap around and clear all debt.
  */
 static __always_inline __u64 debt_of(__u64 bucket, __u64 drained)
 {
@@ -35,7 +35,7 @@ static __always_inline __u64 debt_of(__u64 bucket, __u64 drained)
 
 	if (debt <= drained)
 		return 0;
-	barrier_var(debt); /* or this becomes a subtraction that minds its overflow, in nine instructions */
+	barrier_var(debt); /* otherwise this compiles to a saturating subtraction of nine instructions */
 	return debt - drained;
 }
 
@@ -44,17 +44,17 @@ static __always_inline __u64 ticks_since(__u64 bucket, __u32 tick)
 	return tick - (__u32)bucket;
 }
 
-/* Its low bits choose a source's bucket and its credit. */
-static __always_inline __u32 key_of_source(__u64 near, __u32 service)
+/* Returns the key of a source and service. Its low bits select the source's bucket and credit slot. */
+static __always_inline __u32 key_of_source(__u64 prefix_hash, __u32 service)
 {
-	return (__u32)(near >> 16) + service;
+	return (__u32)(prefix_hash >> 16) + service;
 }
 
 static __always_inline struct slw_lane *lane_of(__u64 service, __u64 role)
 {
 	__u64 own = 0;
 
-	barrier_var(service); /* or the compiler leaves out the comparison that gives a swapped number its bounds */
+	barrier_var(service); /* keeps the bounds check, which the verifier needs for a byte-swapped number */
 	if (likely(service < SLW_PORTS))
 		own = READ(slw_ports.lane[service]);
 	return &slw_totals.lane[own ?: role];
@@ -65,7 +65,7 @@ static __always_inline struct slw_total *pool_of(__u64 service, __u64 role, __u6
 	return &lane_of(service, role)->of[group];
 }
 
-/* Charges a bucket that strangers share. Exactly under contention, because a forged flood contends here alone. */
+/* Charges a bucket that unknown senders share. The update is atomic, because all CPUs contend here in a spoofed flood. */
 static __always_inline bool try_charge(struct slw_total *total, __u64 limit, __u32 cost)
 {
 	__u64 debt;
@@ -83,18 +83,19 @@ static __always_inline bool try_charge(struct slw_total *total, __u64 limit, __u
 		if (__sync_val_compare_and_swap(&total->bucket, seen, debt << 32 | tick) == seen)
 			return true;
 	}
-	/* The race was lost twice. While there is much room, that is no flood and no reason to drop. */
+	/* Another CPU won the race twice. While the bucket is at most half full, that is no reason to drop. */
 	return debt <= BURST_OF(limit) / 2;
 }
 
 /*
- * Sources that are forged at random never come twice: they meet the narrow limit of newcomers, and leave the wide total to
- * strangers that were heard before. Nor do they push those out: who comes again moves to the front half of its set.
+ * Returns true if the sender was seen recently, or fits the low rate limit for new senders. Randomly spoofed addresses do not
+ * repeat, so they stop here and leave the pool to senders seen before. They cannot evict those senders either: new senders enter
+ * the back half of a set, and only a second packet moves a sender to the front half.
  */
-static __always_inline bool is_heard_or_admitted(__u64 near, const __u64 *limit, __u32 service, __u64 role, __u32 cost)
+static __always_inline bool is_seen_or_admitted(__u64 prefix_hash, const __u64 *limit, __u32 service, __u64 role, __u32 cost)
 {
-	union slw_heard *set = &slw_totals.heard[SLW_HEARD_SET(near)];
-	__u32 tag = SLW_HEARD_TAG(near);
+	union slw_heard *set = &slw_totals.heard[SLW_HEARD_SET(prefix_hash)];
+	__u32 tag = SLW_HEARD_TAG(prefix_hash);
 
 	if (likely(READ(set->tag[0]) == tag) || READ(set->tag[1]) == tag || !READ(*limit))
 		return true;
@@ -108,25 +109,28 @@ static __always_inline bool is_heard_or_admitted(__u64 near, const __u64 *limit,
 	return true;
 }
 
-static __always_inline __u64 *bucket_of_stranger(__u32 key)
+static __always_inline __u64 *bucket_of_unknown(__u32 key)
 {
 	__u32 index = key & slw_config.source_mask;
 
 	return bpf_map_lookup_elem(&slw_sources, &index);
 }
 
-/* What strangers over their own limit may fill of a pool. However loud they are, the other half is left for the others. */
-static __always_inline __u64 first_half(__u64 limit)
+/* Halves a pool's burst for unknown senders over their own rate limit, so the other half remains for everyone else. */
+static __always_inline __u64 halve_burst(__u64 limit)
 {
 	__u64 half = BURST_OF(limit) / 2;
 
-	barrier_var(half); /* or the shifts become a 64-bit mask, which is expensive with hardening */
+	barrier_var(half); /* otherwise the shifts become a 64-bit mask, which is expensive with hardening */
 	return SLW_LIMIT(DRAIN_OF(limit), half);
 }
 
-/* Two CPUs may lose one charge of a source: it normally arrives on one queue, and an atomic costs more than it saves. */
-static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u32 service, __u32 packets,
-					  const struct slw_policy *policy)
+/*
+ * Applies the rate limits of an unknown sender. Two CPUs may lose a charge to the sender's own bucket. That is accepted, because a
+ * sender normally arrives on one queue and an atomic update is expensive.
+ */
+static __always_inline int check_unknown_sender(__u32 key, __u64 prefix_hash, __u64 role, __u32 service, __u32 packets,
+						const struct slw_policy *policy)
 {
 	__u32 cost = packets * SLW_PACKET_UNITS, tick;
 	__u64 seen, own, all, debt, *bucket;
@@ -134,14 +138,14 @@ static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u
 
 	barrier_var(role);
 	if (unlikely(role >= SLW_ROLE_MAX))
-		return WITHIN;
+		return WITHIN_LIMITS;
 	limits = &policy->limits[role];
-	barrier_var(limits); /* or its address is computed again for each field */
-	if (!is_heard_or_admitted(near, &limits->newcomers, service, role, cost))
+	barrier_var(limits); /* otherwise its address is computed again for each field */
+	if (!is_seen_or_admitted(prefix_hash, &limits->newcomers, service, role, cost))
 		return SLW_CLASS_LIMIT;
-	bucket = bucket_of_stranger(key);
+	bucket = bucket_of_unknown(key);
 	if (unlikely(!bucket))
-		return WITHIN;
+		return WITHIN_LIMITS;
 	seen = READ(*bucket);
 	tick = bpf_jiffies64();
 	own = READ(limits->of[SLW_GROUP_UNKNOWN].source);
@@ -150,13 +154,13 @@ static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u
 	if (likely(debt > BURST_OF(own)) && likely(own)) {
 		if (!READ(limits->soft))
 			return SLW_SOURCE_LIMIT;
-		return try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), first_half(all), cost) ? WITHIN : SLW_SOURCE_LIMIT;
+		return try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), halve_burst(all), cost) ? WITHIN_LIMITS : SLW_SOURCE_LIMIT;
 	}
 	if (!try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), all, cost))
 		return SLW_CLASS_LIMIT;
 	if (own)
 		*(volatile __u64 *)bucket = debt << 32 | tick;
-	return WITHIN;
+	return WITHIN_LIMITS;
 }
 
 static __always_inline __u64 *bucket_of_peer(__u32 key)
@@ -166,36 +170,36 @@ static __always_inline __u64 *bucket_of_peer(__u32 key)
 	return bpf_map_lookup_elem(&slw_sources, &index);
 }
 
-static __always_inline __u16 *place_of(__u32 key)
+static __always_inline __u16 *credit_slot(__u32 key)
 {
 	struct slw_credits *credits = bpf_map_lookup_elem(&slw_credits, &(__u32){0});
 
-	return likely(credits) ? &credits->place[key % SLW_CREDITS] : NULL;
+	return likely(credits) ? &credits->slot[key % SLW_CREDITS] : NULL;
 }
 
 /*
- * Another's credit makes room, and moves to the lowest bits of its owner's debt. If it were lost, two peers that share a place
- * would pay a batch for each packet.
+ * Stores a peer's credit in this CPU's slot. Another peer's credit in that slot is moved to the lowest bits of that peer's debt.
+ * If it were discarded, two peers that share a slot would pay for a whole batch with each packet.
  */
 static __always_inline void add_credit(__u32 key, __u32 packets)
 {
-	__u16 *place = place_of(key);
+	__u16 *slot = credit_slot(key);
 	__u64 *bucket, seen;
 	__u32 held;
 
-	if (unlikely(!place))
+	if (unlikely(!slot))
 		return;
-	held = *place;
+	held = *slot;
 	if ((held ^ SLW_CREDIT_OWNER(key)) < SLW_BATCH) {
-		*place = held + packets;
+		*slot = held + packets;
 		return;
 	}
-	*place = SLW_CREDIT_OWNER(key) | packets;
+	*slot = SLW_CREDIT_OWNER(key) | packets;
 	bucket = bucket_of_peer(held / SLW_BATCH * SLW_CREDITS + key % SLW_CREDITS);
 	if (!bucket || !CREDIT_OF(held))
 		return;
 	seen = READ(*bucket);
-	*(volatile __u64 *)bucket = seen + (least(CREDIT_OF(held), SLW_BATCH - 1 - CREDIT_OF(seen >> 32)) << 32);
+	*(volatile __u64 *)bucket = seen + (min_u64(CREDIT_OF(held), SLW_BATCH - 1 - CREDIT_OF(seen >> 32)) << 32);
 }
 
 static __always_inline __u32 part_of(__u32 meta)
@@ -203,7 +207,7 @@ static __always_inline __u32 part_of(__u32 meta)
 	return meta >> SLW_META_PART_SHIFT & SLW_META_PART_MASK;
 }
 
-/* By the peer's number and not by a hash: no other address, forged or not, can use it up. */
+/* Returns a peer's reserve bucket, or NULL. It is indexed by peer number instead of a hash, so no other address can drain it. */
 static __always_inline __u64 *reserve_of(__u32 meta, __u32 service)
 {
 	__u32 index = service % SLW_RESERVE_SERVICES * SLW_RESERVE_NUMBERS + (meta >> SLW_META_NUMBER_SHIFT) % SLW_RESERVE_NUMBERS;
@@ -223,14 +227,14 @@ static __always_inline bool try_reserve(const struct slw_limit *limit, __u32 met
 	tick = bpf_jiffies64();
 	all = READ(limit->reserves);
 	floor = READ(limit->least_reserve);
-	debt = debt_of(seen, ticks_since(seen, tick) * most(DRAIN_OF(all) * square >> 16, DRAIN_OF(floor))) + cost;
-	if (debt > most(BURST_OF(all) * square >> 16, BURST_OF(floor)))
+	debt = debt_of(seen, ticks_since(seen, tick) * max_u64(DRAIN_OF(all) * square >> 16, DRAIN_OF(floor))) + cost;
+	if (debt > max_u64(BURST_OF(all) * square >> 16, BURST_OF(floor)))
 		return false;
 	*(volatile __u64 *)reserve = debt << 32 | tick;
 	return true;
 }
 
-/* Two CPUs may overwrite each other's charge: pools are generous, and a race must not drop a peer's packet. */
+/* Charges a pool of peers. Two CPUs may overwrite each other's charge: pools are large, and a race must not drop a packet. */
 static __always_inline bool try_pool(struct slw_total *pool, __u64 all, __u64 batch)
 {
 	__u64 seen = READ(pool->bucket), debt;
@@ -245,10 +249,10 @@ static __always_inline bool try_pool(struct slw_total *pool, __u64 all, __u64 ba
 
 static __always_inline __u64 weighted(__u64 limit, __u32 weight)
 {
-	return SLW_LIMIT(least(DRAIN_OF(limit) << weight, U32_MAX), least(BURST_OF(limit) << weight, U32_MAX));
+	return SLW_LIMIT(min_u64(DRAIN_OF(limit) << weight, U32_MAX), min_u64(BURST_OF(limit) << weight, U32_MAX));
 }
 
-/* The cap of one peer, which only an operator sets. */
+/* Returns the rate limit of a single peer, which is 0 unless the operator sets one. */
 static __always_inline __u64 cap_of(const struct slw_role_limits *limits, __u64 group, __u32 meta)
 {
 	__u64 cap = READ(limits->of[group].source);
@@ -259,24 +263,24 @@ static __always_inline __u64 cap_of(const struct slw_role_limits *limits, __u64 
 }
 
 /*
- * Takes a batch of packets from the pool, and leaves the CPU a credit for those yet to come. Only when the pool is empty does a
- * packet need its peer's reserve, so that is whole when a flood begins.
+ * Charges the pool for a batch of packets, and stores the unused part as this CPU's credit. The peer's reserve is used only when
+ * the pool is empty, so the reserve is full when a flood begins.
  */
 OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 service, __u32 meta, __u32 packets)
 {
-	__u64 group = standing_of(meta).class, cost = packets * SLW_PACKET_UNITS, batch = SLW_BATCH * SLW_PACKET_UNITS;
+	__u64 group = unpack_meta(meta).class, cost = packets * SLW_PACKET_UNITS, batch = SLW_BATCH * SLW_PACKET_UNITS;
 	__u64 cap, all, spare = 0, debt = 0, *bucket = NULL;
 	const struct slw_role_limits *limits;
 	__u32 tick = 0;
 
 	barrier_var(group);
 	if (role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
-		return WITHIN;
+		return WITHIN_LIMITS;
 	limits = &active_policy(&slw_config)->limits[role];
 	cap = cap_of(limits, group, meta);
 	all = READ(limits->of[group].total);
 	if (!(cap | all))
-		return WITHIN;
+		return WITHIN_LIMITS;
 	if (cap && (bucket = bucket_of_peer(key))) {
 		__u64 seen = READ(*bucket);
 
@@ -285,11 +289,11 @@ OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 service, __u32 meta, _
 		debt = debt_of(seen - (spare << 32), ticks_since(seen, tick) * DRAIN_OF(cap));
 		if (debt + cost > BURST_OF(cap))
 			return SLW_SOURCE_LIMIT;
-		batch = least(batch, least(BURST_OF(cap) - debt, BURST_OF(cap) >> (slw_config.credit_shift & 31)));
+		batch = min_u64(batch, min_u64(BURST_OF(cap) - debt, BURST_OF(cap) >> (slw_config.credit_shift & 31)));
 	}
 	if (all)
-		batch = least(batch, BURST_OF(all) / SLW_BATCH_PEERS);
-	batch = most(batch & ~(__u64)(SLW_PACKET_UNITS - 1), cost);
+		batch = min_u64(batch, BURST_OF(all) / SLW_BATCH_PEERS);
+	batch = max_u64(batch & ~(__u64)(SLW_PACKET_UNITS - 1), cost);
 	if (all && !try_pool(pool_of(service, role, group), all, batch)) {
 		if (!try_reserve(&limits->of[group], meta, service, cost))
 			return SLW_CLASS_LIMIT;
@@ -299,11 +303,11 @@ OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 service, __u32 meta, _
 		*(volatile __u64 *)bucket = (((debt + batch) & -SLW_BATCH) | spare) << 32 | tick;
 	if (batch > cost)
 		add_credit(key, batch / SLW_PACKET_UNITS - packets);
-	return WITHIN;
+	return WITHIN_LIMITS;
 }
 
-/* The credit that had to leave its place to another's. One peer in twelve lives on it, so it is worth no call. */
-static __always_inline bool use_second_credit(__u32 key, __u32 packets)
+/* Spends a credit that add_credit evicted from its slot. One peer in twelve takes this path, so it is inlined. */
+static __always_inline bool use_evicted_credit(__u32 key, __u32 packets)
 {
 	__u64 *bucket = bucket_of_peer(key), seen;
 
@@ -318,22 +322,22 @@ static __always_inline bool use_second_credit(__u32 key, __u32 packets)
 
 static __always_inline bool use_credit(__u32 key, __u32 packets)
 {
-	__u16 *place = place_of(key);
+	__u16 *slot = credit_slot(key);
 
-	/* One comparison finds both too little credit and another owner. */
-	if (unlikely(!place) || unlikely((*place ^ SLW_CREDIT_OWNER(key)) - packets >= SLW_BATCH - packets))
-		return use_second_credit(key, packets);
-	*place -= packets;
+	/* One comparison detects both insufficient credit and a slot that belongs to another peer. */
+	if (unlikely(!slot) || unlikely((*slot ^ SLW_CREDIT_OWNER(key)) - packets >= SLW_BATCH - packets))
+		return use_evicted_credit(key, packets);
+	*slot -= packets;
 	return true;
 }
 
-OUT_OF_LINE int check_any_source(__u64 near, __u32 role, __u32 service, __u32 packets, __u32 meta)
+OUT_OF_LINE int check_any_source(__u64 prefix_hash, __u32 role, __u32 service, __u32 packets, __u32 meta)
 {
-	__u32 key = key_of_source(near, service);
+	__u32 key = key_of_source(prefix_hash, service);
 
-	if (!is_peer(standing_of(meta).class))
-		return check_stranger(key, near, role, service, packets, active_policy(&slw_config));
-	return use_credit(key, packets) ? WITHIN : renew_credit(key, role, service, meta, packets);
+	if (!is_peer(unpack_meta(meta).class))
+		return check_unknown_sender(key, prefix_hash, role, service, packets, active_policy(&slw_config));
+	return use_credit(key, packets) ? WITHIN_LIMITS : renew_credit(key, role, service, meta, packets);
 }
 
 #endif

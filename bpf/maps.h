@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What the program shares with the loader, by the names that README.md lists. */
+/* The maps and globals that the program shares with the loader. README.md lists them. */
 #ifndef SLIPWAY_MAPS_H
 #define SLIPWAY_MAPS_H
 
@@ -10,20 +10,20 @@
 
 #include "solana_xdp.h"
 
-/* The loader changes these words while packets pass: every use is one load, never a second one that could differ. */
+/* Reads a word exactly once. The loader changes these words while packets pass, so a second load could differ. */
 #define READ(word) (*(const volatile __typeof__(word) *)&(word))
 
 /*
- * Inlined, a rare path takes the registers of the common one. Unless it is static, the verifier also follows such a function
- * only once, and not again for every way to it.
+ * Marks a rare path, which would take registers from the common path if it were inlined. The verifier also checks a non-static
+ * function only once, instead of once per path that calls it.
  */
 #define OUT_OF_LINE __attribute__((noinline))
 
 /*
- * A copy on the stack, of a value that is needed again after a map was asked. Only four registers outlast a call, and the compiler
- * keeps any further value on the stack for all its life: each use before the call would be a load too.
+ * Declares a stack copy of a value that is needed again after a map lookup. Only four registers survive a call. The compiler would
+ * keep any further value on the stack for its whole lifetime, which makes each use before the call a load too.
  */
-#define ASIDE(name, value) __typeof__(value) volatile name = (value)
+#define SPILL(name, value) __typeof__(value) volatile name = (value)
 
 #define likely(x)   __builtin_expect(!!(x), 1)
 #define unlikely(x) __builtin_expect(!!(x), 0)
@@ -33,8 +33,8 @@ struct slw_ports slw_ports SEC(".data.ports");
 struct slw_totals slw_totals SEC(".data.totals");
 
 /*
- * enum slw_load_flag, set before load. The verifier never looks at code that a constant switches off: a kernel without the
- * helper of an optional feature takes the rest of the program.
+ * Flags of enum slw_load_flag, set before loading. The verifier skips code that a constant disables, so a kernel that lacks the
+ * helper for an optional feature still accepts the program.
  */
 const volatile __u64 slw_load = 0;
 
@@ -104,7 +104,7 @@ struct {
 	__uint(max_entries, 256 * 1024);
 } slw_events SEC(".maps");
 
-/* One of each for every variant: a prog_array and a cpumap belong to the kind of program that used them first. */
+/* Each entry point needs its own maps: the kernel ties a prog_array or cpumap to the kind of program that used it first. */
 #define SLW_VARIANT_MAPS(variant)                      \
 	struct {                                       \
 		__uint(type, BPF_MAP_TYPE_PROG_ARRAY); \
@@ -140,7 +140,7 @@ static __always_inline const struct slw_policy *active_policy(const struct slw_c
 {
 	const struct slw_policy *policy = &config->bank[READ(config->active) & 1];
 
-	/* One pointer to all of it: the compiler would add up a new one for every field. */
+	/* Without the barrier, the compiler computes the address again for every field. */
 	barrier_var(policy);
 	return policy;
 }

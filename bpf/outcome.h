@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* "Drops" and "Marks, samples" of README.md: what a reason leads to, and how it is told. */
+/* Acts on a finding: enforcement, counters, samples, marks and quarantine. See "Drops" and "Marks, samples" in README.md. */
 #ifndef SLIPWAY_OUTCOME_H
 #define SLIPWAY_OUTCOME_H
 
-#include "judge.h"
+#include "classify.h"
 
-/* Learnt drops rest on an agent that is alive: a silent one leaves only what nothing about this node can make wrong. */
+/*
+ * Returns true if a packet with this finding is really dropped. Reasons from SLW_REASON_LEARNT on depend on data from the agent,
+ * so they are suspended while its heartbeat is stale.
+ */
 static __always_inline bool is_enforced(const struct slw_config *config, __u32 finding)
 {
 	if (unlikely(READ(config->mode) != SLW_MODE_ENFORCE) || unlikely(READ(config->spared) >> ENTRY_OF(finding) & 1))
@@ -15,7 +18,7 @@ static __always_inline bool is_enforced(const struct slw_config *config, __u32 f
 	return !READ(config->heartbeat_ticks) || !is_at_least(finding, SLW_REASON_LEARNT);
 }
 
-/* Returns what the cell holds now: samples are taken by it, which spares a random number a drop. */
+/* Counts packets, and returns the cell's new total. Sampling uses that total, which saves a random number per drop. */
 static __always_inline __u64 count(__u32 entry, __u32 finding, __u32 packets, __u32 length)
 {
 	struct slw_counters *counters = bpf_map_lookup_elem(&slw_counters, &entry);
@@ -29,7 +32,7 @@ static __always_inline __u64 count(__u32 entry, __u32 finding, __u32 packets, __
 	return cell->packets += packets;
 }
 
-/* Whether one of the packets that have just raised a cell to nth is due. */
+/* Returns true if one of the packets that just raised a counter to nth is due for sampling. */
 static __always_inline bool is_sampled(const struct slw_config *config, __u64 nth, __u32 packets)
 {
 	__u64 sample = READ(config->sample);
@@ -38,14 +41,14 @@ static __always_inline bool is_sampled(const struct slw_config *config, __u64 nt
 }
 
 /*
- * What follows a decision reads the headers anew. It is rare, and what it does not ask of the decision needs no register
- * on the way there: keeping ports and addresses alive cost every packet more than its bucket does.
+ * Parses the headers again for samples, marks and quarantine. These are rare, and keeping ports and addresses in registers for
+ * them would cost every packet more than its rate limit does.
  */
-static __always_inline bool read_again(struct packet *p)
+static __always_inline bool reparse_headers(struct packet *p)
 {
 	__be16 type;
 
-	if (parse_ethernet(p, &type) != GO_ON)
+	if (parse_ethernet(p, &type) != UNDECIDED)
 		return false;
 	p->ipv6 = type == bpf_htons(ETH_P_IPV6);
 	if (p->ipv6)
@@ -53,7 +56,7 @@ static __always_inline bool read_again(struct packet *p)
 	return type == bpf_htons(ETH_P_IP) && p->l3 + sizeof(struct iphdr) <= p->end;
 }
 
-static __always_inline void tell_flow(struct slw_event *event, const struct packet *p)
+static __always_inline void set_event_flow(struct slw_event *event, const struct packet *p)
 {
 	const struct iphdr *ip = p->l3;
 	const __be16 *ports;
@@ -62,7 +65,7 @@ static __always_inline void tell_flow(struct slw_event *event, const struct pack
 	copy_address(event->destination, p, true);
 	event->protocol = p->ipv6 ? ((const struct ipv6hdr *)p->l3)->nexthdr : ip->protocol;
 	if ((event->protocol != IPPROTO_TCP && event->protocol != IPPROTO_UDP) ||
-	    (!p->ipv6 && ip->frag_off & bpf_htons(0x1fff)))
+	    (!p->ipv6 && ip->frag_off & bpf_htons(IPV4_FRAGMENT_OFFSET_MASK)))
 		return;
 	ports = p->l3 + (p->ipv6 ? sizeof(struct ipv6hdr) : ip->ihl * 4);
 	if ((void *)(ports + 2) > p->end)
@@ -71,8 +74,8 @@ static __always_inline void tell_flow(struct slw_event *event, const struct pack
 	event->destination_port = bpf_ntohs(ports[1]);
 }
 
-/* Reads the sender from the event's own bytes, which are in one piece whatever the frame's layout. */
-static __always_inline void tell(void *ctx, enum view view, __u32 length, int verdict, __u32 finding, __u32 ifindex)
+/* Writes a sample to slw_events. The addresses are parsed from the event's copy of the frame, which is always contiguous. */
+static __always_inline void emit_sample(void *ctx, enum view view, __u32 length, int verdict, __u32 finding, __u32 ifindex)
 {
 	struct slw_event *event = bpf_ringbuf_reserve(&slw_events, sizeof(*event), 0);
 	struct packet again = {.view = view};
@@ -90,8 +93,8 @@ static __always_inline void tell(void *ctx, enum view view, __u32 length, int ve
 	event->captured = load_bytes(ctx, view, 0, length, event->frame, SLW_EVENT_BYTES);
 	again.data = event->frame;
 	again.end = event->frame + READ(event->captured);
-	if (read_again(&again))
-		tell_flow(event, &again);
+	if (reparse_headers(&again))
+		set_event_flow(event, &again);
 	bpf_ringbuf_submit(event, 0);
 }
 
@@ -120,20 +123,20 @@ OUT_OF_LINE int set_dscp_by_copy(struct xdp_md *ctx, __u32 dscp)
 {
 	struct packet again;
 
-	if (!copy_head(&again, ctx, COPY_OF_XDP, bpf_xdp_get_buff_len(ctx)) || !read_again(&again))
+	if (!copy_head(&again, ctx, COPY_OF_XDP, bpf_xdp_get_buff_len(ctx)) || !reparse_headers(&again))
 		return 0;
 	set_dscp(&again, dscp);
 	return bpf_xdp_store_bytes(ctx, distance(again.data, again.l3), again.l3, sizeof(struct iphdr));
 }
 
-/* Off unless the policy asks: Cilium reads metadata, and DSCP is the network's. */
+/* Sets DSCP or XDP metadata. Both are off by default, because Cilium reads the metadata and the network may rely on DSCP. */
 OUT_OF_LINE int mark(struct xdp_md *ctx, __u32 finding, __u64 marks)
 {
 	__u32 dscp = marks >> (16 + 8 * group_of(CLASS_OF(finding))) & 0x3f, *metadata;
 	struct packet again = LINEAR_PART(ctx);
 
 	if (marks & SLW_MARK_DSCP) {
-		if (read_again(&again))
+		if (reparse_headers(&again))
 			set_dscp(&again, dscp);
 		else
 			set_dscp_by_copy(ctx, dscp);
@@ -159,7 +162,10 @@ static __always_inline bool may_quarantine(const struct slw_policy *policy, __u3
 	return is_at_least(finding, SLW_SOURCE_LIMIT) && CLASS_OF(finding) == SLW_CLASS_UNKNOWN;
 }
 
-/* The cap comes first: a redirect costs this CPU more than a drop, and what the quarantine takes ends in the validator's sockets. */
+/*
+ * Redirects a packet to a quarantine CPU. The quarantine has its own rate limit, because a redirect costs more than a drop and
+ * quarantined packets still reach the validator's sockets.
+ */
 static OUT_OF_LINE int quarantine(struct xdp_md *ctx, const struct slw_policy *policy, void *cpumap)
 {
 	__u64 cap = READ(policy->limits[SLW_ROLE_NONE].of[SLW_GROUP_UNKNOWN].total);
@@ -170,10 +176,10 @@ static OUT_OF_LINE int quarantine(struct xdp_md *ctx, const struct slw_policy *p
 		return XDP_DROP;
 	if (!try_charge(&slw_totals.lane[SLW_ROLE_NONE].of[SLW_GROUP_UNKNOWN], cap, SLW_PACKET_UNITS))
 		return XDP_DROP;
-	if (!copy_head(&again, ctx, COPY_OF_XDP, bpf_xdp_get_buff_len(ctx)) || !read_again(&again))
+	if (!copy_head(&again, ctx, COPY_OF_XDP, bpf_xdp_get_buff_len(ctx)) || !reparse_headers(&again))
 		return XDP_DROP;
 	hash_source(&again);
-	return bpf_redirect_map(cpumap, READ(policy->quarantine_cpu[again.near >> SLW_QUARANTINE_SHIFT]), XDP_DROP);
+	return bpf_redirect_map(cpumap, READ(policy->quarantine_cpu[again.prefix_hash >> SLW_QUARANTINE_SHIFT]), XDP_DROP);
 }
 
 static __always_inline void trace(__u64 load_flags, int verdict, __u32 finding)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Rules 2 to 4 of README.md: from the frame to its layer 4. */
+/* Parses the Ethernet and IP headers (rules 2 to 4 of README.md). */
 #ifndef SLIPWAY_PACKET_H
 #define SLIPWAY_PACKET_H
 
@@ -11,15 +11,19 @@
 
 #include "frame.h"
 
-#define GO_ON		(-1) /* no rule has decided yet */
+#define UNDECIDED	(-1) /* no rule has decided yet */
 #define VLANS_MAX	2
 #define ETH_P_IP_BE	bpf_htons(ETH_P_IP)
 #define ETH_P_IPV6_BE	bpf_htons(ETH_P_IPV6)
 #define ETH_P_8021Q_BE	bpf_htons(0x8100)
 #define ETH_P_8021AD_BE bpf_htons(0x88a8)
 
+#define IPV4_FRAGMENT_OFFSET_MASK 0x1fff
+#define IPV4_MORE_FRAGMENTS       0x2000
+#define IPV6_FRAGMENT_OFFSET_MASK 0xfff8
+
 struct address {
-	__u64 high; /* first eight bytes as they lie in the packet */
+	__u64 high; /* the first eight bytes, in network order */
 	__u64 low;
 };
 
@@ -47,7 +51,7 @@ static __always_inline int parse_ethernet(struct packet *p, __be16 *type)
 	offset = hide_masked(offset, 0x1f);
 	p->rest = distance(p->data, p->end) - offset;
 	p->l3 = p->data + offset;
-	return GO_ON;
+	return UNDECIDED;
 }
 
 /* GRO writes 0 where it has joined more than an IP header can announce (BIG TCP). */
@@ -103,12 +107,12 @@ static __always_inline int parse_ipv4(struct packet *p, const struct slw_policy 
 	if (p->protocol != IPPROTO_UDP && p->protocol != IPPROTO_TCP)
 		return SLW_NOT_GUARDED;
 	fragment = bpf_ntohs(ip->frag_off);
-	if (fragment & 0x1fff)
+	if (fragment & IPV4_FRAGMENT_OFFSET_MASK)
 		return SLW_FRAGMENT_REST;
-	p->first_fragment = fragment & 0x2000;
+	p->first_fragment = fragment & IPV4_MORE_FRAGMENTS;
 	p->rest = total - header;
 	p->l4 = p->l3 + header;
-	return GO_ON;
+	return UNDECIDED;
 }
 
 static __always_inline int parse_ipv6(struct packet *p, const struct slw_policy *policy)
@@ -126,7 +130,7 @@ static __always_inline int parse_ipv6(struct packet *p, const struct slw_policy 
 		return SLW_IP_HEADER;
 	next = ip->nexthdr;
 	for (int headers = 0;; headers++) {
-		__u8 *header = p->l3 + (offset & 0x3fff); /* for the verifier: the last header begins below that */
+		__u8 *header = p->l3 + (offset & 0x3fff); /* the mask is for the verifier; no header starts later */
 		__u32 size;
 
 		if (next == IPPROTO_UDP || next == IPPROTO_TCP)
@@ -136,10 +140,10 @@ static __always_inline int parse_ipv6(struct packet *p, const struct slw_policy 
 			return SLW_NOT_GUARDED;
 		if (headers == CHAIN_MAX || rest < 8)
 			return SLW_IPV6_CHAIN;
-		/* Only extension headers can push what the rules read beyond the head. */
+		/* Only extension headers can move the bytes that the rules read beyond HEAD_BYTES. */
 		if (p->view != IN_PLACE && !headers && !fill_copy(p, CHAIN_BYTES + HEAD_BYTES))
 			return SLW_NOT_GUARDED;
-		if (!SEEN(p, header, 8))
+		if (!IS_READABLE(p, header, 8))
 			return SLW_NOT_GUARDED;
 		size = next == IPPROTO_FRAGMENT ? 8 : next == IPPROTO_AH ? (header[1] + 2) * 4 : (header[1] + 1) * 8;
 		if (size > rest)
@@ -147,7 +151,7 @@ static __always_inline int parse_ipv6(struct packet *p, const struct slw_policy 
 		if (next == IPPROTO_FRAGMENT) {
 			__u32 fragment = bpf_ntohs(*(__be16 *)(header + 2));
 
-			if (fragment & 0xfff8)
+			if (fragment & IPV6_FRAGMENT_OFFSET_MASK)
 				return SLW_FRAGMENT_REST;
 			fragmented |= fragment;
 		}
@@ -160,11 +164,11 @@ static __always_inline int parse_ipv6(struct packet *p, const struct slw_policy 
 	p->rest = hide_masked(rest, 0xffff);
 	chain = hide_from_verifier(p->config, offset);
 	barrier_var(chain);
-	if (chain > CHAIN_BYTES) /* never, but the verifier has to see that it stays inside a copy */
+	if (chain > CHAIN_BYTES) /* never true, but proves to the verifier that l4 stays inside a copy */
 		return SLW_IPV6_CHAIN;
 	p->l4 = p->l3 + chain;
 	p->first_fragment = hide_masked(fragmented, 1);
-	return GO_ON;
+	return UNDECIDED;
 }
 
 #endif

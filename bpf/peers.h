@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Who a source is: "The hash" and "Peers" of README.md. */
+/* Looks up the class of a source address. See "The hash" and "Peers" in README.md. */
 #ifndef SLIPWAY_PEERS_H
 #define SLIPWAY_PEERS_H
 
 #include "packet.h"
 
-/* The multiplier is secret and odd: addresses that share a set or a bucket cannot be chosen from outside. */
+/* One round of the hash. The multiplier is secret and odd, so an attacker cannot choose addresses that collide. */
 static __always_inline __u64 fold(const struct slw_config *config, __u64 x)
 {
 	x *= config->salt[1];
@@ -17,14 +17,14 @@ static __always_inline void hash_source(struct packet *p)
 	const struct slw_config *config = p->config;
 
 	if (likely(!p->ipv6)) {
-		p->near = fold(config, ((struct iphdr *)p->l3)->saddr ^ config->salt[0]);
-		p->whole = p->near;
+		p->prefix_hash = fold(config, ((struct iphdr *)p->l3)->saddr ^ config->salt[0]);
+		p->address_hash = p->prefix_hash;
 	} else {
 		const struct address *source = SOURCE6(p->l3);
 
-		p->near = fold(config, source->high ^ config->salt[0]);
-		/* Neighbours differ in the highest bits of the word, which one round does not bring down to those of the set. */
-		p->whole = fold(config, fold(config, p->near ^ source->low));
+		p->prefix_hash = fold(config, source->high ^ config->salt[0]);
+		/* Adjacent addresses differ in the word's highest bits. It takes two rounds to mix those into the set index. */
+		p->address_hash = fold(config, fold(config, p->prefix_hash ^ source->low));
 	}
 }
 
@@ -67,7 +67,7 @@ static __always_inline __u32 cidr_meta(const struct packet *p, __u32 bank)
 	return meta ? *meta & SLW_PEER_META_MASK : 0;
 }
 
-/* Whether a rule about a prefix may cover the source. */
+/* Returns true if a CIDR rule may cover the source, so that the trie must be searched. */
 static __always_inline bool is_hinted(const struct packet *p, __u32 bank)
 {
 	const __be16 *source = p->l3 + (p->ipv6 ? 8 : 12);
@@ -79,21 +79,21 @@ static __always_inline bool is_hinted(const struct packet *p, __u32 bank)
 }
 
 #define NOT_LISTED 0
-#define SET_FULL   SLW_META_DISPLACED /* and the source is not in it; of no class */
+#define SET_FULL   SLW_META_DISPLACED /* the source may be in slw_overflow; its class bits are 0 */
 
-/* Returns the source's slot, or why there is none. Nearly every search ends at its first way, which the CPU foresees. */
-static __always_inline __u64 search_set(__u64 peers, __u64 whole)
+/* Returns the source's slot, NOT_LISTED or SET_FULL. Nearly every search ends at the first way, so its branch predicts well. */
+static __always_inline __u64 search_set(__u64 peers, __u64 address_hash)
 {
-	__u32 index = (peers >> SLW_PEERS_BASE_SHIFT) + (whole & peers >> SLW_PEERS_MASK_SHIFT & SLW_PEERS_MASK);
+	__u32 index = (peers >> SLW_PEERS_BASE_SHIFT) + (address_hash & peers >> SLW_PEERS_MASK_SHIFT & SLW_PEERS_MASK);
 	const struct slw_peer_set *set = bpf_map_lookup_elem(&slw_peers, &index);
 
 	if (unlikely(!set))
 		return NOT_LISTED;
 #pragma unroll
 	for (int step = 0; step < SLW_PEER_WAYS; step++) {
-		__u64 slot = READ(set->way[((whole >> SLW_PEER_WAY_SHIFT) + step) % SLW_PEER_WAYS]);
+		__u64 slot = READ(set->way[((address_hash >> SLW_PEER_WAY_SHIFT) + step) % SLW_PEER_WAYS]);
 
-		if (likely((slot ^ whole) <= SLW_PEER_META_MASK))
+		if (likely((slot ^ address_hash) <= SLW_PEER_META_MASK))
 			return slot;
 		if (likely(step == 0 ? !(slot & SLW_META_DISPLACED) : !slot))
 			return NOT_LISTED;
@@ -101,19 +101,19 @@ static __always_inline __u64 search_set(__u64 peers, __u64 whole)
 	return SET_FULL;
 }
 
-/* What a peer's word says. */
-struct standing {
+/* The metadata of a source, split into its class and the other bits. */
+struct source_meta {
 	__u32 class;
-	__u32 rest; /* the word's other bits, which only limits read */
+	__u32 rest; /* used for rate limits */
 };
 
-static __always_inline struct standing standing_of(__u32 meta)
+static __always_inline struct source_meta unpack_meta(__u32 meta)
 {
-	return (struct standing){.class = meta & SLW_META_CLASS_MASK, .rest = meta & ~SLW_META_CLASS_MASK};
+	return (struct source_meta){.class = meta & SLW_META_CLASS_MASK, .rest = meta & ~SLW_META_CLASS_MASK};
 }
 
-/* For a function out of line, which takes five arguments at most. */
-static __always_inline __u32 meta_of(struct standing source)
+/* Packs the metadata into one word again, because a BPF function accepts at most five arguments. */
+static __always_inline __u32 pack_meta(struct source_meta source)
 {
 	return source.class | source.rest;
 }
@@ -128,18 +128,18 @@ static __always_inline bool is_trusted(__u32 class)
 	return class == SLW_CLASS_OPERATOR || class == SLW_CLASS_NODE;
 }
 
-static __always_inline struct standing find_standing(struct packet *p)
+static __always_inline struct source_meta look_up_source(struct packet *p)
 {
 	__u64 peers = READ(slw_config.peers), meta;
 	__u32 bank = peers & SLW_PEERS_BANK;
 
 	hash_source(p);
-	meta = search_set(peers, p->whole);
+	meta = search_set(peers, p->address_hash);
 	if (unlikely(meta == SET_FULL))
 		meta = overflow_meta(p, bank);
 	if (meta == NOT_LISTED && unlikely(is_hinted(p, bank)))
 		meta = cidr_meta(p, bank);
-	return standing_of((meta & SLW_META_CLASS_MASK) > SLW_CLASS_NODE ? 0 : meta);
+	return unpack_meta((meta & SLW_META_CLASS_MASK) > SLW_CLASS_NODE ? 0 : meta);
 }
 
 #endif

@@ -13,7 +13,7 @@
 #define TCP_RST 0x04
 #define TCP_ACK 0x10
 
-/* A mistaken port table must not lock anybody out: these pass whatever it says. */
+/* These TCP ports always pass, so that a wrong port table cannot lock anyone out. */
 static __always_inline bool is_protected(__be16 port)
 {
 	switch (port) {
@@ -44,16 +44,18 @@ static __always_inline int check_source(const struct packet *p)
 		const struct iphdr *ip = p->l3;
 		__u8 first = *(const __u8 *)&ip->saddr;
 
+		/* 0.0.0.0/8, multicast and reserved addresses from 224.0.0.0 on, and loopback. */
 		if (unlikely(first - 1u >= 223) || unlikely(first == 127))
 			return SLW_MARTIAN;
-		return unlikely(ip->saddr == ip->daddr) ? SLW_LAND : GO_ON;
+		return unlikely(ip->saddr == ip->daddr) ? SLW_LAND : UNDECIDED;
 	} else {
 		const struct address *source = SOURCE6(p->l3), *destination = DESTINATION6(p->l3);
 		__u32 third = (__u32)source->low;
 
+		/* Multicast, ::/96 (which includes loopback), and IPv4-mapped addresses. */
 		if ((source->high & 0xff) == 0xff || (!source->high && (!third || third == bpf_htonl(0xffff))))
 			return SLW_MARTIAN;
-		return source->high == destination->high && source->low == destination->low ? SLW_LAND : GO_ON;
+		return source->high == destination->high && source->low == destination->low ? SLW_LAND : UNDECIDED;
 	}
 }
 
@@ -65,7 +67,7 @@ static __always_inline int check_tcp(struct packet *p)
 
 	if (p->rest < sizeof(struct tcphdr))
 		return SLW_L4_LENGTH;
-	if (!SEEN(p, tcp, sizeof(struct tcphdr)))
+	if (!IS_READABLE(p, tcp, sizeof(struct tcphdr)))
 		return SLW_ACCEPTED;
 	header = (tcp[12] >> 4) * 4;
 	if (header < sizeof(struct tcphdr) || header > p->rest)
@@ -91,7 +93,7 @@ static __always_inline int check_udp(struct packet *p, const struct slw_policy *
 		return SLW_FRAGMENT;
 	if (p->rest < sizeof(*udp))
 		return SLW_L4_LENGTH;
-	if (!SEEN(p, udp, sizeof(*udp)))
+	if (!IS_READABLE(p, udp, sizeof(*udp)))
 		return SLW_ACCEPTED;
 	length = bpf_ntohs(udp->len);
 	if (length < sizeof(*udp) || length > p->rest)
@@ -107,11 +109,11 @@ static __always_inline int check_udp(struct packet *p, const struct slw_policy *
 	return check_joined_content(p->ctx, p->role, distance(p->data, udp + 1), n);
 }
 
-static __always_inline int check_limits(const struct packet *p, struct standing source)
+static __always_inline int check_limits(const struct packet *p, struct source_meta source)
 {
 	if (p->datagrams)
-		return check_joined_limits(p->near, p->role, p->service, p->datagrams, meta_of(source));
-	return check_any_source(p->near, p->role, p->service, p->cost, meta_of(source));
+		return check_joined_limits(p->prefix_hash, p->role, p->service, p->datagrams, pack_meta(source));
+	return check_any_source(p->prefix_hash, p->role, p->service, p->cost, pack_meta(source));
 }
 
 static __always_inline int find_role(struct packet *p)
@@ -119,7 +121,7 @@ static __always_inline int find_role(struct packet *p)
 	const __be16 *ports = p->l4;
 	__be16 destination_port;
 
-	if (p->rest < 4 || !SEEN(p, ports, 4))
+	if (p->rest < 4 || !IS_READABLE(p, ports, 4))
 		return SLW_NOT_GUARDED;
 	p->source_port = bpf_ntohs(ports[0]);
 	destination_port = ports[1];
@@ -138,7 +140,7 @@ static __always_inline int find_role(struct packet *p)
 		p->role = SLW_ROLE_NONE;
 		return SLW_NOT_GUARDED;
 	}
-	return GO_ON;
+	return UNDECIDED;
 }
 
 #endif

@@ -1,44 +1,44 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A packet filter for the ports of a Solana validator, in front of the network stack. README.md says what it does, rule by
- * rule; solana_xdp.h is what the loader has to know. One body, inlined into an entry for each way to attach.
+ * A packet filter for the ports of a Solana validator, which runs before the network stack. README.md describes its rules, and
+ * solana_xdp.h is its interface to the loader. This file has one entry point for each attach mode.
  */
 #include "outcome.h"
 
-/* The kernel's name is uapi's too, but older headers lack it. */
+/* TCX_NEXT and TCX_DROP of the kernel's uapi, which older headers lack. */
 #define TCX_NEXT_VERDICT (-1)
 #define TCX_DROP_VERDICT 2
 
-#define UNREAD found(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, SLW_NOT_IP)
+#define UNREADABLE make_finding(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, SLW_NOT_IP)
 
-OUT_OF_LINE __u32 judge_in_place(struct xdp_md *ctx)
+OUT_OF_LINE __u32 classify_in_place(struct xdp_md *ctx)
 {
 	struct packet p = LINEAR_PART(ctx);
 
-	return judge(&p, active_policy(&slw_config));
+	return classify(&p, active_policy(&slw_config));
 }
 
-OUT_OF_LINE __u32 judge_copy(struct xdp_md *ctx, __u32 length)
+OUT_OF_LINE __u32 classify_copy(struct xdp_md *ctx, __u32 length)
 {
 	struct packet p;
 
-	return open_copy(&p, ctx, COPY_OF_XDP, length) ? judge(&p, active_policy(&slw_config)) : UNREAD;
+	return open_copy(&p, ctx, COPY_OF_XDP, length) ? classify(&p, active_policy(&slw_config)) : UNREADABLE;
 }
 
-static __always_inline __u32 judge_split(struct xdp_md *ctx, const struct slw_policy *policy, __u32 length)
+static __always_inline __u32 classify_split(struct xdp_md *ctx, const struct slw_policy *policy, __u32 length)
 {
 	struct packet p;
 	__u32 finding;
 
 	if (unlikely(!copy_head_of_split(&p, ctx, length)))
-		return UNREAD;
-	finding = judge_usual(&p, policy);
-	return likely(finding < UNUSUAL) ? finding : judge_copy(ctx, length);
+		return UNREADABLE;
+	finding = classify_fast(&p, policy);
+	return likely(finding < NEEDS_FULL_PATH) ? finding : classify_copy(ctx, length);
 }
 
 OUT_OF_LINE int sample_frame(struct xdp_md *ctx, int verdict, __u32 finding, __u32 length)
 {
-	tell(ctx, COPY_OF_XDP, length, verdict, finding, ctx->ingress_ifindex);
+	emit_sample(ctx, COPY_OF_XDP, length, verdict, finding, ctx->ingress_ifindex);
 	return 0;
 }
 
@@ -52,7 +52,7 @@ static __always_inline void record_drop(struct xdp_md *ctx, const struct slw_con
 		sample_frame(ctx, verdict, finding, length);
 }
 
-/* A followed owner of the slot gets what passes; an empty entry falls through to XDP_PASS. */
+/* Hands the packet to the chained XDP program, such as Cilium's. Without one, the tail call falls through to XDP_PASS. */
 static __always_inline int run_next(struct xdp_md *ctx, void *next, __u64 load_flags)
 {
 	if (!(load_flags & SLW_LOAD_WITHOUT_NEXT))
@@ -83,19 +83,20 @@ static __always_inline int filter_frame(struct xdp_md *ctx, void *next, void *cp
 		return run_next(ctx, next, slw_load);
 	p.config = config;
 	policy = active_policy(config);
-	ASIDE(rules, policy);
-	ASIDE(length, (__u32)(p.end - p.data));
-	finding = judge_usual(&p, policy);
+	SPILL(rules, policy);
+	SPILL(length, (__u32)(p.end - p.data));
+	finding = classify_fast(&p, policy);
 	if (likely(!is_drop(finding)))
 		return pass(ctx, next, rules, finding, length);
-	if (unlikely(finding >= UNUSUAL)) {
-		__u32 whole = finding == UNMEASURED ? bpf_xdp_get_buff_len(ctx) : length;
+	if (unlikely(finding >= NEEDS_FULL_PATH)) {
+		__u32 full_length = finding == MAY_BE_SPLIT ? bpf_xdp_get_buff_len(ctx) : length;
 
-		finding = whole == length ? judge_in_place(ctx) : judge_split(ctx, rules, whole);
-		length = whole;
+		finding = full_length == length ? classify_in_place(ctx) : classify_split(ctx, rules, full_length);
+		length = full_length;
 		if (!is_drop(finding))
 			return pass(ctx, next, rules, finding, length);
 	}
+	/* Loading the pointer again frees its register while the rules run. */
 	config = get_config();
 	if (!is_enforced(config, finding)) {
 		record_drop(ctx, config, SLW_WOULD_DROP, finding, length);
@@ -122,34 +123,34 @@ ENTRY(slw_xdp_frags0, "xdp.frags", frags0)
 ENTRY(slw_xdp_plain0, "xdp", plain0)
 
 /*
- * Copies, because pulling headers into the linear part would reallocate the buffer. The high half is the number of datagrams,
- * if the rules have counted them.
+ * Classifies a copy, because pulling headers into the linear part would reallocate the buffer. Returns the finding in the low 32
+ * bits, and the number of joined datagrams, if the rules counted them, in the high 32 bits.
  */
-OUT_OF_LINE __u64 judge_copy_of_skb(struct __sk_buff *skb)
+OUT_OF_LINE __u64 classify_copy_of_skb(struct __sk_buff *skb)
 {
 	struct packet p;
 	__u32 finding;
 
 	if (!copy_head(&p, skb, COPY_OF_SKB, skb->len))
-		return UNREAD;
-	finding = judge(&p, active_policy(&slw_config));
+		return UNREADABLE;
+	finding = classify(&p, active_policy(&slw_config));
 	return (__u64)p.datagrams << 32 | finding;
 }
 
-OUT_OF_LINE __u32 judge_skb_in_place(struct __sk_buff *skb)
+OUT_OF_LINE __u32 classify_skb_in_place(struct __sk_buff *skb)
 {
 	struct packet p = LINEAR_PART(skb);
 
-	return judge(&p, active_policy(&slw_config));
+	return classify(&p, active_policy(&slw_config));
 }
 
 OUT_OF_LINE int sample_skb(struct __sk_buff *skb, int verdict, __u32 finding)
 {
-	tell(skb, COPY_OF_SKB, skb->len, verdict, finding, skb->ifindex);
+	emit_sample(skb, COPY_OF_SKB, skb->len, verdict, finding, skb->ifindex);
 	return 0;
 }
 
-/* The same rules where another program has the XDP slot. No quarantine: only XDP has cpumaps. */
+/* Applies the same rules at tc, when another program has the XDP slot. There is no quarantine here: only XDP has cpumaps. */
 SEC("tc")
 int slw_tcx(struct __sk_buff *skb)
 {
@@ -161,13 +162,13 @@ int slw_tcx(struct __sk_buff *skb)
 	if (mode != SLW_MODE_OBSERVE && mode != SLW_MODE_ENFORCE)
 		return TCX_NEXT_VERDICT;
 	if (!skb->gso_size && distance(linear.data, linear.end) == skb->len) {
-		finding = judge_skb_in_place(skb);
+		finding = classify_skb_in_place(skb);
 	} else {
-		__u64 judged = judge_copy_of_skb(skb);
+		__u64 result = classify_copy_of_skb(skb);
 
-		finding = judged;
+		finding = result;
 		/* A packet that a hypervisor has joined has a gso_size, but no gso_segs. */
-		packets = judged >> 32 ?: skb->gso_segs ?: 1;
+		packets = result >> 32 ?: skb->gso_segs ?: 1;
 	}
 	if (is_drop(finding))
 		verdict = is_enforced(&slw_config, finding) ? SLW_DROP : SLW_WOULD_DROP;
@@ -178,7 +179,7 @@ int slw_tcx(struct __sk_buff *skb)
 	return verdict == SLW_DROP ? TCX_DROP_VERDICT : TCX_NEXT_VERDICT;
 }
 
-/* The agent's sign of life, in the clock that the filter reads: user space has no way to read jiffies. */
+/* Records the agent's heartbeat. The filter's clock is jiffies, which user space cannot read, so the agent runs this program. */
 SEC("syscall")
 int slw_beat(void *ctx)
 {
@@ -186,5 +187,5 @@ int slw_beat(void *ctx)
 	return 0;
 }
 
-/* Helpers that this needs are open to any licence; the declaration is what the kernel asks for. */
+/* The kernel requires a license declaration. None of the helpers used here is GPL-only. */
 char _license[] SEC("license") = "GPL";

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * What the filter and its loader agree on: numbers, layouts, names. The loader mirrors this file in C#; every offset that
- * it relies on is asserted at the end. README.md beside it says what each thing means. A change of any layout or number
- * here raises SLW_LAYOUT_VERSION, so that a loader never reads pinned maps of another shape.
+ * The interface between the filter and its loader, explained in README.md. The loader mirrors this file in C#, and every offset
+ * that it relies on is asserted at the end. Increase SLW_LAYOUT_VERSION when you change a layout or number here, so that a loader
+ * never reads pinned maps with a different layout.
  */
 #ifndef SLIPWAY_SOLANA_XDP_H
 #define SLIPWAY_SOLANA_XDP_H
@@ -13,16 +13,16 @@
 #define SLW_LAYOUT_VERSION 9u
 #define SLW_LAYOUT	   (((__u64)SLW_LAYOUT_MAGIC << 32) | SLW_LAYOUT_VERSION)
 
-/* Zero passes everything: a program that nobody has configured yet is not there. */
+/* The default of zero passes everything, so an unconfigured program has no effect. */
 enum slw_mode {
 	SLW_MODE_OFF = 0,
 	SLW_MODE_OBSERVE = 1,
 	SLW_MODE_ENFORCE = 2,
 };
 
-/* slw_load: what the loader decides before the program is verified. */
+/* The flags in slw_load, which the loader sets before the program is verified. */
 enum slw_load_flag {
-	SLW_LOAD_TRACE = 1,	       /* leave the last judgement in slw_config: for tests */
+	SLW_LOAD_TRACE = 1,	       /* store the last verdict in slw_config, for tests */
 	SLW_LOAD_WITHOUT_METADATA = 2, /* SLW_MARK_METADATA does nothing */
 	SLW_LOAD_WITHOUT_SAMPLES = 4,  /* slw_events stays empty */
 	SLW_LOAD_WITHOUT_QUARANTINE = 8,    /* quarantine_cpus counts as 0 */
@@ -42,23 +42,23 @@ enum slw_role {
 	SLW_ROLE_RPC = 8,
 	SLW_ROLE_QUIC = 9,     /* QUIC that also dials from this port */
 	SLW_ROLE_GUARDED = 10, /* limits only, content unknown */
-	SLW_ROLE_FRAGMENT = 11, /* of no port: later fragments are limited under it */
+	SLW_ROLE_FRAGMENT = 11, /* has no port; used to rate-limit non-initial fragments */
 	SLW_ROLE_MAX = 12,
 };
 
-/* Who a source is. Zero is the class of an empty peer slot. */
+/* The class of a source address. An empty peer slot has class zero. */
 enum slw_class {
 	SLW_CLASS_UNKNOWN = 0,
 	SLW_CLASS_KNOWN = 1, /* in gossip, or named by the operator, without stake */
 	SLW_CLASS_STAKED = 2,
 	SLW_CLASS_BANNED = 3,
-	SLW_CLASS_OWN = 4,	/* this node's own addresses: as a source they are forged */
-	SLW_CLASS_OPERATOR = 5, /* never dropped, but a peer on the validator's UDP ports */
-	SLW_CLASS_NODE = 6,	/* nodes of the same cluster: likewise */
+	SLW_CLASS_OWN = 4,	/* this node's own addresses, which as a source are spoofed */
+	SLW_CLASS_OPERATOR = 5, /* never dropped, but treated as a peer on the validator's UDP ports */
+	SLW_CLASS_NODE = 6,	/* nodes of the same cluster, treated like operators */
 	SLW_CLASS_MAX = 8,
 };
 
-/* Counters and limits know four groups; in SPECIAL the reason says which class it was. */
+/* Counters and rate limits distinguish four groups. Within SPECIAL, the reason identifies the class. */
 enum slw_group {
 	SLW_GROUP_UNKNOWN = 0,
 	SLW_GROUP_KNOWN = 1,
@@ -70,13 +70,13 @@ enum slw_group {
 enum slw_verdict {
 	SLW_PASS = 0,
 	SLW_DROP = 1,
-	SLW_WOULD_DROP = 2, /* passed, because of observe mode or a silent agent */
+	SLW_WOULD_DROP = 2, /* passed because the drop is not enforced: see is_enforced */
 	SLW_QUARANTINE = 3,	    /* handed to another CPU */
 };
 
 /*
- * Why. A reason fixes its verdict: below SLW_REASON_DROPS pass, below SLW_REASON_QUARANTINES drop (or would drop), the rest
- * quarantine. From SLW_REASON_LEARNT on, drops rest on what the agent has told the program, so a silent agent suspends them.
+ * The reason for a verdict. Reasons below SLW_REASON_DROPS pass, reasons below SLW_REASON_QUARANTINES drop (or would drop), and
+ * the rest quarantine. Drops from SLW_REASON_LEARNT on depend on data from the agent, so a stale heartbeat suspends them.
  */
 enum slw_reason {
 	SLW_NOT_IP = 0,	       /* neither IPv4 nor IPv6, or no room for their header */
@@ -113,7 +113,7 @@ enum slw_reason {
 	SLW_SHRED_VERSION = 29,
 	SLW_REPAIR_TAG = 30,
 	SLW_REPAIR_SIZE = 31,
-	SLW_REPAIR_RECIPIENT = 32, /* asks another identity */
+	SLW_REPAIR_RECIPIENT = 32, /* addressed to another identity */
 	SLW_QUIC_HEADER = 33,
 	SLW_QUIC_INITIAL_SIZE = 34,
 	SLW_TRANSACTION = 35,
@@ -129,9 +129,9 @@ enum slw_reason {
 /* --- Limits ------------------------------------------------------------------------------------------------------ */
 
 /*
- * A limit is one word: high half the burst, low half what drains a tick, both in 1/4096 packets. Zero is no limit; a
- * drain of zero with a burst of n lets n packets through and then none, which tests use.
- * A tick is a jiffy: 1/HZ seconds, HZ = 1 / clock_getres(CLOCK_MONOTONIC_COARSE).
+ * A rate limit is one word: the high half is the burst, and the low half is the drain per tick, both in 1/4096 packets. Zero means
+ * unlimited. A drain of zero with a burst of n passes exactly n packets, which tests use. A tick is a jiffy: 1/HZ seconds, where
+ * HZ = 1 / clock_getres(CLOCK_MONOTONIC_COARSE).
  */
 #define SLW_PACKET_UNITS	4096u
 #define SLW_LIMIT(drain, burst) (((__u64)(burst) << 32) | (__u32)(drain))
@@ -141,15 +141,15 @@ enum slw_reason {
 struct slw_limit {
 	__u64 source;	     /* each source of the group, on one service */
 	__u64 total;	     /* all sources of the group together, in one lane: their pool */
-	__u64 reserves;	     /* what peers may send beside an empty pool; each has its part of it */
-	__u64 least_reserve; /* of a peer that has a part */
+	__u64 reserves;	     /* what peers may send while the pool is empty, divided among them */
+	__u64 least_reserve; /* the minimum for a peer that has a share of the reserves */
 };
 
 struct slw_role_limits {
 	struct slw_limit of[SLW_GROUP_SPECIAL]; /* by group */
-	__u64 newcomers;			/* all strangers together that were not heard before */
-	__u64 flat;				/* not 0: a stakeholder's weight does not count */
-	__u64 soft;				/* not 0: a stranger may exceed its own limit while half of the pool is left */
+	__u64 newcomers;			/* shared by all unknown senders that were not seen before */
+	__u64 flat;				/* if not 0, stake weights are ignored */
+	__u64 soft;				/* if not 0, an unknown sender may exceed its limit while half the pool is left */
 	__u64 reserved;
 };
 
@@ -157,25 +157,25 @@ struct slw_role_limits {
 #define SLW_PORTS		  65536
 #define SLW_SERVICE_OF_ROLE(role) (SLW_PORTS + (role))
 
-/* A lane is a set of totals. Each role has the lane of its own number; the loader gives the others to single UDP ports. */
+/* A lane is a set of pools. Each role uses the lane with its own number, and the loader assigns the others to single UDP ports. */
 #define SLW_LANES 256
 
 /*
  * A CPU charges a peer's buckets for a batch of packets at once and keeps the rest as credit. While the credit lasts, the CPU
  * reads no limit and no clock, and writes no memory that other CPUs write too. slw_credits, per CPU.
  */
-#define SLW_CREDITS	 16384 /* by source and service, like the buckets; as much as a per-CPU value may have */
-#define SLW_BATCH	 32    /* packets, at most; a credit is less, and fits into the bits below this one */
-#define SLW_BATCH_PEERS	 4096  /* so many batches fit into the burst of a total */
+#define SLW_CREDITS	 16384 /* indexed by source and service; fills the largest per-CPU value */
+#define SLW_BATCH	 32    /* maximum packets per batch; a credit is smaller, so it fits into five bits */
+#define SLW_BATCH_PEERS	 4096  /* at least this many batches fit into a pool's burst */
 
-/* A place holds a credit, and above it the next bits of its owner's key. */
+/* A credit slot stores the credit in its low bits. The other bits are the next bits of the owner's key. */
 #define SLW_CREDIT_OWNER(key) ((__u16)((key) / SLW_CREDITS * SLW_BATCH))
 
 struct slw_credits {
-	__u16 place[SLW_CREDITS];
+	__u16 slot[SLW_CREDITS];
 };
 
-/* slw_reserves: a bucket for each number that the loader gives a peer, and for each of so many services in a row. */
+/* slw_reserves has a bucket for each peer number, which the loader assigns, and each of 32 consecutive services. */
 #define SLW_RESERVE_NUMBERS  8192
 #define SLW_RESERVE_SERVICES 32
 
@@ -190,7 +190,7 @@ struct slw_credits {
 #define SLW_MARK_DSCP		  2u
 #define SLW_METADATA(role, class) (0x51000000u | ((role) << 8) | (class))
 
-/* One of two banks. The loader fills the one that is not active, then flips slw_config.active: one word, all or nothing. */
+/* One of two banks. The loader fills the inactive bank and then flips slw_config.active, so an update is atomic. */
 struct slw_policy {
 	__u32 own4[SLW_OWN_MAX];    /* own IPv4 addresses, network order as in the packet; 0 = empty */
 	__u64 own6[SLW_OWN_MAX][2]; /* own IPv6 addresses as 16 raw bytes; 0 = empty */
@@ -198,7 +198,7 @@ struct slw_policy {
 	__u64 identity[4];	    /* own identity, 32 raw bytes; all 0 = not checked */
 	__u64 marks;
 	__u64 quarantine_cpus;				       /* how many CPUs handle quarantined packets; 0 = drop them */
-	__u32 quarantine_cpu[SLW_QUARANTINE_CPUS];		       /* all filled: fewer CPUs repeat */
+	__u32 quarantine_cpu[SLW_QUARANTINE_CPUS];		       /* always full; with fewer CPUs, entries repeat */
 	__u64 generation;				       /* for people and metrics; the program does not read it */
 	__u64 reserved[8];				       /* limits start on a cache line */
 	struct slw_role_limits limits[SLW_ROLE_MAX];
@@ -209,15 +209,15 @@ struct slw_config {
 	__u64 mode;		/* enum slw_mode */
 	__u64 active;		/* bank in use, bit 0 */
 	__u64 peers;		/* SLW_PEERS: which peer table, how large */
-	__u64 salt[2];		/* random a boot, salt[1] odd; written before attach, never changed */
-	__u64 source_mask;	/* buckets in one half of slw_sources, a power of two, less one */
-	__u64 heartbeat;	/* jiffies at the agent's last sign of life; written by slw_beat */
-	__u64 heartbeat_ticks;	/* older than this = silent; 0 = never */
+	__u64 salt[2];		/* random per boot, salt[1] is odd; written before attach, never changed */
+	__u64 source_mask;	/* buckets in one half of slw_sources (a power of two), minus one */
+	__u64 heartbeat;	/* jiffies at the agent's last heartbeat; written by slw_beat */
+	__u64 heartbeat_ticks;	/* age at which the heartbeat is stale; 0 = never */
 	__u64 sample;		/* 1 drop in this many goes to slw_events: a power of two; 0 = none */
 	__u64 last;		/* SLW_LAST of the last packet; written only with SLW_LOAD_TRACE */
 	__u64 peers_generation; /* for people and metrics; the program does not read it */
-	__u64 zero;		/* is 0 and stays 0: keeps the verifier from counting cases */
-	__u64 credit_shift; /* credit of a CPU is at most burst >> this: 3 + log2 of the CPUs, so an eighth for all of them */
+	__u64 zero;		/* always 0: see hide_from_verifier */
+	__u64 credit_shift; /* 3 + log2(CPUs): a credit is at most burst >> this, so an eighth in total */
 	__u64 spared;		/* a bit for each SLW_ENTRY whose packets pass in mode enforce too */
 	__u64 reserved;
 	struct slw_policy bank[2];
@@ -226,21 +226,22 @@ struct slw_config {
 #define SLW_LAST(verdict, role, class, reason) (((__u64)(verdict) << 24) | ((role) << 16) | ((class) << 8) | (reason))
 
 /*
- * Section .data.ports: roles by port number as two bytes of the packet read by a little-endian machine (port 8001, 0x1f41, is
- * entry 0x411f), memory-mapped; each byte stands for itself. Verifiers before Linux 7 forget the bounds of a number whose bytes
- * are swapped.
+ * Section .data.ports, memory-mapped: the role of each port, one independent byte each. The index is the port in network order,
+ * read as little-endian (port 8001, 0x1f41, is entry 0x411f), because verifiers before Linux 7 lose the bounds of a byte-swapped
+ * number.
  */
 struct slw_ports {
 	__u8 udp[SLW_PORTS];
 	__u8 tcp[SLW_PORTS];
-	__u8 lane[SLW_PORTS]; /* of a UDP port, by its plain number; 0 = its role's */
+	__u8 lane[SLW_PORTS]; /* indexed by UDP port in host order; 0 = the lane of its role */
 };
 
 /* --- Peers ------------------------------------------------------------------------------------------------------- */
 
 /*
- * Two tables of sets in one array, and a bank bit in the keys of the other maps, so that one word switches all:
- * slw_config.peers holds the bank in bit 0, sets - 1 in bits 16-31, the table's first set in slw_peers in the high half.
+ * slw_peers holds two tables of sets, and the keys of the other peer maps contain a bank bit, so one write to slw_config.peers
+ * switches all maps. That word has the bank in bit 0, the number of sets minus 1 in bits 16-31, and the index of the table's first
+ * set in the high half.
  */
 #define SLW_PEERS(bank, sets, first) (((__u64)(first) << 32) | ((__u64)((sets)-1) << 16) | (bank))
 #define SLW_PEERS_BANK		     1u
@@ -251,19 +252,20 @@ struct slw_ports {
 #define SLW_PEER_WAYS		     8
 
 /*
- * A slot: high 34 bits of the address' hash, then 30 bits of meta. The low bits of the hash choose the set, the highest the
- * way; where that is taken, the next one, round the set. Only a full set sends a miss on to slw_overflow.
+ * A slot has the high 34 bits of the address hash, then 30 bits of metadata. The low bits of the hash select the set, and the
+ * highest bits select the first way to try. Collisions use linear probing within the set. slw_overflow is searched only if the set
+ * is full.
  */
 #define SLW_PEER_WAY_SHIFT    61
 #define SLW_PEER_META_MASK    0x3fffffffull
-#define SLW_META_DISPLACED    0x20000000 /* a peer whose first way this is stands elsewhere */
+#define SLW_META_DISPLACED    0x20000000 /* a peer that hashes to this way is stored elsewhere */
 #define SLW_META_CLASS_MASK   0xf
 #define SLW_META_WEIGHT_SHIFT 4
-#define SLW_META_WEIGHT_MASK  0x7 /* a stakeholder's own limit is shifted left by this */
+#define SLW_META_WEIGHT_MASK  0x7 /* a staked peer's own rate limit is shifted left by this */
 #define SLW_META_STAKED_TOO   0x80 /* an operator's or a node's address that has stake */
 #define SLW_META_PART_SHIFT   8
-#define SLW_META_PART_MASK    0xff /* its part of the reserves is (this / 256) squared, which keeps small stakes apart */
-#define SLW_META_NUMBER_SHIFT 16   /* below SLW_RESERVE_NUMBERS; no other peer with a part has it */
+#define SLW_META_PART_MASK    0xff /* the share of the reserves is (this / 256) squared, which resolves small stakes */
+#define SLW_META_NUMBER_SHIFT 16   /* below SLW_RESERVE_NUMBERS, and unique among peers with a share */
 
 struct slw_peer_set {
 	__u64 way[SLW_PEER_WAYS];
@@ -280,7 +282,7 @@ struct slw_cidr_key {
 	__u8 address[16];
 };
 
-/* slw_cidr_hint: a bit per /16 (IPv4) or folded /32 (IPv6) that a rule touches; without it the trie is not asked. */
+/* slw_cidr_hint has a bit for each /16 (IPv4) or folded /32 (IPv6) that a rule overlaps. The trie is searched only if it is set. */
 #define SLW_HINT_WORDS			 1024
 #define SLW_HINT_WORD(bank, ipv6, index) ((((bank)*2 + (ipv6)) * SLW_HINT_WORDS) + ((index) >> 6))
 
@@ -291,7 +293,7 @@ struct slw_cell {
 	__u64 bytes; /* whole frames; the headers of a joined packet once */
 };
 
-/* slw_counters, per CPU: entry 0 what was done, entry 1 what would have been dropped. */
+/* slw_counters is per CPU. Entry 0 counts actual verdicts, and entry 1 counts packets that would have been dropped. */
 #define SLW_COUNTED_DONE  0
 #define SLW_COUNTED_WOULD 1
 
@@ -317,13 +319,13 @@ struct slw_event {
 	__u16 destination_port;
 	__u8 protocol;
 	__u8 reserved;
-	__u16 captured; /* bytes of frame[] that hold something */
-	__u32 length;	/* of the frame as it is counted */
+	__u16 captured; /* valid bytes in frame[] */
+	__u32 length;	/* frame length, as in the counters */
 	__u32 reserved2;
 	__u8 frame[SLW_EVENT_BYTES];
 };
 
-/* Section .data.totals: the bucket of a whole group in a lane, which has a cache line to itself. */
+/* Section .data.totals: the pool of one group in one lane, padded to a cache line. */
 struct slw_total {
 	__u64 bucket;
 	__u64 reserved[7];
@@ -334,10 +336,10 @@ struct slw_lane {
 	struct slw_total newcomers;
 };
 
-/* Strangers that were heard lately: in each set four tags, the latest first. Only a second packet leads to the front half. */
+/* Recently seen unknown senders. Each set has four tags, newest first: see is_seen_or_admitted. */
 #define SLW_HEARD_SETS	    8192
-#define SLW_HEARD_SET(near) ((near) >> 16 & (SLW_HEARD_SETS - 1))
-#define SLW_HEARD_TAG(near) ((near) >> 48 | 1)
+#define SLW_HEARD_SET(prefix_hash) ((prefix_hash) >> 16 & (SLW_HEARD_SETS - 1))
+#define SLW_HEARD_TAG(prefix_hash) ((prefix_hash) >> 48 | 1)
 
 union slw_heard {
 	__u64 word;
