@@ -12,13 +12,31 @@ internal static class RouteLinks
     private const int InfoLength = 16; // struct ifinfomsg
 
     private const uint FlagUp = 1;
-    private const ushort ExtendedMask = 29; // IFLA_EXT_MASK
     private const uint SkipStatistics = 8; // RTEXT_FILTER_SKIP_STATS
+
+    private const ushort IflaAddress = 1;
+    private const ushort IflaIfname = 3;
+    private const ushort IflaMtu = 4;
+    private const ushort IflaMaster = 10;
+    private const ushort IflaLinkInfo = 18;
+    private const ushort IflaStats64 = 23;
+    private const ushort IflaExtMask = 29;
+    private const ushort IflaXdp = 43;
+    private const ushort IflaPermAddress = 54;
+    private const ushort IflaParentDevName = 56;
+
+    // Nested in IFLA_LINKINFO.
+    private const ushort IflaInfoKind = 1;
+
+    // Nested in IFLA_XDP.
+    private const ushort IflaXdpAttached = 2;
+    private const ushort IflaXdpDrvProgId = 5;
+    private const ushort IflaXdpSkbProgId = 6;
 
     /// <summary>All interfaces of the namespace, without what rtnetlink does not know (driver, bus, features).</summary>
     public static IReadOnlyList<Nic> List(NetlinkSocket route)
     {
-        // A dump that the list changed under is asked for anew; a storm of changes ends in an error instead of an endless loop.
+        // Repeat a dump that a change interrupted. The limit turns constant changes into an error instead of an endless loop.
         for (var attempt = 0; attempt < 10; attempt++)
         {
             var nics = new List<Nic>();
@@ -38,7 +56,7 @@ internal static class RouteLinks
         throw new XdpException(XdpFailureReason.ChangedMeanwhile, "the list of network interfaces changed each time while it was read");
     }
 
-    /// <summary>One interface; null when it is gone.</summary>
+    /// <summary>Returns the interface, or null if it no longer exists.</summary>
     public static Nic? Find(NetlinkSocket route, int index, bool withTraffic = false)
     {
         var header = new byte[InfoLength];
@@ -46,12 +64,12 @@ internal static class RouteLinks
         Nic? found = null;
         var request = new NetlinkWriter(GetLink, NetlinkWriter.Acknowledge)
             .Fixed(header)
-            .Attribute(ExtendedMask, withTraffic ? 0 : SkipStatistics);
+            .Attribute(IflaExtMask, withTraffic ? 0 : SkipStatistics);
         var errno = route.TryRequest(request, (_, body) => found = Parse(body));
         return errno is 0 or Errno.NoDevice ? found : throw XdpException.FromErrno(errno, $"looking at network interface {index}");
     }
 
-    /// <summary>One RTM_NEWLINK body.</summary>
+    /// <summary>Parses the body of an RTM_NEWLINK message.</summary>
     private static Nic Parse(ReadOnlySpan<byte> body)
     {
         var flags = BinaryPrimitives.ReadUInt32LittleEndian(body[8..]);
@@ -85,15 +103,15 @@ internal static class RouteLinks
     private static Nic Apply(Nic nic, NetlinkAttributes attribute) =>
         attribute.Type switch
         {
-            1 => nic with { Mac = MacOf(attribute.Value) },
-            3 => nic with { Name = attribute.Text },
-            4 => nic with { Mtu = (int)attribute.UInt32 },
-            10 => nic with { Master = (int)attribute.UInt32 },
-            18 => nic with { Kind = KindOf(attribute.Value) },
-            23 => nic with { Traffic = TrafficOf(attribute.Value) },
-            43 => WithXdp(nic, attribute.Value),
-            54 => nic with { PermanentMac = MacOf(attribute.Value) },
-            56 => nic with { Bus = attribute.Text },
+            IflaAddress => nic with { Mac = ParseMac(attribute.Value) },
+            IflaIfname => nic with { Name = attribute.Text },
+            IflaMtu => nic with { Mtu = (int)attribute.UInt32 },
+            IflaMaster => nic with { Master = (int)attribute.UInt32 },
+            IflaLinkInfo => nic with { Kind = ParseKind(attribute.Value) },
+            IflaStats64 => nic with { Traffic = ParseTraffic(attribute.Value) },
+            IflaXdp => WithXdp(nic, attribute.Value),
+            IflaPermAddress => nic with { PermanentMac = ParseMac(attribute.Value) },
+            IflaParentDevName => nic with { Bus = attribute.Text },
             _ => nic,
         };
 
@@ -104,9 +122,9 @@ internal static class RouteLinks
         {
             nic = attributes.Type switch
             {
-                2 => nic with { XdpMode = (XdpAttachMode)attributes.Value[0] },
-                5 => nic with { DriverProgram = attributes.UInt32 },
-                6 => nic with { GenericProgram = attributes.UInt32 },
+                IflaXdpAttached => nic with { XdpMode = (XdpAttachMode)attributes.Value[0] },
+                IflaXdpDrvProgId => nic with { DriverProgram = attributes.UInt32 },
+                IflaXdpSkbProgId => nic with { GenericProgram = attributes.UInt32 },
                 _ => nic,
             };
         }
@@ -114,12 +132,12 @@ internal static class RouteLinks
         return nic;
     }
 
-    private static string KindOf(ReadOnlySpan<byte> nested)
+    private static string ParseKind(ReadOnlySpan<byte> nested)
     {
         var attributes = new NetlinkAttributes(nested);
         while (attributes.Next())
         {
-            if (attributes.Type == 1)
+            if (attributes.Type == IflaInfoKind)
             {
                 return attributes.Text;
             }
@@ -128,13 +146,13 @@ internal static class RouteLinks
         return "";
     }
 
-    private static string MacOf(ReadOnlySpan<byte> bytes) =>
+    private static string ParseMac(ReadOnlySpan<byte> bytes) =>
         bytes.Length == 6 ? string.Join(':', bytes.ToArray().Select(octet => octet.ToString("x2", null))) : "";
 
-    private static NicTraffic NoTraffic { get; } = TrafficOf(new byte[88]);
+    private static NicTraffic NoTraffic { get; } = ParseTraffic(new byte[88]);
 
-    /// <summary>The order of struct rtnl_link_stats64.</summary>
-    private static NicTraffic TrafficOf(ReadOnlySpan<byte> stats)
+    /// <summary>Parses a struct rtnl_link_stats64.</summary>
+    private static NicTraffic ParseTraffic(ReadOnlySpan<byte> stats)
     {
         Span<ulong> fields = stackalloc ulong[11];
         fields.Clear();
