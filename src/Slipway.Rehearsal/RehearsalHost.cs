@@ -5,6 +5,7 @@ using Slipway.Rehearsal.Agents;
 using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Hardware;
+using Slipway.Rehearsal.Kubernetes;
 using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 using Slipway.Rehearsal.Nodes;
@@ -43,29 +44,7 @@ public sealed class RehearsalHost : IAsyncDisposable
             new IPEndPoint(block.VirtualAddress, 6443),
             Enumerable.Range(0, options.ControlPlanes + options.Workers + options.Leased.Length).Select(block.Node),
             _ledger,
-            store => new CiliumAgents(
-                store,
-                options.Time,
-                (fault, node) => _simulation!.Has(fault, MachineName(node)),
-                node => FindMachine(node)?.Active is { } config && NodeFirewall.Blocks(config),
-                new PolicyTrials(options.Time, EnforcePolicies),
-                _simulation!.Validators = new ValidatorContainers(
-                    store,
-                    options.Time,
-                    (fault, node) => _simulation!.Has(fault, MachineName(node)),
-                    node =>
-                        FindMachine(node) is null or { IsOff: true } or { Active: null, Disk.Config: null }
-                            ? null
-                            : CountBoots(MachineName(node)),
-                    node => FindMachine(node) is { } machine ? new CpuManager(machine) : null,
-                    identities
-                )
-            )
-            {
-                FindLinks = node => FindMachine(node) is { } machine ? HostLink.List(machine) : [],
-                FindInstall = node => options.Time.Start + FindLastInstall(MachineName(node))?.At,
-                ForwardsDns = node => FindMachine(node)?.Active?.ForwardsDnsToHost == true,
-            }
+            store => CreateAgents(store, options.Time, identities)
         );
         Endpoint = options.Site?.Endpoint ?? new Uri($"https://{block.VirtualAddress}:6443");
         _faults = new FaultsState(options.Faults);
@@ -316,5 +295,30 @@ public sealed class RehearsalHost : IAsyncDisposable
             SecureBoot = node.Info.Hardware.SecureBoot,
             MaintenanceFingerprint = certificates.MaintenanceFingerprint(),
         };
+    }
+
+    private CiliumAgents CreateAgents(KubernetesStore store, VirtualClock time, SimulatedIdentities identities)
+    {
+        var trials = new PolicyTrials(time, EnforcePolicies);
+        var validators = new ValidatorContainers(store, time, HasFault, FindBootCount, FindCpuManager, identities);
+        _simulation.Validators = validators;
+        return new CiliumAgents(store, time, HasFault, IsFirewalled, trials, validators)
+        {
+            FindLinks = node => FindMachine(node) is { } machine ? HostLink.List(machine) : [],
+            FindInstall = node => time.Start + FindLastInstall(MachineName(node))?.At,
+            ForwardsDns = node => FindMachine(node)?.Active?.ForwardsDnsToHost == true,
+        };
+
+        bool HasFault(Misconfiguration fault, string node) => _simulation.Has(fault, MachineName(node));
+
+        bool IsFirewalled(string node) => FindMachine(node)?.Active is { } config && NodeFirewall.Blocks(config);
+
+        CpuManager? FindCpuManager(string node) => FindMachine(node) is { } machine ? new CpuManager(machine) : null;
+
+        int? FindBootCount(string node)
+        {
+            var isOffOrBlank = FindMachine(node) is null or { IsOff: true } or { Active: null, Disk.Config: null };
+            return isOffOrBlank ? null : CountBoots(MachineName(node));
+        }
     }
 }

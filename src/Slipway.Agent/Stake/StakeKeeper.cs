@@ -65,11 +65,23 @@ internal sealed class StakeKeeper
     public TimeSpan? Age => Table.Stakes.Count == 0 ? null : TimeSpan.FromTicks(Math.Max((_time.GetUtcNow() - Table.TakenAt).Ticks, 0));
 
     /// <summary>Why the table is not fresh; null when it is.</summary>
-    public string? Stale =>
-        Age is not { } age ? "there is no stake table yet"
-        : _config.File is null ? (Table.IsCurrent ? null : "the stake source has not confirmed the stake table lately")
-        : age > s_listLasts ? "the stake list is more than 2 days old"
-        : null;
+    public string? Stale
+    {
+        get
+        {
+            if (Age is not { } age)
+            {
+                return "there is no stake table yet";
+            }
+
+            if (_config.File is null)
+            {
+                return Table.IsCurrent ? null : "the stake source has not confirmed the stake table lately";
+            }
+
+            return age > s_listLasts ? "the stake list is more than 2 days old" : null;
+        }
+    }
 
     /// <summary>True when the table changed or was confirmed. Every failure is counted and becomes <see cref="LastError"/>.</summary>
     public async Task<bool> RefreshAsync(CancellationToken cancellationToken)

@@ -178,19 +178,18 @@ internal sealed class NodeConfig
         ?? _main.TextAt("machine", "kubelet", "extraConfig", "cpuManagerPolicy")
         ?? "none";
 
-    /// <summary>Volumes of the user's with the disk that each is on; null when no disk matches.</summary>
+    /// <summary>Lists the user volumes with their disks. The disk is null if none matches.</summary>
     public IEnumerable<(string Name, DiskHardware? Disk)> UserVolumes(NodeHardware hardware) =>
         DocumentsOf("UserVolumeConfig")
             .Where(volume => volume.TextAt("volumeType") != "directory")
-            .Select(volume =>
-                (
-                    volume.TextAt("name") ?? "",
-                    SelectedDisk(volume.TextAt("name") ?? "", hardware) is { } disk
-                    && disk.Size > (ByteSize.TryParse(volume.TextAt("provisioning", "minSize") ?? "", out var least) ? least : 0)
-                        ? disk
-                        : null
-                )
-            );
+            .Select(volume => (volume.TextAt("name") ?? "", FindFittingDisk(volume, hardware)));
+
+    private DiskHardware? FindFittingDisk(YamlNode volume, NodeHardware hardware)
+    {
+        var disk = SelectedDisk(volume.TextAt("name") ?? "", hardware);
+        var minSize = ByteSize.TryParse(volume.TextAt("provisioning", "minSize") ?? "", out var size) ? size : 0;
+        return disk?.Size > minSize ? disk : null;
+    }
 
     /// <summary>The disk that the selector of a user volume matches, whatever its size.</summary>
     public DiskHardware? SelectedDisk(string volume, NodeHardware hardware) =>
@@ -294,8 +293,11 @@ internal sealed class NodeConfig
     private static PemPair? Accepted(YamlNode? document) =>
         document.TextsAt("acceptedCAs") is [var certificate, ..] ? new PemPair(certificate, null) : null;
 
-    private static PemPair? PlainPair(YamlNode? node) =>
-        node.TextAt("cert") is { } certificate ? new PemPair(certificate, node.TextAt("key") is { } key ? new Sensitive(key) : null) : null;
+    private static PemPair? PlainPair(YamlNode? node)
+    {
+        var key = node.TextAt("key") is { } text ? new Sensitive(text) : null;
+        return node.TextAt("cert") is { } certificate ? new PemPair(certificate, key) : null;
+    }
 
     private static string? FromBase64(string? text)
     {

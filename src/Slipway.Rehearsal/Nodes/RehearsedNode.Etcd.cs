@@ -90,19 +90,36 @@ internal sealed partial class RehearsedNode
     /// <summary>By a fault, or since its member was removed while it ran.</summary>
     public bool EtcdExits => _etcd is { } etcd && (!etcd.Running.Contains(this) || Has(Misconfiguration.EtcdExits));
 
-    /// <summary>Talos waits for an etcd that does not run until the call's deadline, which passes at once here.</summary>
-    public EtcdState RunningEtcd() =>
-        !IsControlPlane ? throw Refusal.NotServed("member list is only available on control plane nodes")
-        : !_services.ContainsKey("etcd")
-            ? throw new Refusal(
+    /// <summary>Returns the node's etcd, or throws the error that Talos returns when etcd is unavailable.</summary>
+    public EtcdState RunningEtcd()
+    {
+        if (!IsControlPlane)
+        {
+            throw Refusal.NotServed("member list is only available on control plane nodes");
+        }
+
+        if (!_services.ContainsKey("etcd"))
+        {
+            throw new Refusal(
                 RefusalCode.Unknown,
                 "error building etcd client TLS config: open /system/secrets/etcd/admin.crt: no such file or directory"
-            )
-        : _etcd is not { } etcd || EtcdExits ? throw new Refusal(RefusalCode.DeadlineExceeded, "context deadline exceeded")
-        // Talos hands the call's deadline on to etcd, and passes the error back without its code.
-        : Has(Misconfiguration.SlowEtcd) || etcd.AwaitingQuorum.Contains(this)
-            ? throw new Refusal(RefusalCode.Unknown, "context deadline exceeded")
-        : etcd;
+            );
+        }
+
+        // Talos waits for a stopped etcd until the call's deadline. Here the deadline passes at once.
+        if (_etcd is not { } etcd || EtcdExits)
+        {
+            throw new Refusal(RefusalCode.DeadlineExceeded, "context deadline exceeded");
+        }
+
+        // Talos passes the call's deadline to etcd, and returns the error without its code.
+        if (Has(Misconfiguration.SlowEtcd) || etcd.AwaitingQuorum.Contains(this))
+        {
+            throw new Refusal(RefusalCode.Unknown, "context deadline exceeded");
+        }
+
+        return etcd;
+    }
 
     /// <exception cref="Refusal">No member runs here.</exception>
     public byte[] TakeEtcdSnapshot()

@@ -350,16 +350,20 @@ internal sealed partial class RehearsedNode
         // A machine that came from a lease has a DHCP server.
         _wayIn = Info.Address.Equals(Info.Lease) ? WayIn.FindNeeded(this) : null;
         Volumes.Wipe(partition => labels.Count == 0 ? partition.Device == _disk.System?.Device : labels.Contains(partition.Label));
-        _disk =
-            labels.Count == 0
-                ? new NodeDisk()
-                : _disk with
-                {
-                    Config = labels.Contains("STATE") ? null : _disk.Config,
-                    Etcd = labels.Contains(SystemPartitions.Contains("ETCD") ? "ETCD" : "EPHEMERAL") ? null : _disk.Etcd,
-                    EtcdSnapshot = labels.Contains("EPHEMERAL") ? null : _disk.EtcdSnapshot,
-                    Meta = labels.Contains("META") ? new Dictionary<uint, string>() : _disk.Meta,
-                };
+        if (labels.Count == 0)
+        {
+            _disk = new NodeDisk();
+            return;
+        }
+
+        var etcdPartition = SystemPartitions.Contains("ETCD") ? "ETCD" : "EPHEMERAL";
+        _disk = _disk with
+        {
+            Config = labels.Contains("STATE") ? null : _disk.Config,
+            Etcd = labels.Contains(etcdPartition) ? null : _disk.Etcd,
+            EtcdSnapshot = labels.Contains("EPHEMERAL") ? null : _disk.EtcdSnapshot,
+            Meta = labels.Contains("META") ? new Dictionary<uint, string>() : _disk.Meta,
+        };
     }
 
     private sealed class LifecycleTurn(RehearsedNode node) : IDisposable

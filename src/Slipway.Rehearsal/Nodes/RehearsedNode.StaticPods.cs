@@ -100,13 +100,12 @@ internal sealed partial class RehearsedNode
             return;
         }
 
-        var problem = ContainerLimits.Problem(_active!)
-            ?? StaticPodSettings.Problem(name, _active!)
-            ?? (
-                name == ApiServer && revision > 1 && Has(Misconfiguration.ApiServerRefusesChanges)
-                    ? "the server refuses its new settings"
-                    : null
-            );
+        var problem = ContainerLimits.Problem(_active!) ?? StaticPodSettings.Problem(name, _active!);
+        if (name == ApiServer && revision > 1 && Has(Misconfiguration.ApiServerRefusesChanges))
+        {
+            problem ??= "the server refuses its new settings";
+        }
+
         if (problem is not null)
         {
             Write(LedgerKind.Fault, $"{name} does not start: {problem}");

@@ -11,16 +11,19 @@ internal static partial class ResourceRendering
     /// <summary>ethtool's -1, which Talos reads without its sign.</summary>
     private const long UnknownSpeed = uint.MaxValue;
 
-    private static IEnumerable<ResourceBody> Chains(RehearsedNode node) =>
-        node.Active?.Document("NetworkDefaultActionConfig").TextAt("ingress") is { } ingress && !node.Has(Misconfiguration.NoFirewall)
-            ?
-            [
-                new(
-                    "ingress",
-                    $"type: filter\nhook: input\npriority: -140\npolicy: {(ingress == "block" ? "drop" : "accept")}\nrules: []\n"
-                ),
-            ]
-            : [];
+    private static IEnumerable<ResourceBody> Chains(RehearsedNode node)
+    {
+        if (
+            node.Active?.Document("NetworkDefaultActionConfig").TextAt("ingress") is not { } ingress
+            || node.Has(Misconfiguration.NoFirewall)
+        )
+        {
+            return [];
+        }
+
+        var policy = ingress == "block" ? "drop" : "accept";
+        return [new("ingress", $"type: filter\nhook: input\npriority: -140\npolicy: {policy}\nrules: []\n")];
+    }
 
     private static IEnumerable<ResourceBody> Links(RehearsedNode node)
     {
@@ -236,8 +239,10 @@ internal static partial class ResourceRendering
     {
         var family = (gateway ?? destination).Contains(':', StringComparison.Ordinal) ? "inet6" : "inet4";
         var to = destination is "0.0.0.0/0" or "::/0" ? "" : destination;
+        var tablePrefix = table == "main" ? "" : $"{table}/";
+        var linkPrefix = family == "inet6" ? $"{link}/" : "";
         return new(
-            $"{(table == "main" ? "" : $"{table}/")}{(family == "inet6" ? $"{link}/" : "")}{family}/{gateway}/{to}/1024",
+            $"{tablePrefix}{linkPrefix}{family}/{gateway}/{to}/1024",
             $"""
             family: {family}
             dst: "{to}"

@@ -119,15 +119,16 @@ internal static class OmittedFields
     private static readonly HashSet<string> s_zeros = ["", "false", "0", "\"\"", "[]", "{}", "pending"];
 
     /// <param name="yaml">A spec whose fields at the top have a line each.</param>
-    public static string Drop(ResourceType type, string yaml) =>
-        s_tagged.TryGetValue(type, out var fields)
-            ? string.Concat(
-                yaml.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !IsDropped(line, fields)).Select(line => line + "\n")
-            )
-                is { Length: > 0 } rest
-                ? rest
-                : "{}\n"
-            : yaml;
+    public static string Drop(ResourceType type, string yaml)
+    {
+        if (!s_tagged.TryGetValue(type, out var fields))
+        {
+            return yaml;
+        }
+
+        var kept = yaml.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !IsDropped(line, fields)).ToList();
+        return kept.Count == 0 ? "{}\n" : string.Join('\n', kept) + "\n";
+    }
 
     private static bool IsDropped(string line, string[] fields) =>
         line.Split(':', 2) is [var name, var value] && fields.Contains(name) && s_zeros.Contains(value.Trim());

@@ -10,27 +10,36 @@ namespace Slipway.Xdp.Status;
 /// </summary>
 public static partial class StatusJson
 {
-    /// <summary>Null for what is not the file, or that of a schema which this code does not know.</summary>
-    public static AgentStatus? ReadStatus(ReadOnlyMemory<byte> json) =>
-        Read(json, Generated.Default.AgentStatus) is { Schema: AgentStatus.CurrentSchema } status
-            ? status with
+    /// <summary>Parses a status file. Returns null if the JSON is not a status, or has an unknown schema.</summary>
+    public static AgentStatus? ReadStatus(ReadOnlyMemory<byte> json)
+    {
+        if (Read(json, Generated.Default.AgentStatus) is not { Schema: AgentStatus.CurrentSchema } status)
+        {
+            return null;
+        }
+
+        var observation = status.Observation;
+        if (observation is not null)
+        {
+            observation = observation with
             {
-                Config = status.Config with { Findings = WithoutNulls(status.Config.Findings) },
-                Interfaces = WithoutNulls(status.Interfaces),
-                Counters = WithoutNulls(status.Counters),
-                Floods = WithoutNulls(status.Floods),
-                Observation = status.Observation is { } seen
-                    ? seen with
-                    {
-                        Counters = WithoutNulls(seen.Counters),
-                        FloodDrops = seen.FloodDrops is null ? null : WithoutNulls(seen.FloodDrops),
-                        Senders = WithoutNulls(seen.Senders),
-                    }
-                    : null,
-                Unsupported = WithoutNulls(status.Unsupported),
-                Problems = WithoutNulls(status.Problems),
-            }
-            : null;
+                Counters = WithoutNulls(observation.Counters),
+                FloodDrops = observation.FloodDrops is null ? null : WithoutNulls(observation.FloodDrops),
+                Senders = WithoutNulls(observation.Senders),
+            };
+        }
+
+        return status with
+        {
+            Config = status.Config with { Findings = WithoutNulls(status.Config.Findings) },
+            Interfaces = WithoutNulls(status.Interfaces),
+            Counters = WithoutNulls(status.Counters),
+            Floods = WithoutNulls(status.Floods),
+            Observation = observation,
+            Unsupported = WithoutNulls(status.Unsupported),
+            Problems = WithoutNulls(status.Problems),
+        };
+    }
 
     /// <summary>Null for what is not the file, or that of a schema which this code does not know.</summary>
     public static AgentTables? ReadTables(ReadOnlyMemory<byte> json) =>

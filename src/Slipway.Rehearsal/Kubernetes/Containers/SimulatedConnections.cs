@@ -76,11 +76,13 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
 
     public string Resolve(JsonObject pod, string name) => Simulation().AllowsLookup(End(pod), name) ? "answered" : "no-such-name";
 
-    /// <summary>A packet that must not be split. Cilium gives the routes of pods 50 bytes less in a tunnel (pkg/mtu/mtu.go).</summary>
-    public string Send(int size) =>
-        int.TryParse(Setting("mtu"), out var mtu) && mtu > 0 && size > mtu - (Setting("routing-mode") == "native" ? 0 : 50)
-            ? "too-big"
-            : "answered";
+    /// <summary>Sends a packet that must not be fragmented. A tunnel lowers the MTU of pod routes by 50 bytes (pkg/mtu/mtu.go).</summary>
+    public string Send(int size)
+    {
+        var overhead = Setting("routing-mode") == "native" ? 0 : 50;
+        var hasMtu = int.TryParse(Setting("mtu"), out var mtu) && mtu > 0;
+        return hasMtu && size > mtu - overhead ? "too-big" : "answered";
+    }
 
     private string? Setting(string key) => store.Find(BuiltInResources.ConfigMaps, "kube-system", "cilium-config")?.Json.Text("data", key);
 

@@ -190,15 +190,19 @@ internal sealed class ValidatorContainers
         {
             _identities.Advance(Rpc.Newest, voting);
             SetFaults(node, isStarting, ordered);
-            return voting.Find(container => container.Node == node) is not { VoteAccount: var account }
-                ? withoutAccount
-                : new(_identities.IsHolder(node) ? keys.Staked : SimulatedKeys.Key($"unstaked key of {node}"), keys.Staked, account)
-                {
-                    LastVote = _identities.FindLastVote(account) ?? 0,
-                    StandsAt = _identities.FindStandingSlot(node),
-                    WaitsForTerm = _identities.IsWaiting(node),
-                    IsFrozen = _identities.Has(node, ClientFaults.Frozen),
-                };
+            if (voting.Find(container => container.Node == node) is not { VoteAccount: var account })
+            {
+                return withoutAccount;
+            }
+
+            var identity = _identities.IsHolder(node) ? keys.Staked : SimulatedKeys.Key($"unstaked key of {node}");
+            return new(identity, keys.Staked, account)
+            {
+                LastVote = _identities.FindLastVote(account) ?? 0,
+                StandsAt = _identities.FindStandingSlot(node),
+                WaitsForTerm = _identities.IsWaiting(node),
+                IsFrozen = _identities.Has(node, ClientFaults.Frozen),
+            };
         }
     }
 

@@ -65,18 +65,23 @@ internal static class Scheduling
 
     private static bool Tolerates(JsonNode? podSpec, JsonObject taint, bool isDaemon)
     {
-        var key = taint.Text("key") ?? "";
-        var effect = taint.Text("effect");
-        return (isDaemon && s_daemonTolerations.Contains(key))
-            || podSpec
-                .Items("tolerations")
-                .Any(toleration =>
-                    (toleration.Text("effect") is null or "" || toleration.Text("effect") == effect)
-                    && (
-                        toleration.Text("operator") == "Exists"
-                            ? toleration.Text("key") is null or "" || toleration.Text("key") == key
-                            : toleration.Text("key") == key && (toleration.Text("value") ?? "") == (taint.Text("value") ?? "")
-                    )
-                );
+        var isToleratedByDefault = isDaemon && s_daemonTolerations.Contains(taint.Text("key") ?? "");
+        return isToleratedByDefault || podSpec.Items("tolerations").Any(toleration => MatchesTaint(toleration, taint));
+    }
+
+    private static bool MatchesTaint(JsonNode toleration, JsonNode taint)
+    {
+        if (toleration.Text("effect") is { Length: > 0 } effect && effect != taint.Text("effect"))
+        {
+            return false;
+        }
+
+        var hasSameKey = toleration.Text("key") == (taint.Text("key") ?? "");
+        if (toleration.Text("operator") == "Exists")
+        {
+            return hasSameKey || string.IsNullOrEmpty(toleration.Text("key"));
+        }
+
+        return hasSameKey && (toleration.Text("value") ?? "") == (taint.Text("value") ?? "");
     }
 }

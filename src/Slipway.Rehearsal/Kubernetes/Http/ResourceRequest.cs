@@ -18,12 +18,18 @@ internal sealed record ResourceRequest(HttpContext Http, ResourceType Type, stri
 
     public string Query(string name) => Http.Request.Query[name].ToString();
 
-    public long? QueryNumber(string name) =>
-        Query(name) is { Length: > 0 } text
-            ? long.TryParse(text, out var number)
-                ? number
-                : throw ApiException.BadRequest($"query parameter {name}: '{text}' is not a number")
-            : null;
+    public long? QueryNumber(string name)
+    {
+        var text = Query(name);
+        if (text.Length == 0)
+        {
+            return null;
+        }
+
+        return long.TryParse(text, out var number)
+            ? number
+            : throw ApiException.BadRequest($"query parameter {name}: '{text}' is not a number");
+    }
 
     public Selector Selector()
     {
@@ -76,15 +82,21 @@ internal sealed record ResourceRequest(HttpContext Http, ResourceType Type, stri
         }
 
         var isProxy = rest.Length > 3 && rest[2] == "proxy";
-        return
-            (rest.Length is 1 or 2 or 3 || isProxy)
-            && registry.Find(group, version, rest[0]) is { } type
-            && (ns.Length == 0 || type.Namespaced)
-            ? new ResourceRequest(http, type, ns, rest.ElementAtOrDefault(1) ?? "", rest.ElementAtOrDefault(2) ?? "")
-            {
-                Rest = string.Join('/', rest.Skip(3)),
-            }
-            : null;
+        var isResourcePath = rest.Length is 1 or 2 or 3 || isProxy;
+        if (!isResourcePath || registry.Find(group, version, rest[0]) is not { } type)
+        {
+            return null;
+        }
+
+        if (ns.Length > 0 && !type.Namespaced)
+        {
+            return null;
+        }
+
+        return new ResourceRequest(http, type, ns, rest.ElementAtOrDefault(1) ?? "", rest.ElementAtOrDefault(2) ?? "")
+        {
+            Rest = string.Join('/', rest.Skip(3)),
+        };
     }
 
     private bool Accepts(string word) => Http.Request.Headers.Accept.ToString().Contains(word, StringComparison.Ordinal);

@@ -64,8 +64,14 @@ internal sealed class SchemaNode
     public JsonNode? Default { get; init; }
 
     /// <summary>The node of a field, or null when the field is not known here.</summary>
-    public SchemaNode? Field(string name) =>
-        Type == SchemaType.Any ? Anything
-        : Properties.TryGetValue(name, out var known) ? known
-        : Values ?? (KeepsUnknown ? Anything : null);
+    public SchemaNode? Field(string name)
+    {
+        if (Type == SchemaType.Any)
+        {
+            return Anything;
+        }
+
+        var unknownField = KeepsUnknown ? Anything : null;
+        return Properties.GetValueOrDefault(name) ?? Values ?? unknownField;
+    }
 }

@@ -245,12 +245,18 @@ internal static class PodSecurityChecks
     private static string? Setters(JsonNode? spec, List<JsonObject> containers, Func<JsonNode?, bool> isBad)
     {
         var bad = containers.Where(isBad).Select(container => container.Text("name") ?? "").ToList();
-        string[] setters =
-        [
-            .. isBad(spec) ? (string[])["pod"] : [],
-            .. bad.Count > 0 ? (string[])[$"container{(bad.Count == 1 ? "" : "s")} {Quoted(bad)}"] : [],
-        ];
-        return setters.Length == 0 ? null : string.Join(" and ", setters);
+        List<string> setters = [];
+        if (isBad(spec))
+        {
+            setters.Add("pod");
+        }
+
+        if (bad.Count > 0)
+        {
+            setters.Add($"container{(bad.Count == 1 ? "" : "s")} {Quoted(bad)}");
+        }
+
+        return setters.Count == 0 ? null : string.Join(" and ", setters);
     }
 
     private static string? Containers(

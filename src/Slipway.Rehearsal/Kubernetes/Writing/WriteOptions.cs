@@ -37,16 +37,22 @@ internal sealed record DeleteOptions(
     bool IsDryRun = false
 )
 {
-    public static DeleteOptions Read(JsonNode? body, string propagation, long? graceSeconds, bool isDryRun) =>
-        new(
-            propagation.Length > 0
-                ? propagation
-                : body.Text("propagationPolicy") ?? (body.Flag("orphanDependents") ? "Orphan" : "Background"),
+    public static DeleteOptions Read(JsonNode? body, string propagation, long? graceSeconds, bool isDryRun)
+    {
+        if (propagation.Length == 0)
+        {
+            var defaultPolicy = body.Flag("orphanDependents") ? "Orphan" : "Background";
+            propagation = body.Text("propagationPolicy") ?? defaultPolicy;
+        }
+
+        return new(
+            propagation,
             graceSeconds ?? body.Number("gracePeriodSeconds"),
             body.Text("preconditions", "uid"),
             body.Text("preconditions", "resourceVersion"),
             isDryRun || body.Texts("dryRun").Any()
         );
+    }
 }
 
 internal enum PatchKind
