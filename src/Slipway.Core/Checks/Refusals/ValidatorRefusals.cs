@@ -85,7 +85,7 @@ internal static class ValidatorRefusals
             )
             {
                 var votes = pair.Members.Any(one =>
-                    one is { IsLevel: true, Votes: { } seen } && seen.Slot - seen.LastVote <= CatchUp.MaxSlotsBehind
+                    one is { IsLevel: true, Votes: { } seen } && seen.SlotsSinceVote <= CatchUp.MaxSlotsBehind
                 );
                 var state = votes ? $"{validator.Name} votes, but" : $"the holder of {validator.Name} is unknown, because";
                 yield return new($"{state} its pod on {unseen.Node} cannot be asked: {unseen.Problem}. 'slipway status' has the next step")

@@ -180,7 +180,10 @@ internal enum KubeletSign
 /// <param name="Slot">The newest that it has replayed.</param>
 /// <param name="Newest">The newest of which it has a shred.</param>
 /// <param name="Final">The newest that is final.</param>
-internal sealed record VoteProgress(long Slot, long Newest, long Final, long LastVote, bool HasStake);
+internal sealed record VoteProgress(long Slot, long Newest, long Final, long LastVote, bool HasStake)
+{
+    public long SlotsSinceVote => Slot - LastVote;
+}
 
 /// <summary>
 /// One line in a file of the ledger folder, which decides whether the pod starts with the staked identity. It lies beside the vote history

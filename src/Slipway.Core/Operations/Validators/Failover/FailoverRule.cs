@@ -105,7 +105,7 @@ internal static class FailoverRule
         && votes.Final > outage.Since + CatchUp.LateVoteSlots
         && votes.Slot - votes.Final <= MaxUnfinalSlots
         && !IsOver(outage, votes, holderSlot)
-        && (outage.Kind != OutageKind.Stands || holderSlot is not null || votes.Slot - votes.LastVote >= VoteTally.Limit);
+        && (outage.Kind != OutageKind.Stands || holderSlot is not null || votes.SlotsSinceVote >= VoteTally.Limit);
 
     /// <summary>Tells whether the holder is seen to work again. No answer shows nothing.</summary>
     /// <inheritdoc cref="Lasts"/>

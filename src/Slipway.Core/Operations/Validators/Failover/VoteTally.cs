@@ -7,6 +7,8 @@ internal sealed record Pulse(long Slot, long LastVote, bool HasStake)
 {
     /// <summary>It runs with the staked identity.</summary>
     public bool IsHolder { get; init; }
+
+    public long SlotsSinceVote => Slot - LastVote;
 }
 
 /// <summary>
@@ -72,8 +74,7 @@ internal sealed class VoteTally
         foreach (var (node, pulse) in pulses)
         {
             var last = _counts.GetValueOrDefault(node);
-            var silent =
-                last?.Pulse.LastVote == pulse.LastVote ? last.Silent + passed[node] : Math.Min(pulse.Slot - pulse.LastVote, passed[node]);
+            var silent = last?.Pulse.LastVote == pulse.LastVote ? last.Silent + passed[node] : Math.Min(pulse.SlotsSinceVote, passed[node]);
             var standing = last?.Pulse.Slot == pulse.Slot ? last.Standing + passed.Values.Max() : 0;
 
             // An account that gets its stake with a new epoch needs time for its first vote.
@@ -82,7 +83,7 @@ internal sealed class VoteTally
 
         _hasLostPulse = Pulses.Keys.Except(pulses.Keys).Any();
         Pulses = pulses;
-        HasNewVote = !IsSilent && pulses.Values.Any(pulse => pulse.LastVote > newest && pulse.Slot - pulse.LastVote < Limit);
+        HasNewVote = !IsSilent && pulses.Values.Any(pulse => pulse.LastVote > newest && pulse.SlotsSinceVote < Limit);
     }
 
     /// <summary>Starts all counts again, because a new holder does not answer for the silence of the last one.</summary>

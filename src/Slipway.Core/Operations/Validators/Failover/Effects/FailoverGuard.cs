@@ -19,9 +19,6 @@ internal sealed class FailoverGuard(
 {
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
 
-    /// <summary>A target that replays no slot for this long has failed. This outlasts several absent leaders in a row.</summary>
-    private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(8);
-
     private bool _isFencing;
 
     public string? From => outage.From;
@@ -165,7 +162,7 @@ internal sealed class FailoverGuard(
                 newest = slot.Value;
                 moved = new Moment(time);
             }
-            else if (asked.IsAfter(moved, s_stall))
+            else if (asked.IsAfter(moved, ClientWatch.StallTime))
             {
                 return;
             }

@@ -173,7 +173,7 @@ internal static class IdentityOperations
             null
                 when request.Silent is [var silent]
                     && pair.On(target)?.Votes is { } votes
-                    && votes.Slot - votes.LastVote <= CatchUp.MaxSlotsMissed =>
+                    && votes.SlotsSinceVote <= CatchUp.MaxSlotsMissed =>
                 $"move the staked identity from {silent.Node}, which does not answer but has just voted, to {target}",
             null => $"give the staked identity, which no node is seen to have, to {target}",
             var holder when holder != target => $"move the staked identity from {holder} to {target}",

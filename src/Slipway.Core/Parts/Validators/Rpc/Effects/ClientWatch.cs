@@ -10,8 +10,8 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>This outlasts several absent leaders in a row.</summary>
-    private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(8);
+    /// <summary>A client that replays no slot for this long has stalled. It outlasts several absent leaders in a row.</summary>
+    public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(8);
 
     /// <summary>The witness is null also once it has failed to answer.</summary>
     private ValidatorRpc? _witness;
@@ -46,7 +46,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
     private async Task<bool> StandsAsync(SlotReading first, CancellationToken cancellationToken)
     {
         await Task.Delay(s_firstPause, time, cancellationToken);
-        await foreach (var _ in time.AttemptsAsync(s_stall - s_firstPause, s_pause, cancellationToken))
+        await foreach (var _ in time.AttemptsAsync(StallTime - s_firstPause, s_pause, cancellationToken))
         {
             if ((await ReadAsync(cancellationToken))?.Replayed != first.Replayed)
             {
@@ -110,7 +110,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
                     signs = signs with { Before = now };
                     moved = new Moment(time);
                     break;
-                case ReplayState.Stands or ReplayState.GetsNoShreds when !asked.IsAfter(moved, s_stall):
+                case ReplayState.Stands or ReplayState.GetsNoShreds when !asked.IsAfter(moved, StallTime):
                 case ReplayState.GetsNoShreds when mayBeStray && !asked.IsAfter(moved, CatchUp.SettleTime):
                     break;
                 case ReplayState.GetsNoShreds when mayBeStray:

@@ -115,7 +115,7 @@ public static class ValidatorSurvey
             };
             var keepsUp = status.State == ValidatorState.CaughtUp || status.HasStoppedVoting;
             var role = pair.IsStaked(member) ? ValidatorRoles.Holder : ValidatorRoles.Spare;
-            var report = Report(member.Node, status).WithVoteAge(keepsUp ? member.Votes!.Slot - member.Votes.LastVote : null) with
+            var report = Report(member.Node, status).WithVoteAge(keepsUp ? member.Votes!.SlotsSinceVote : null) with
             {
                 Pair = pair.Name,
                 VoteAccount = pair.VoteAccount,
@@ -143,7 +143,7 @@ public static class ValidatorSurvey
     {
         var behind = pair.Members.Where(other => other.Pod?.Genesis == member.Pod?.Genesis).Max(other => other.Votes?.Newest) - votes.Slot;
         var isBehind = !member.IsLevel && (behind > CatchUp.MaxSlotsBehind || !member.IsHealthy);
-        var voteAge = votes.Slot - votes.LastVote;
+        var voteAge = votes.SlotsSinceVote;
         return (Stands: stands && !member.IsLevel, isBehind) switch
         {
             _ when votes.Newest == 0 => ValidatorStatus.Replaying,

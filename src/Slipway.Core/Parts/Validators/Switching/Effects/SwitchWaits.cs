@@ -208,7 +208,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         await foreach (var _ in clock.Time.AttemptsAsync(s_firstVote, s_poll, cancellationToken))
         {
             var votes = await pairs.FindRpc(pair, witness).FindVotesAsync(pair.VoteAccount!, cancellationToken);
-            if (votes?.Slot - votes?.LastVote > CatchUp.MaxSlotsMissed)
+            if (votes?.SlotsSinceVote > CatchUp.MaxSlotsMissed)
             {
                 return false;
             }

@@ -141,7 +141,7 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         return await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken) switch
         {
             null => "its validator does not tell the last vote",
-            var votes when votes.Slot - votes.LastVote <= SwitchWaits.WatchedSlots => throw SwitchFailures.OldIdentityVotes(pair),
+            var votes when votes.SlotsSinceVote <= SwitchWaits.WatchedSlots => throw SwitchFailures.OldIdentityVotes(pair),
             _ => null,
         };
     }
