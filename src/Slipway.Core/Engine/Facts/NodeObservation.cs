@@ -144,13 +144,11 @@ public sealed record NodeObservation
     internal bool IsBlank => this is { Mode: NodeMode.Maintenance } or { Mode: NodeMode.Unreachable, Fingerprint: not null };
 
     /// <summary>Nothing answered. A blank machine and one that refuses our certificate have answered.</summary>
-    internal bool IsSilent =>
-        this
-            is {
-                Mode: NodeMode.Unreachable,
-                Fingerprint: null,
-                Failure: null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut }
-            };
+    internal bool IsSilent => IsNotAnswering && Fingerprint is null;
+
+    /// <summary>The node is unreachable because the connection failed or timed out, not because either side refused the other.</summary>
+    internal bool IsNotAnswering =>
+        Mode == NodeMode.Unreachable && Failure is null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut };
 
     /// <summary>On an unreachable node: the answers of a machine at its address that is not taken for the node, and gets nothing.</summary>
     internal NodeObservation? Unconfirmed { get; init; }

@@ -13,9 +13,9 @@ public static class NodeDescription
     public static string Describe(NodeObservation seen) =>
         seen.Mode switch
         {
-            NodeMode.Unreachable when seen.Failure is null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut } => Silent,
+            _ when seen.IsNotAnswering => Silent,
             NodeMode.Unreachable when seen.Fingerprint is not null => "in maintenance mode, with another fingerprint than in the spec",
-            NodeMode.Unreachable => $"unreachable: {seen.Failure.Message}",
+            NodeMode.Unreachable => $"unreachable: {seen.Failure!.Message}",
             _ when MemoryBoot.FindSign(seen) is not null => MemoryBoot.State,
             NodeMode.Maintenance when seen.Stage is NodeStage.Unknown or NodeStage.Maintenance => "in maintenance mode",
             _ when seen.InstallFailure is { } failure => $"installation failed, Talos retries: {failure}",
@@ -29,8 +29,7 @@ public static class NodeDescription
     public static string Brief(NodeObservation seen) =>
         seen switch
         {
-            { Mode: not NodeMode.Unreachable } or { Failure: null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut } } =>
-                Describe(seen),
+            { Mode: not NodeMode.Unreachable } or { IsNotAnswering: true } => Describe(seen),
             { Failure.IsOfOtherCluster: true } => "belongs to another cluster",
             { Failure.Reason: FailureReason.WrongNode } => "another machine",
             { Failure.Reason: FailureReason.UntrustedPeer } => "not trusted",

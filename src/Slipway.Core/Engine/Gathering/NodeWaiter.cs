@@ -36,6 +36,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
         using var deadline = new CancellationTokenSource(timeout, clock.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         var last = "no answer yet";
+        var isNotAnswering = false;
         var backoff = clock.StartBackoff();
         var waiting = new NodeProgress(node.Name, last)
         {
@@ -50,6 +51,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
             {
                 var (seen, asked) = await clock.AskAsync(() => fleet.Node(node).ObserveAsync(ObservationDepth.Full, either.Token));
                 latest.Nodes[node.Name] = seen;
+                isNotAnswering = seen.IsNotAnswering;
                 if (arrived(seen, asked))
                 {
                     ReportProgress(seen, last, waiting with { Timeout = null, Awaited = null, HasArrived = true }, silence);
@@ -85,6 +87,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
                 Node = node.Name,
                 Expected = expected,
                 Found = last,
+                Kind = isNotAnswering ? WaitFault.NotAnswering : null,
                 Step = NextStep.Do(
                     new ManualStep.PowerOn(node.Name),
                     latest.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true
@@ -134,9 +137,17 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
         var text = NodeDescription.Describe(seen);
         if (text != last)
         {
-            log.Report(progress with { State = text == NodeDescription.Silent ? silence ?? text : text, Time = clock.Time.GetUtcNow() });
+            var state = seen.IsNotAnswering && silence is not null ? silence : text;
+            log.Report(progress with { State = state, Time = clock.Time.GetUtcNow() });
         }
 
         return text;
     }
+}
+
+/// <summary>The <see cref="SlipwayException.Kind"/> of a timeout in <see cref="NodeWaiter"/>.</summary>
+internal enum WaitFault
+{
+    /// <summary>The node did not answer the last request before the timeout.</summary>
+    NotAnswering,
 }

@@ -224,9 +224,7 @@ internal sealed class InstallPhase(
     /// A worker asks trustd for its certificate at the endpoint and at addresses from discovery (Talos: controllers/secrets/api.go).
     /// </summary>
     private bool MayLackCertificate(NodeSpec node) =>
-        isAfterBootstrap
-        && latest.Nodes.GetValueOrDefault(node.Name) is { } worker
-        && NodeDescription.Describe(worker) == NodeDescription.Silent;
+        isAfterBootstrap && latest.Nodes.GetValueOrDefault(node.Name) is { IsNotAnswering: true };
 
     private string DescribeWayToCertificate() =>
         "a worker responds only after a control plane has signed its certificate. Check that the worker reaches port 50001 of "
