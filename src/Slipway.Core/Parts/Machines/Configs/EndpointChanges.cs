@@ -61,9 +61,7 @@ internal static class EndpointChanges
 
     /// <summary>Reads the current settings of a node; null if its config was not observed.</summary>
     public static RunningTrust? ReadRunning(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
-        observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config
-            ? RunningSettings.Read(config.Reveal(), spec.TalosOf(node)).Trust
-            : null;
+        observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config ? RunningTrust.Read(config, spec.TalosOf(node)) : null;
 
     /// <summary>Returns the token issuer if it is or was the endpoint, and null for an issuer that the user chose.</summary>
     private static string? FindOriginalEndpoint(RunningTrust trust)

@@ -4,7 +4,7 @@ namespace Slipway.Core.Refusals;
 internal static class KubernetesCas
 {
     public static IReadOnlyList<string> Read(DesiredState desired, NodeSpec node, Sensitive config) =>
-        RunningSettings.Read(config.Reveal(), desired.Spec.TalosOf(node)).Trust.KubernetesCas;
+        RunningTrust.Read(config, desired.Spec.TalosOf(node)).KubernetesCas;
 
     /// <summary>The CAs that the control planes issue with: two during a rotation. Workers tell where no control plane is left.</summary>
     public static List<string> ReadIssuing(DesiredState desired, ObservedState observed)

@@ -40,6 +40,9 @@ internal sealed record RunningTrust
     /// <summary>Names and addresses that the API server's certificate has beside the endpoint's and the node's own.</summary>
     public required IReadOnlyList<string> CertificateNames { get; init; }
 
+    public static RunningTrust Read(Sensitive config, ReleaseVersion talos) =>
+        Read(new BaseConfig(talos, MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>())));
+
     public static RunningTrust Read(BaseConfig config)
     {
         var endpoint = config.Text("KubeClusterConfig", "endpoint") ?? config.Text(Old, "cluster.controlPlane.endpoint");
