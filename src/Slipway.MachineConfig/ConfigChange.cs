@@ -1,3 +1,5 @@
+using Slipway.MachineConfig.Documents;
+
 namespace Slipway.MachineConfig;
 
 public enum ChangeKind
@@ -14,6 +16,18 @@ public sealed record ConfigChange
 
     /// <summary><c>v1alpha1</c>, or kind and name such as <c>LinkConfig/enp1s0</c>.</summary>
     public required string Document { get; init; }
+
+    /// <summary>The kind in <see cref="Document"/>, such as <c>LinkConfig</c>.</summary>
+    internal string DocumentKind => Document.Split('/', 2)[0];
+
+    /// <summary>The name in <see cref="Document"/>, such as <c>enp1s0</c>; null if the document has no name.</summary>
+    internal string? DocumentName => Document.Split('/', 2).ElementAtOrDefault(1);
+
+    /// <summary>For a change of a Kubernetes object, whose document is <c>Kind/namespace/name</c>: the object's name.</summary>
+    internal string? ObjectName => DocumentName?.Split('/')[^1];
+
+    /// <summary>True if the change is in the <c>v1alpha1</c> document.</summary>
+    internal bool IsInLegacyDocument => Document == ConfigDocument.LegacyKind;
 
     /// <summary>Dotted path inside the document; empty when the whole document came or went.</summary>
     public required string Path { get; init; }

@@ -40,7 +40,12 @@ internal static class UnmovedSettings
         foreach (var changed in side)
         {
             // The name of a document is a setting in v1alpha1.
-            values.UnionWith(IsLegacy(changed.Change) ? [] : changed.Change.Document.Split('/'));
+            if (!IsLegacy(changed.Change))
+            {
+                values.Add(changed.Change.DocumentKind);
+                values.UnionWith(changed.Change.DocumentName?.Split('/') ?? []);
+            }
+
             Remove(changed, value => values.Add(value));
         }
 
@@ -72,7 +77,7 @@ internal static class UnmovedSettings
     /// <summary>A copy of the changed value without the chosen settings and without empty ones; null when nothing is left.</summary>
     private static YamlNode? Remove(ChangedNode changed, Func<string, bool> isChosen)
     {
-        string[] path = IsLegacy(changed.Change) ? ["", .. changed.Change.Path.Split('.')] : ["", changed.Change.Document.Split('/')[0]];
+        string[] path = IsLegacy(changed.Change) ? ["", .. changed.Change.Path.Split('.')] : ["", changed.Change.DocumentKind];
         return Copy(changed.Node!, path[^2], path[^1]);
 
         YamlNode? Copy(YamlNode node, string parent, string key)

@@ -273,11 +273,7 @@ internal static class PlanView
         change switch
         {
             // A rule of the firewall names every node; the consequences say in words whom all rules let in.
-            { Path: "" } when change.Document.StartsWith("NetworkRuleConfig/", StringComparison.Ordinal) => change with
-            {
-                Before = null,
-                After = null,
-            },
+            { Path: "", DocumentKind: "NetworkRuleConfig", DocumentName: not null } => change with { Before = null, After = null },
             // Of an archive only its digest is noted.
             { Document: "image", Path: "installer", Before: { } digest } when digest.StartsWith("sha256:", StringComparison.Ordinal) =>
                 change with

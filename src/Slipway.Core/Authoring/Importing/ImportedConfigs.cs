@@ -65,7 +65,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
 
         foreach (var change in ConfigDiff.Between(Wanted(node).Reveal(), config.Reveal()))
         {
-            var path = change.Document == ConfigDocument.LegacyKind ? change.Path : $"{change.Document} {change.Path}".TrimEnd();
+            var path = change.IsInLegacyDocument ? change.Path : $"{change.Document} {change.Path}".TrimEnd();
             if (IsOfInstall(path))
             {
                 output.Note($"'slipway up' would write the spec's disk and installer to {path}, which only a new installation reads");

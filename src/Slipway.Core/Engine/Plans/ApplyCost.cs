@@ -65,13 +65,13 @@ public static class ApplyCost
 
     /// <summary>Up to Talos 1.13. Documents other than v1alpha1 are always accepted.</summary>
     private static bool IsRefusedLive(ConfigChange change) =>
-        change.Document == "v1alpha1" && !LivePaths.Any(path => ConfigPaths.IsBelow(change.Path, path));
+        change.IsInLegacyDocument && !LivePaths.Any(path => ConfigPaths.IsBelow(change.Path, path));
 
     /// <summary>Up to Talos 1.13 containerd reads registry credentials only when it starts; from 1.14 on Talos restarts it.</summary>
     private static bool IsRegistryAuth(ConfigChange change) =>
-        change.Document.StartsWith("RegistryAuthConfig", StringComparison.Ordinal)
+        change.DocumentKind == "RegistryAuthConfig"
         || (
-            change.Document == "v1alpha1"
+            change.IsInLegacyDocument
             && ConfigPaths.IsBelow(change.Path, "machine.registries.config")
             && $"{change.Path}.".Contains(".auth.", StringComparison.Ordinal)
         );
@@ -79,16 +79,16 @@ public static class ApplyCost
     private static bool IsReadAtBoot(ConfigChange change) =>
         !IsNewModule(change)
         && (
-            change.Document == "v1alpha1"
+            change.IsInLegacyDocument
                 ? BootPaths.Any(path => ConfigPaths.IsBelow(change.Path, path))
-                : s_bootDocuments.Contains(change.Document.Split('/')[0]) || ConfigPaths.IsBelow(change.Path, "encryption")
+                : s_bootDocuments.Contains(change.DocumentKind) || ConfigPaths.IsBelow(change.Path, "encryption")
         );
 
     /// <summary>Modules are loaded at once; they are never unloaded, nor loaded again with other parameters.</summary>
     private static bool IsNewModule(ConfigChange change) =>
         change.Kind == ChangeKind.Added
         && (
-            change.Document.StartsWith("KernelModuleConfig/", StringComparison.Ordinal)
+            change is { DocumentKind: "KernelModuleConfig", DocumentName: not null }
                 ? change.Path.Length == 0
                 : ConfigPaths.IsBelow(change.Path, "machine.kernel")
         );

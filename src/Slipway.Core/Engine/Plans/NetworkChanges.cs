@@ -39,7 +39,7 @@ public static class NetworkChanges
     internal static readonly IReadOnlyList<string> Names = ["machine.network.hostname", "machine.network.extraHostEntries"];
 
     public static bool Touches(ConfigChange change) =>
-        change.Document == "v1alpha1"
+        change.IsInLegacyDocument
             ? ConfigPaths.IsBelow(change.Path, "machine.network") && !Names.Any(name => ConfigPaths.IsBelow(change.Path, name))
-            : Kinds.Contains(change.Document.Split('/')[0]);
+            : Kinds.Contains(change.DocumentKind);
 }

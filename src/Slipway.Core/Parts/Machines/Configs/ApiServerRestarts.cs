@@ -27,9 +27,9 @@ internal static class ApiServerRestarts
     /// <summary>For a change of the machine config; nothing when it leaves the API server alone.</summary>
     public static IEnumerable<string> Describe(ClusterSpec spec, NodeSpec node, IEnumerable<ConfigChange> changes) =>
         changes.Any(change =>
-            change.Document == "v1alpha1"
+            change.IsInLegacyDocument
                 ? s_fields.Any(field => ConfigPaths.IsBelow(change.Path, field))
-                : s_kinds.Contains(change.Document.Split('/')[0])
+                : s_kinds.Contains(change.DocumentKind)
         )
             ? Describe(spec, node)
             : [];

@@ -203,7 +203,7 @@ public static class ConfigPlanner
     {
         var settings = rebooting
             .Select(setting => setting.Shown)
-            .Select(change => change.Document == "v1alpha1" ? change.Path : $"{change.Document} {change.Path}".TrimEnd())
+            .Select(change => change.IsInLegacyDocument ? change.Path : $"{change.Document} {change.Path}".TrimEnd())
             .Distinct()
             .ToList();
         return settings.Count == 0 ? [] : [$"reboots, because Talos applies {ShortList.Names(settings, 5)} only at boot"];

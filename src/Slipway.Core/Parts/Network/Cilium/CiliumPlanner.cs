@@ -198,7 +198,7 @@ public static class CiliumPlanner
             yield return $"helm overwrites kubectl's edits of {edited} in fields that the chart sets, and may fail on those of other tools";
         }
 
-        if (drift.Edits.Any(edit => edit.Document.EndsWith("/cilium-config", StringComparison.Ordinal)))
+        if (drift.Edits.Any(edit => edit.ObjectName == "cilium-config"))
         {
             yield return $"agents keep an overwritten setting until they restart: {RestartAgents}";
         }

@@ -52,7 +52,7 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
     private static JsonObject WithEdits(JsonObject values, ReleaseDrift drift)
     {
         var copy = values.DeepClone().AsObject();
-        foreach (var edit in drift.Edits.Where(edit => edit.Document.EndsWith("/cilium-config", StringComparison.Ordinal)))
+        foreach (var edit in drift.Edits.Where(edit => edit.ObjectName == "cilium-config"))
         {
             if (edit is { Text: { } text } && edit.Path.Split('.', 2) is ["data", var setting])
             {

@@ -32,11 +32,10 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
             : null;
     }
 
-    public static bool IsChangedBy(ConfigChange change) =>
-        change.Document.Split('/')[0] is "NetworkDefaultActionConfig" or "NetworkRuleConfig";
+    public static bool IsChangedBy(ConfigChange change) => change.DocumentKind is "NetworkDefaultActionConfig" or "NetworkRuleConfig";
 
     /// <param name="change">A change to a config that has no firewall in the end.</param>
-    public static bool IsEndedBy(ConfigChange change) => change.Document.Split('/')[0] == "NetworkDefaultActionConfig";
+    public static bool IsEndedBy(ConfigChange change) => change.DocumentKind == "NetworkDefaultActionConfig";
 
     /// <summary>Whether all of a network may connect to all of the ports.</summary>
     /// <param name="protocol"><c>tcp</c> or <c>udp</c>, in any case.</param>
