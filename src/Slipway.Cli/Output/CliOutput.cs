@@ -200,6 +200,9 @@ public sealed class CliOutput : IDisposable
 
     public void Hint(string text) => Message("hint: ", "grey", text);
 
+    /// <summary>Prints a message without a label or color.</summary>
+    internal void Message(string text) => Message("", "default", text);
+
     /// <summary>
     /// Prints a sentence on standard error. On a terminal it is broken between words; a file or pipe gets one line, which can be searched.
     /// </summary>

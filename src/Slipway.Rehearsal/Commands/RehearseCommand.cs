@@ -191,7 +191,7 @@ internal sealed class RehearseCommand : SlipwayCommand
 
     private async Task<int> RunAsync(CommandContext context, RehearsalSession session, CancellationToken cancellationToken)
     {
-        context.Output.Message("", "default", DescribeSimulation(session));
+        context.Output.Message(DescribeSimulation(session));
         var keepsFiles = context.Get(_options.Folder) is not null || context.Get(_options.Keep);
         var wall = context.Environment.Time.GetTimestamp();
         // Rehearsed machines need nobody's approval, also when a fault makes the run do more than the first look showed.

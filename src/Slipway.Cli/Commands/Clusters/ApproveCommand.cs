@@ -98,7 +98,7 @@ internal sealed class ApproveCommand : SlipwayCommand
         {
             context.Output.Note($"waiting for the daemon to begin (timeout {Durations.Format(wait)})");
             await approvals.AwaitUseAsync(approval, wait, cancellationToken);
-            context.Output.Message("", "default", $"the daemon installs {node.Name}; its log and 'slipway status' show the progress");
+            context.Output.Message($"the daemon installs {node.Name}; its log and 'slipway status' show the progress");
         }
 
         return ExitCodes.Ok;

@@ -49,7 +49,7 @@ internal abstract class OperationCommand : SlipwayCommand
     {
         foreach (var note in proposal.Notes)
         {
-            context.Output.Message("", "default", note);
+            context.Output.Message(note);
         }
 
         context.Output.Write("Plan", proposal.Plan, console =>

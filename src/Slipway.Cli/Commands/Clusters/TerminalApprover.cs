@@ -13,7 +13,7 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
     {
         foreach (var note in proposal.Notes)
         {
-            context.Output.Message("", "default", note);
+            context.Output.Message(note);
         }
 
         // Also with --yes: the log of a pipeline must show the plan.

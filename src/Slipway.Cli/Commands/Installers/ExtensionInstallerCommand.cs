@@ -370,11 +370,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
             }
             else if (one.Sent)
             {
-                context.Output.Message(
-                    "",
-                    "default",
-                    $"{Path.GetFileName(one.File)} needs no registry: 'slipway up' sends it to the nodes"
-                );
+                context.Output.Message($"{Path.GetFileName(one.File)} needs no registry: 'slipway up' sends it to the nodes");
             }
         }
 

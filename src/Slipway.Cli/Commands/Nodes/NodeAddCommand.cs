@@ -83,8 +83,6 @@ internal sealed class NodeAddCommand : SlipwayCommand
         var next = isWritten && SpecReader.Read(input.File, text!).HasErrors ? InstallerTag.Command : "slipway plan";
         context.Output.Write("NodesAdded", new Added(names, isWritten ? input.File : null, stanza), _ => context.Output.Text(stanza));
         context.Output.Message(
-            "",
-            "default",
             isWritten
                 ? $"added {string.Join(", ", names)} to {input.File}; next: {next}"
                 : $"{input.File} was not changed; these lines belong under nodes"

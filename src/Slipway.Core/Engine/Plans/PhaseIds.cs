@@ -45,6 +45,9 @@ public static class PhaseIds
     internal const string ValidatorEmpty = "validator-empty";
     internal const string Votes = "votes";
 
+    /// <summary>Returns the phase that applies machine config changes to the nodes of a role.</summary>
+    internal static string ForRole(NodeRole role) => role == NodeRole.ControlPlane ? ControlPlanes : Workers;
+
     /// <summary>Tells whether a phase acts on validators alone, and needs nothing of the machines.</summary>
     internal static bool IsOfValidators(string phase) =>
         phase is Identities or ValidatorRestart or ValidatorStop or ValidatorStart or ValidatorRun or ValidatorEmpty;

@@ -268,7 +268,7 @@ internal sealed class RepairChoice
             Configs = new Dictionary<string, Sensitive> { [node.Name] = applied },
             Scope = new HashSet<string> { node.Name },
         };
-        var phase = node.Role == NodeRole.ControlPlane ? PhaseIds.ControlPlanes : PhaseIds.Workers;
+        var phase = PhaseIds.ForRole(node.Role);
         return ConfigPlanner
             .Plan(node.Role, former, _observed)
             .Select(action => action with { Phase = phase })

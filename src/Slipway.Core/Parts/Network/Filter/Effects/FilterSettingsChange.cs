@@ -117,12 +117,12 @@ public sealed class FilterSettingsChange
         (_nodes.TryGetValue(seen.Name, out var changed) ? changed.Config : seen.Config) is { } config
         && FilterSettings.ReadMode(config) == FilterMode.Off;
 
-    internal static string PhaseOf(NodeRole role) => role == NodeRole.ControlPlane ? PhaseIds.ControlPlanes : PhaseIds.Workers;
+    internal static string PhaseOf(NodeRole role) => PhaseIds.ForRole(role);
 
     private static PlannedAction Action(NodeSpec node, IReadOnlyList<ConfigChange> changes) =>
         new()
         {
-            Phase = PhaseOf(node.Role),
+            Phase = PhaseIds.ForRole(node.Role),
             Target = node.Name,
             Kind = ActionKind.Update,
             Cost = ActionCost.Live,
