@@ -372,8 +372,16 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         Snapshot = received.ToArray();
     }
 
+    /// <summary>The node accepts a request to wipe etcd's data, but neither wipes nor reboots.</summary>
+    public bool IgnoresDataWipe { get; set; }
+
     public Task WipeDataAsync(CancellationToken cancellationToken)
     {
+        if (IgnoresDataWipe)
+        {
+            return Task.CompletedTask;
+        }
+
         OnEtcdRequest = null;
         HasOldEtcd = false;
         EtcdMember = false;
