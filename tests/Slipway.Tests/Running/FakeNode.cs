@@ -47,6 +47,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public bool EtcdMember { get; set; }
 
+    public bool IsLearner { get; set; }
+
     /// <summary>As Talos does while its etcd is slow or has no quorum.</summary>
     public bool HidesMemberId { get; set; }
 
@@ -212,7 +214,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return Task.FromResult<IReadOnlyList<EtcdMember>>([
             .. world
                 .Nodes.Values.Where(node => (node.EtcdMember && !node.HasOldEtcd) || node.StillListed)
-                .Select(node => new EtcdMember("1", node.Spec.Name, node.PeerUrls, false)),
+                .Select(node => new EtcdMember("1", node.Spec.Name, node.PeerUrls, node.IsLearner)),
         ]);
     }
 
@@ -338,7 +340,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
                 DatabaseBytesInUse = 4096,
                 RaftIndex = RaftIndex,
                 RaftAppliedIndex = RaftIndex,
-                IsLearner = false,
+                IsLearner = IsLearner,
             }
         );
     }
