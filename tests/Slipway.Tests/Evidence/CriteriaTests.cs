@@ -13,7 +13,7 @@ using static Slipway.Tests.Evidence.ProvenCluster;
 
 namespace Slipway.Tests.Evidence;
 
-public sealed class CriteriaTests
+public sealed partial class CriteriaTests
 {
     private static readonly DesiredState s_desired = ProvenCluster.Desired;
 
