@@ -12,6 +12,7 @@ using Slipway.Core.Validators;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Tests.Running;
+using Slipway.Tests.Validators;
 
 namespace Slipway.Tests.Leaving;
 
@@ -64,6 +65,31 @@ public sealed class LeavingValidatorTests : RunTests
         await RunAsync(leaving);
 
         Assert.Equal(s_all, await ObjectNamesAsync());
+    }
+
+    [Fact]
+    public async Task A_Secret_that_the_plan_called_kept_is_not_deleted()
+    {
+        await UpWithValidatorsAsync();
+        var volumes = JsonNode.Parse("""{"volumes": [{"secret": {"secretName": "w1-keys"}}]}""")!.AsObject();
+        var otherUser = PolicyJson.Object("v1", "Pod", "solana", "spare", "spec", volumes);
+        await Fake.ApplyAsync(otherUser, Cancel);
+        var (leaving, _) = await PlanAsync(new Departure(Worker) { IsRemoved = true });
+        await Fake.DeleteAsync(otherUser.Id, Cancel);
+
+        await RunAsync(leaving);
+
+        Assert.Equal(["w1-keys", "w2", "w2-keys"], await ObjectNamesAsync());
+    }
+
+    [Fact]
+    public void Without_a_drain_the_run_also_waits_for_a_voting_validator_that_the_spec_does_not_know()
+    {
+        var departure = new Departure(Worker) { SkipsDrain = true, Validators = DeployedValidator.Find(Worker, PairBench.Sets) };
+
+        var phases = new LeavingRun([departure], GoesOn: false).CreatePhases(Fake.Desired.Spec, Fake.Desired.Spec);
+
+        Assert.Contains(phases.All, phase => phase.Id == "restart-window");
     }
 
     [Fact]

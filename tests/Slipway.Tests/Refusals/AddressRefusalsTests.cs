@@ -72,7 +72,7 @@ public sealed class AddressRefusalsTests
             Scope = new HashSet<string> { first.Name },
         };
 
-        var refusals = AddressRefusals.Find(scoped.WithoutWorkersOutOfScope(), seen);
+        var refusals = ChangeRefusals.Find(scoped.WithoutWorkersOutOfScope(), seen);
 
         Assert.Equal(
             isRefused,

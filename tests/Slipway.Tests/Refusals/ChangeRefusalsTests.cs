@@ -152,6 +152,33 @@ public sealed class ChangeRefusalsTests
         Assert.StartsWith("set cilium.version to a release of v1.15", refusal.Hint, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(2, null, "a new cluster with 2 control planes")]
+    [InlineData(3, "cp1", "no cluster runs yet")]
+    public void A_new_etcd_needs_an_odd_number_of_members_and_a_run_for_all_nodes(int controlPlanes, string? only, string refusal)
+    {
+        var desired = Sample.Desired(controlPlanes) with { Scope = only is null ? null : new HashSet<string> { only } };
+
+        Assert.StartsWith(refusal, Assert.Single(ChangeRefusals.Find(desired, Sample.Blank(desired))).Message);
+    }
+
+    [Fact]
+    public void A_blank_worker_gets_no_token_that_all_control_planes_would_refuse()
+    {
+        var desired = Sample.Desired(workers: 1) with { Scope = new HashSet<string> { "w1" } };
+        var observed = Sample.Converged(desired);
+        var nodes = observed.Nodes.ToDictionary();
+        nodes["w1"] = Sample.Maintenance(desired.Spec.Workers.Single());
+        var configs = desired.Configs.ToDictionary(
+            pair => pair.Key,
+            pair => new Sensitive(pair.Value.Reveal().Replace("secret", "other", StringComparison.Ordinal))
+        );
+
+        var refusals = ChangeRefusals.Find(desired with { Configs = configs }, observed with { Nodes = nodes });
+
+        Assert.StartsWith("machine.token of a running cluster", Assert.Single(refusals).Message);
+    }
+
     private static string? Refuse(string live, string wanted)
     {
         var desired = Sample.Desired(controlPlanes: 1, workers: 0);

@@ -52,6 +52,16 @@ public sealed class DataDiskRefusalsTests
         Assert.Single(Find("D1", null, [System, Data with { ReadOnly = true }]));
     }
 
+    [Theory]
+    [InlineData("xfs", false, "is not empty, it holds xfs")]
+    [InlineData("", true, "is the disk of Talos")]
+    public void A_disk_that_is_in_use_gets_no_volume(string content, bool isSystemDisk, string problem)
+    {
+        var used = Data with { Content = content, IsSystemDisk = isSystemDisk };
+
+        Assert.Contains(Find("D1", null, [System, used]), refusal => refusal.Message.EndsWith(problem, StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_volume_is_not_moved_while_another_disk_holds_it_because_Talos_would_stay_there()
     {

@@ -87,6 +87,23 @@ public sealed class FormerCaTests
         Assert.Equal(!hasNewSecrets, refusals.Any(refusal => refusal.Nodes.Contains("w1")));
     }
 
+    [Fact]
+    public void A_rollback_does_not_make_an_accepted_CA_issue_certificates_again()
+    {
+        var desired = Desired("1.13.9", s_rotated);
+        var accepted = $"\ncluster:\n    acceptedCAs: [{{crt: {SecretsYaml.Encode(s_former.Kubernetes.Certificate)}}}]\n";
+        var configs = desired.Configs.ToDictionary();
+        configs["cp1"] = new(configs["cp1"].Reveal().Replace("\ncluster:\n", accepted, StringComparison.Ordinal));
+        var former = new FormerState
+        {
+            Configs = new Dictionary<string, Sensitive> { ["cp1"] = Desired("1.13.9", s_former).Configs["cp1"] },
+        };
+
+        var refusals = RollbackRefusals.Find(desired, Sample.Converged(desired with { Configs = configs }), former);
+
+        Assert.Equal("a former CA", Assert.Single(refusals).Found);
+    }
+
     private static DesiredState Desired(string talos, SecretsBundle secrets)
     {
         var sample = Sample.Desired(workers: 1, talos: talos);

@@ -31,6 +31,7 @@ public sealed class LeaseRefusalsTests
         desired = desired with { Spec = desired.Spec with { Endpoint = new($"https://{Lease}:6443") } };
 
         var refusal = Assert.Single(LeaseRefusals.Find(desired, observed));
+        Assert.Contains(ChangeRefusals.Find(desired, observed), other => other.Message == refusal.Message);
 
         Assert.Equal(new ManualStep.EditSpec(Node: null, "endpoint", "https://10.9.0.21:6443"), refusal.Step!.Manual);
     }

@@ -12,6 +12,7 @@ using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
 using Slipway.Tests.Planning;
 using Slipway.Tests.Running;
+using Slipway.Tests.Validators;
 
 namespace Slipway.Tests.Rollbacks;
 
@@ -78,9 +79,9 @@ public sealed class RollbackTests : RunTests
         Fake.Desired = later;
         await UpAsync();
         var unwanted = LastRun;
-        Fake.OnApply = node => throw new SlipwayException(FailureReason.Interrupted, $"cut off after {node.Spec.Name}");
-        await Assert.ThrowsAsync<SlipwayException>(() => RollBackAsync(unwanted));
-        Fake.OnApply = null;
+        var rollback = await PrepareAsync(unwanted);
+        Fake.Approved = rollback.Plan;
+        await InterruptAfterFirstConfigAsync(token => RunAsync(rollback.Desired, rollback.Phases, token));
 
         Assert.Equal(unwanted, Rollback.FindTarget(LastRun));
         await RollBackAsync(Rollback.FindTarget(LastRun));
@@ -103,9 +104,7 @@ public sealed class RollbackTests : RunTests
                 pair => pair.Key is "w1" or "cp2" ? With(pair.Value, "sysctls", "{vm.swappiness: \"1\"}") : pair.Value
             ),
         };
-        Fake.OnApply = node => throw new SlipwayException(FailureReason.Interrupted, $"cut off after {node.Spec.Name}");
-        await Assert.ThrowsAsync<SlipwayException>(UpAsync);
-        Fake.OnApply = null;
+        await InterruptAfterFirstConfigAsync(Fake.UpAsync);
         Assert.Equal("w1", Assert.Single((await UpAsync()).Done).Target);
 
         await RollBackAsync(LastRun);
@@ -160,7 +159,7 @@ public sealed class RollbackTests : RunTests
 
         var reboots = await NodeReboots.PrepareOtherEntryAsync(Look(), Fake.Desired.Spec.Nodes.First(node => node.Name == "w1"), Cancel);
         Assert.Equal("drain, and boot Talos v1.13.9 again", Assert.Single(reboots.Plan.Actions).Summary);
-        await RunAsync(Fake.Desired, reboots.Phases);
+        await RunAsync(Fake.Desired, reboots.Phases, Cancel);
         Assert.Equal(new ReleaseVersion(1, 13, 9), Fake.Nodes["w1"].Talos);
         Assert.Equal(new ReleaseVersion(1, 14, 0), Fake.Nodes["w2"].Talos);
     }
@@ -230,6 +229,7 @@ public sealed class RollbackTests : RunTests
 
     [Theory]
     [InlineData("UUID")]
+    [InlineData("hostname")]
     [InlineData("journal")]
     [InlineData("install disk")]
     public async Task A_node_that_was_installed_anew_keeps_its_config_and_the_others_go_back(string sign)
@@ -255,6 +255,10 @@ public sealed class RollbackTests : RunTests
         {
             Fake.Nodes["w1"].Config = null;
             await UpAsync();
+        }
+        else if (sign == "hostname")
+        {
+            Fake.Nodes["w1"].Hostname = "w9";
         }
         else if (sign == "install disk")
         {
@@ -330,6 +334,51 @@ public sealed class RollbackTests : RunTests
         Assert.Contains("machine.token of a running cluster cannot be exchanged", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_rollback_checks_the_votes_although_a_node_is_down()
+    {
+        await UpAsync();
+        Fake.Desired = Fake.Desired with { CiliumValues = new JsonObject { ["MTU"] = 1500 } };
+        await UpAsync();
+        Fake.Desired = Fake.Desired with { Spec = Fake.Desired.Spec with { Validators = [PairBench.Validator] } };
+        Fake.Nodes["w2"].IsDead = true;
+
+        var rollback = await PrepareAsync(LastRun);
+
+        Assert.Equal("w2", Assert.Single(rollback.Desired.LeftOut).Name);
+        var votes = rollback.Phases.All[^1];
+        Assert.Equal(PhaseIds.Votes, votes.Id);
+        Assert.Single(votes.Create(Look().For(rollback.Desired)).Verify()!.Conditions);
+    }
+
+    [Fact]
+    public async Task A_previous_config_goes_only_to_the_machine_that_the_plan_saw()
+    {
+        await UpAsync();
+        var configs = Fake.Desired.Configs.ToDictionary();
+        configs["w1"] = With(configs["w1"], "sysctls", "{vm.swappiness: \"1\"}");
+        Fake.Desired = Fake.Desired.WithNode(Fake.Nodes["w1"].Spec with { Identity = new() }) with { Configs = configs };
+        await UpAsync();
+        var rollback = await PrepareAsync(LastRun);
+        Fake.Nodes["w1"].Uuid = "another";
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync(rollback));
+
+        Assert.Equal(FailureReason.WrongNode, error.Reason);
+        Assert.Equal(configs["w1"].Reveal(), Fake.Nodes["w1"].Config!.Reveal());
+    }
+
+    private async Task InterruptAfterFirstConfigAsync(Func<CancellationToken, Task> run)
+    {
+        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        Fake.OnApply = _ => interruption.Cancel();
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => run(interruption.Token));
+
+        Assert.Equal(FailureReason.Interrupted, error.Reason);
+        Fake.OnApply = null;
+    }
+
     private async Task AssertIs(DesiredState wanted)
     {
         Assert.All(Fake.Nodes, node => Assert.Equal(wanted.Configs[node.Key].Reveal(), node.Value.Config!.Reveal()));
@@ -351,17 +400,17 @@ public sealed class RollbackTests : RunTests
     private Task<RunReport> RunAsync(Rollback rollback)
     {
         Fake.Approved ??= rollback.Plan;
-        return RunAsync(rollback.Desired, rollback.Phases);
+        return RunAsync(rollback.Desired, rollback.Phases, Cancel);
     }
 
-    private async Task<RunReport> RunAsync(DesiredState desired, RunPhases phases)
+    private async Task<RunReport> RunAsync(DesiredState desired, RunPhases phases, CancellationToken cancellationToken)
     {
         var now = Fake.Desired;
         Fake.Desired = desired;
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         try
         {
-            return await new Runner(Fake.Context(journal), phases).RunAsync(Cancel);
+            return await new Runner(Fake.Context(journal), phases).RunAsync(cancellationToken);
         }
         finally
         {

@@ -1,0 +1,122 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Leaving;
+using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Tests.Running;
+
+namespace Slipway.Tests.Leaving;
+
+/// <summary>The cluster changes between two phases of a departure, and the next phase must notice.</summary>
+public sealed class DepartureStepsTests : RunTests
+{
+    private FakeNode Leaving => Fake.Nodes["cp3"];
+
+    [Theory]
+    [InlineData(DeparturePlanner.EtcdId, "another member lags", "cp2: its etcd is 9900 entries behind")]
+    [InlineData(DeparturePlanner.EtcdId, "another member installs", "cp2: not up")]
+    [InlineData(DeparturePlanner.ResetId, "the member is listed again", "it is still a member of etcd")]
+    [InlineData(DeparturePlanner.ResetId, "another member leaves", "cp2 is not in etcd yet")]
+    public async Task The_rules_are_checked_again_on_fresh_facts_before_each_destructive_step(string phase, string change, string refusal)
+    {
+        await UpAsync();
+        var other = Fake.Nodes["cp2"];
+        Action apply = change switch
+        {
+            "another member lags" => () => other.RaftIndex = 100,
+            "another member installs" => () => other.InstallsUntil = DateTimeOffset.MaxValue,
+            "the member is listed again" => () => Leaving.StillListed = true,
+            _ => () => other.EtcdMember = false,
+        };
+
+        var error = await FailAsync(new(Leaving.Spec), phase, apply);
+
+        Assert.Equal((FailureReason.Unsafe, phase), (error.Reason, error.Phase));
+        Assert.Contains(refusal, error.Message);
+        Assert.Equal(phase == DeparturePlanner.EtcdId, Leaving.EtcdMember);
+        Assert.Equal(0, Leaving.Resets);
+    }
+
+    [Fact]
+    public async Task A_member_has_left_only_when_etcd_no_longer_lists_it()
+    {
+        await UpAsync();
+        Fake.Options = Fake.Options with { EtcdTimeout = TimeSpan.FromSeconds(5) };
+
+        var error = await FailAsync(new(Leaving.Spec), DeparturePlanner.EtcdId, () => Fake.Nodes["cp1"].OnEtcdRequest = Rejoin);
+
+        Assert.Equal((FailureReason.TimedOut, "etcd still lists the member"), (error.Reason, error.Found));
+        Assert.Equal(0, Leaving.Resets);
+
+        void Rejoin() => Leaving.EtcdMember = true;
+    }
+
+    [Fact]
+    public async Task A_node_whose_address_changed_hands_during_the_run_keeps_its_Node()
+    {
+        await UpAsync();
+        var worker = Fake.Nodes["w1"];
+        var run = Fake.Context(new ReadOnlyJournal(""));
+        var steps = DepartureSteps.For(run, new(worker.Spec), Fake.Desired.Spec, Fake.Desired.Spec);
+        worker.Hostname = "w2";
+        await NodeFacts.For(run).ObserveAsync([worker.Spec], ObservationDepth.Full, Cancel);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => steps.ResetAsync([], Cancel));
+
+        Assert.EndsWith("its hostname is w2", error.Message);
+    }
+
+    [Fact]
+    public async Task A_pod_that_cannot_be_evicted_stops_the_run_before_the_cordon()
+    {
+        await UpAsync();
+
+        var error = await FailAsync(new(Leaving.Spec), DeparturePlanner.DrainId, () => Fake.Work.Put("cp3", "bare", owner: null));
+
+        Assert.Contains("--force-drain", error.Hint);
+        Assert.DoesNotContain("cp3 cordoned", Fake.Work.Log);
+    }
+
+    [Fact]
+    public async Task A_preflight_check_that_would_fail_after_the_wipe_fails_before_it()
+    {
+        await UpAsync();
+
+        var error = await FailAsync(new(Leaving.Spec) { Returns = true }, "look", () => Leaving.ClockAhead = TimeSpan.FromDays(2));
+
+        Assert.Equal("look", error.Phase);
+        Assert.Contains("clock", error.Message);
+        Assert.Equal(0, Leaving.Resets);
+    }
+
+    [Fact]
+    public async Task The_wipe_of_a_returning_node_is_recorded_so_that_a_resumed_run_does_not_repeat_it()
+    {
+        await UpAsync();
+
+        await FailAsync(new(Leaving.Spec) { Returns = true }, DeparturePlanner.DeleteId, () =>
+            throw new SlipwayException(FailureReason.Unsafe, "stop")
+        );
+
+        Assert.Equal(["cp3"], new ResetFile(Fake.Folder).FindUnfinished(Fake.Time.GetUtcNow()));
+    }
+
+    private async Task<SlipwayException> FailAsync(Departure departure, string beforePhase, Action change)
+    {
+        var phases = new LeavingRun([departure], GoesOn: false).CreatePhases(Fake.Desired.Spec, Fake.Desired.Spec).All.ToList();
+        phases.Insert(phases.FindIndex(phase => phase.Id == beforePhase), new("change", "Change", null, _ => new ChangePhase(change)));
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        return await Assert.ThrowsAsync<SlipwayException>(() => new Runner(Fake.Context(journal), new([.. phases])).RunAsync(Cancel));
+    }
+
+    private sealed class ChangePhase(Action change) : Phase
+    {
+        public override Task ObserveAsync(CancellationToken cancellationToken)
+        {
+            change();
+            return Task.CompletedTask;
+        }
+    }
+}
