@@ -20,7 +20,7 @@ using Slipway.Tests.Running;
 namespace Slipway.Tests.Validators;
 
 /// <summary>Runs the real switch against the twin of the scripts, in virtual time. At first w1 is the holder.</summary>
-internal sealed class PairBench : IDisposable
+internal sealed partial class PairBench : IDisposable
 {
     private const string Account = "Vote111111111111111111111111111111111111111";
 
@@ -93,12 +93,12 @@ internal sealed class PairBench : IDisposable
     public long ApiReturnsAt { get; set; }
 
     /// <summary>The StatefulSet of w1 would start its next pod with the staked key.</summary>
-    public bool HasOldManifest { get; init; }
+    public bool HasOldManifest { get; set; }
 
     /// <summary>The API server reaches no kubelet.</summary>
-    public bool ExecFails { get; init; }
+    public bool ExecFails { get; set; }
 
-    public string? DeadNode { get; init; }
+    public string? DeadNode { get; set; }
 
     /// <summary>
     /// Until this slot, a pod that starts reads the first term. It cannot be asked for some seconds, and does not vote yet.
@@ -106,7 +106,7 @@ internal sealed class PairBench : IDisposable
     public long TermLagsUntil { get; init; }
 
     /// <summary>The kubelet of w1 renews no Lease and ends no pod, and its Node is still Ready.</summary>
-    public bool KubeletHangs { get; init; }
+    public bool KubeletHangs { get; set; }
 
     public List<string> Deleted { get; } = [];
 
@@ -130,6 +130,9 @@ internal sealed class PairBench : IDisposable
     /// <summary>The first take arrives this late.</summary>
     public TimeSpan TakeDelay { get; set; }
 
+    /// <summary>Each release arrives this late.</summary>
+    public TimeSpan ReleaseDelay { get; set; }
+
     /// <summary>The next command reaches its pod this late.</summary>
     public TimeSpan NextDelay { get; set; }
 
@@ -147,7 +150,11 @@ internal sealed class PairBench : IDisposable
 
     public string Ended => string.Join(' ', _pods.Keys.Where(node => _pods[node] > 0));
 
-    public void Dispose() => _time.Dispose();
+    public void Dispose()
+    {
+        _time.Dispose();
+        _folder?.Dispose();
+    }
 
     public Task<SlipwayException?> SwitchAsync(string target = "w2", bool hurries = false, bool isStuck = false) =>
         RunAsync(hurries, (parts, token) =>
@@ -168,19 +175,9 @@ internal sealed class PairBench : IDisposable
     public Task<SlipwayException?> TryHolderAsync() =>
         RunAsync(hurries: false, (parts, token) => parts.Trial.RunIfDueAsync(Validator, s_spec.Nodes[2], token));
 
-    /// <summary>Fails the test when a switch does harm, also by a call that is carried out after its end.</summary>
-    private async Task<SlipwayException?> RunAsync(bool hurries, Func<Parts, CancellationToken, Task> run)
+    private Task<SlipwayException?> RunAsync(bool hurries, Func<Parts, CancellationToken, Task> run)
     {
-        var cluster = Stub.Create<ILoggingCluster>(
-            (method, args) =>
-                method.Name switch
-                {
-                    nameof(ICluster.ExecAsync) => ExecAsync(args),
-                    nameof(IPodLogs.StreamLogAsync) => Log.Where(_ => Deleted.Count == 0).ToAsyncEnumerable(),
-                    nameof(IUrgentPods.StartAsync) => Locked(() => Task.FromResult(Start(args))),
-                    _ => Locked(() => Call(method.Name, args)),
-                }
-        );
+        var cluster = CreateCluster();
         var log = new RunLog(new RecordingReporter { OnEvent = Hear }, _time);
         var clock = new RunClock(
             _time,
@@ -212,9 +209,13 @@ internal sealed class PairBench : IDisposable
         );
         var trial = new HolderTrial(pairs, identities, new(cluster, effects, log, _time), log, clock);
 
-        var error = await Record.ExceptionAsync(() =>
-            run(new(identities, trial, pairs, clients, effects), TestContext.Current.CancellationToken)
-        );
+        return TryAsync(() => run(new(identities, trial, pairs, clients, effects), TestContext.Current.CancellationToken));
+    }
+
+    /// <summary>Fails the test when a switch does harm, also by a call that is carried out after its end.</summary>
+    public async Task<SlipwayException?> TryAsync(Func<Task> run)
+    {
+        var error = await Record.ExceptionAsync(run);
 
         _pods.Keys.ToList().ForEach(node => Clients.Cure(node, ClientFaults.SlowAdmin | ClientFaults.LateTake));
         Assert.Empty(_harm);
@@ -222,6 +223,20 @@ internal sealed class PairBench : IDisposable
             ? (SlipwayException?)error
             : throw new InvalidOperationException("the switch crashed", error);
     }
+
+    private ILoggingCluster CreateCluster() =>
+        Stub.Create<ILoggingCluster>(
+            (method, args) =>
+                method.Name switch
+                {
+                    nameof(ICluster.ExecAsync) => ExecAsync(args),
+                    nameof(ICluster.SelectLease) => Lease,
+                    $"get_{nameof(ICluster.EndpointFailure)}" => null,
+                    nameof(IPodLogs.StreamLogAsync) => Log.Where(_ => Deleted.Count == 0).ToAsyncEnumerable(),
+                    nameof(IUrgentPods.StartAsync) => Locked(() => Task.FromResult(Start(args))),
+                    _ => Locked(() => Call(method.Name, args)),
+                }
+        );
 
     private IStartedCommand Start(object?[] args) =>
         Stub.Create<IStartedCommand>(
@@ -237,14 +252,15 @@ internal sealed class PairBench : IDisposable
         }
     }
 
-    private Manifest AsApplied(Manifest set) =>
-        HasOldManifest && set.Id.Name == "w1"
-            ? Manifest.Read(
-                JsonNode
-                    .Parse(set.Content.ToJsonString().Replace("@IDENTITY@", HolderScripts.StakedKey, StringComparison.Ordinal))!
-                    .AsObject()
-            )
-            : set;
+    private Manifest AsApplied(Manifest set)
+    {
+        if (HasOldManifest && set.Id.Name == "w1")
+        {
+            return Manifest.Read(WithStakedKey(set.Content));
+        }
+
+        return _editedSets.GetValueOrDefault(set.Id.Name, set);
+    }
 
     private void Advance()
     {
@@ -274,23 +290,27 @@ internal sealed class PairBench : IDisposable
             ]),
             (nameof(ICluster.ObjectsAsync), _) => Task.FromResult<IReadOnlyList<Manifest>>([.. Sets.Select(AsApplied).Take(_pods.Count)]),
             (nameof(ICluster.NodesAsync), _) => Task.FromResult<IReadOnlyList<KubernetesNode>>([
-                .. _pods.Keys.Select(node => new KubernetesNode(node, node != DeadNode, null, "v1.34.1", [])),
+                .. _pods
+                    .Keys.Where(node => node != _deletedNode)
+                    .Select(node => new KubernetesNode(node, node != DeadNode, null, "v1.34.1", [])),
             ]),
             (nameof(ICluster.GetAsync), ManifestId id) => Task.FromResult(
                 id.Kind == "Pod" ? Pod(id.Name[..2]) : _maps.GetValueOrDefault(id.Name)
             ),
-            (nameof(ICluster.ApplyAsync), Manifest map) => Task.FromResult(_maps[map.Id.Name] = map.Content),
-            (nameof(IUrgentPods.EndAsync), ManifestId id) => EndAsync(id.Name[..2]),
-            (nameof(ICluster.PatchAsync), ManifestId id) => Task.FromResult(_maps[id.Name]),
+            (nameof(ICluster.ApplyAsync), Manifest map) => Task.FromResult(Apply(map)),
+            (nameof(ICluster.NotReadyReasonAsync), _) => Task.FromResult<string?>(null),
+            (nameof(IUrgentPods.EndAsync) or nameof(ICluster.DeleteAsync), ManifestId id) => EndAsync(id.Name[..2]),
+            (nameof(ICluster.PatchAsync), ManifestId id) => Task.FromResult(Patch(id)),
             (nameof(ICluster.ExistsAsync), _) => Task.FromResult(true),
             _ => Task.FromResult<IReadOnlyList<ClusterPod>>([]),
         };
 
-    private Task EndAsync(string node)
+    private Task<bool> EndAsync(string node)
     {
         Deleted.Add(node);
+        Changes.Add($"delete {node}");
         _pods[node] = KubeletHangs ? _pods[node] : Slot;
-        return Task.CompletedTask;
+        return Task.FromResult(true);
     }
 
     private JsonObject Pod(string node)
@@ -300,7 +320,12 @@ internal sealed class PairBench : IDisposable
         var checksum = SetView.Pick(Sets).First(set => set.Node == node).Template.Checksum;
         pod["metadata"]!["annotations"]![ValidatorObjects.Checksum] = node == Outdated ? "old" : checksum;
         pod["status"] = JsonNode.Parse("""{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}""");
-        return pod;
+        if (node == _terminatingPod)
+        {
+            pod["metadata"]!["deletionTimestamp"] = "2026-01-01T00:00:00Z";
+        }
+
+        return node == _podWithStakedKey && _pods[node] == 0 ? WithStakedKey(pod) : pod;
     }
 
     private async Task<CommandResult> ExecAsync(object?[] args)
@@ -312,6 +337,11 @@ internal sealed class PairBench : IDisposable
         {
             await Task.Delay((TimeSpan)args[4]!, _time, TestContext.Current.CancellationToken);
             throw new SlipwayException(FailureReason.TimedOut, "no answer");
+        }
+
+        if (words.Contains("release"))
+        {
+            await Task.Delay(ReleaseDelay, _time, TestContext.Current.CancellationToken);
         }
 
         if (words.Contains("take"))
@@ -346,8 +376,16 @@ internal sealed class PairBench : IDisposable
 
         var result = Clients.Step(node, [.. words.Skip(6)], input, answers ? identity : null, SecretKey);
         _heldKey = words[6] == "take" ? SecretKey : _heldKey;
+        if (words[6] != "show")
+        {
+            Changes.Add($"{words[6]} {node}");
+        }
+
         RunAfter(words[6]);
-        return result;
+
+        // A client has vote history files only for the key that it has voted with.
+        var lacksHistory = words[6] == "release" && (!_hasVoteHistory || words[10] != _heldKey);
+        return lacksHistory ? result with { Output = "" } : result;
     }
 
     private void Hear(RunEvent told)
@@ -371,12 +409,15 @@ internal sealed class PairBench : IDisposable
     {
         var slot = Replayed(node);
         var vote = Math.Min(VotesElsewhere ? slot : Clients.FindLastVote(Account)!.Value, slot - 2);
+        var blockTime = _time.GetUtcNow().ToUnixTimeSeconds() - ((Slot - slot) / 4);
         var leads = Enumerable.Range(0, 8000).Where(one => Clients.IsLeaderSlot(one));
         return $"{request["method"]}" switch
         {
             "getIdentity" => $$"""{"identity": "{{identity}}"}""",
             "getHealth" => "\"ok\"",
-            "getSlot" => $"{slot}",
+            "getSlot" => $"{Math.Min(slot, _lastFinalSlot)}",
+            "getAccountInfo" when _reportsBlockTime && Slot < HaltsAt =>
+                $$"""{"value": {"data": {"parsed": {"info": {"slot": {{slot}}, "unixTimestamp": {{blockTime}} } } } } }""",
             "getMaxShredInsertSlot" => $"{Slot}",
             "getEpochInfo" => $$"""{"slotIndex": {{slot}}, "absoluteSlot": {{slot}}, "slotsInEpoch": 432000}""",
             "getLeaderSchedule" => $$"""{"{{SecretKey}}": [{{string.Join(',', leads)}}]}""",
