@@ -74,6 +74,17 @@ public sealed class EtcdMembershipTests
         Assert.StartsWith("it is unknown", unknown, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_node_of_an_unfinished_restore_is_avoided_once_it_runs_the_restored_cluster()
+    {
+        string[] privateUrls = ["https://192.168.0.1:2380"];
+        var member = new EtcdMember(EtcdMemberIds.ForRestore(privateUrls), "cp1", privateUrls, IsLearner: false);
+        var local = new LocalObservation { Restore = new(RestoreStage.Wiped, default, "cp1", "etcd.db", "") };
+        var observed = Sample.Converged(Sample.Desired()) with { Local = local };
+
+        Assert.Equal("cp2", RestoreOrigin.Choose(s_controlPlanes, Decide(Runs(1, member.Id, member)), observed).Name);
+    }
+
     [Theory]
     [InlineData("data off off", "cp2", "etcd restore --dead cp2 --dead cp3")]
     [InlineData("late off off", "cp2", "etcd restore --dead cp2 --dead cp3")]

@@ -318,8 +318,18 @@ public sealed class EtcdRestoreTests : RunTests
         }
 
         var (newest, recovers, spec) = (Fake.Nodes["cp2"].Snapshot, Fake.OnReboot, Fake.Desired);
-        Fake.OnReboot = _ => throw new SlipwayException(FailureReason.Interrupted, "cut off");
-        await Assert.ThrowsAsync<SlipwayException>(async () => await RunAsync(await FromSurvivorsAsync()));
+        var restore = await FromSurvivorsAsync();
+        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        var wipes = 0;
+        Fake.OnReboot = _ =>
+        {
+            if (Interlocked.Increment(ref wipes) == 2)
+            {
+                interruption.Cancel();
+            }
+        };
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => RunUntilCancelledAsync(restore, interruption.Token));
+        Assert.Equal(FailureReason.Interrupted, error.Reason);
         (Fake.OnReboot, Fake.Desired) = (recovers, spec);
 
         await RunAsync(await FromSurvivorsAsync());
@@ -505,10 +515,12 @@ public sealed class EtcdRestoreTests : RunTests
     private async Task<EtcdRestore> PrepareAsync(string path, params string[] dead) =>
         await EtcdRestore.PrepareAsync(Fake.Context(new ReadOnlyJournal("")), await SnapshotFile.CheckAsync(path, Cancel), dead, Cancel);
 
-    private async Task RunAsync(EtcdRestore restore)
+    private Task RunAsync(EtcdRestore restore) => RunUntilCancelledAsync(restore, Cancel);
+
+    private async Task RunUntilCancelledAsync(EtcdRestore restore, CancellationToken cancellationToken)
     {
         Fake.Desired = restore.Desired;
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
-        await new Runner(Fake.Context(journal), restore.Phases).RunAsync(Cancel);
+        await new Runner(Fake.Context(journal), restore.Phases).RunAsync(cancellationToken);
     }
 }

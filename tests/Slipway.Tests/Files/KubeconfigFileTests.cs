@@ -51,6 +51,7 @@ public sealed class KubeconfigFileTests : IDisposable
 
         Assert.Contains("another cluster", Problem(other), StringComparison.Ordinal);
         Assert.Contains("another cluster", Problem(other with { Ca = Fresh.Ca }), StringComparison.Ordinal);
+        Assert.Contains("another cluster", Problem(Fresh with { Ca = other.Ca }), StringComparison.Ordinal);
         Assert.Contains("https://10.0.0.9:6443", Problem(Fresh with { Server = "https://10.0.0.9:6443" }), StringComparison.Ordinal);
         Assert.Contains(
             "cannot be read",

@@ -49,6 +49,30 @@ public sealed class KubernetesUpgradeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_journal_keeps_the_sent_configs_without_their_secrets()
+    {
+        await UpAsync();
+
+        var kept = Directory.GetFiles(_world.Folder.Path, "*.kubernetes.yaml", SearchOption.AllDirectories);
+        Assert.Equal(_world.Nodes.Count, kept.Length);
+        Assert.All(kept, path => Assert.DoesNotContain("token: secret", File.ReadAllText(path), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task No_API_server_is_upgraded_without_a_backup_of_etcd()
+    {
+        foreach (var node in _world.Nodes.Values)
+        {
+            node.Snapshot = [];
+        }
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.EndsWith("etcd could not be saved first", error.Message, StringComparison.Ordinal);
+        Assert.Empty(_started);
+    }
+
+    [Fact]
     public async Task Every_node_has_its_images_before_anything_is_replaced()
     {
         var complete = false;
