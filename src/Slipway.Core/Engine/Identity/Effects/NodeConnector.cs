@@ -69,6 +69,15 @@ internal sealed class NodeConnector(
         ThrowIfRefusing(NodeCondition.Decide(desired, node, latest.Snapshot()));
     }
 
+    /// <summary>Throws if the latest observation of any of these nodes shows another machine.</summary>
+    public async Task ThrowIfAnyIsOtherAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
+    {
+        foreach (var node in nodes)
+        {
+            await ThrowIfOtherAsync(node, latest.Nodes[node.Name], cancellationToken);
+        }
+    }
+
     /// <summary>Throws for an answer that will not change by waiting: of another machine, or of one that refuses us.</summary>
     public void ThrowIfRefusing(NodeCondition condition)
     {
