@@ -54,6 +54,16 @@ public sealed partial class ToolImportTests
         Assert.Equal(["imageFactory.installerURLTmpl has no place in a spec"], imported.LeftOut);
     }
 
+    [Fact]
+    public void A_kernel_argument_that_a_spec_cannot_list_is_masked_in_its_note()
+    {
+        const string Content = "{customization: {extraKernelArgs: ['own.token=Hunter 22']}}";
+
+        var imported = Import($$"""nodes: [{ {{First}}, schematic: {{Content}} }]""");
+
+        Assert.Contains(imported.Notes, note => note.Contains("arguments own.token=***, which", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("talconfig.yaml")]
     [InlineData("topf.yaml")]

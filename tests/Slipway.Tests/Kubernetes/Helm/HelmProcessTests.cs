@@ -61,6 +61,45 @@ public sealed class HelmProcessTests : IDisposable
     }
 
     [Fact]
+    public async Task The_last_output_of_a_helm_that_hangs_is_masked()
+    {
+        var time = new FakeTimeProvider();
+        var helm = Script("echo Bearer hunter >&2; exec sleep 600", time);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() =>
+            helm.UpgradeAsync(Target(), Upgrade(_ => time.Advance(TimeSpan.FromHours(1))), Token)
+        );
+
+        Assert.Equal("Bearer ***", error.Found);
+    }
+
+    [Fact]
+    public async Task A_failed_rendering_does_not_quote_a_secret_value()
+    {
+        var helm = Script("cat >&2; exit 1");
+        var chart = new ChartSource(ChartSourceKind.Oci, "oci://example.org/cilium");
+        var rendering = new HelmRendering("cilium", "kube-system", chart, "v1.16.19", "v1.34.1", new Sensitive("login: Wq7hunter"));
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => helm.RenderAsync(rendering, Token));
+
+        Assert.EndsWith("login: ***", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, "has version 1.0.0")]
+    [InlineData("sha256:00", "v1.16.19 does not match")]
+    public async Task A_wrong_chart_is_refused_without_its_password_even_if_it_is_cached(string? digest, string refusal)
+    {
+        var helm = Script("""for last; do :; done; [ "$1" = pull ] && touch "$last/cilium.tgz"; echo 'version: 1.0.0'""");
+        Core.Files.PrivateFiles.Write(Path.Combine(_folder.FullName, "work/charts/00.tgz"), "changed since it was fetched");
+        var chart = new ChartSource(ChartSourceKind.Oci, "oci://me:hunter@example.org/cilium") { Digest = digest };
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => helm.CheckChartAsync(chart, "v1.16.19", Token));
+
+        Assert.StartsWith($"the chart oci://***@example.org/cilium {refusal}", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_kubeconfigs_secrets_never_reach_an_error_or_a_line()
     {
         var target = Target();
