@@ -19,43 +19,46 @@ internal static class ChosenNodes
     {
         var wanted = ToNames(spec, names, option);
         var unknown = wanted.FirstOrDefault(name => spec.Nodes.All(node => node.Name != name));
-        return unknown is not null
-                ? throw TextFiles.Bad(
-                    option,
-                    $"the spec has no node '{unknown}'",
-                    $"one of {string.Join(", ", spec.Nodes.Select(node => node.Name).Take(20))}, or its address"
-                )
-            : names.Length == 0 ? candidates
-            : [.. spec.Nodes.Where(node => wanted.Contains(node.Name))];
+        if (unknown is not null)
+        {
+            throw TextFiles.Bad(option, $"the spec has no node '{unknown}'", $"one of {ListNames(spec.Nodes)}, or its address");
+        }
+
+        return names.Length == 0 ? candidates : [.. spec.Nodes.Where(node => wanted.Contains(node.Name))];
     }
 
     /// <exception cref="BadInputException">The names do not stand for exactly one node of the spec.</exception>
     public static NodeSpec SelectOne(ClusterSpec spec, string[] names, string option = "--node") =>
         Select(spec, [], [ToName(spec, names, option)], option)[0];
 
-    /// <summary>Replaces addresses by names, in the given order. Other names stay: a cluster may have further nodes.</summary>
-    public static IReadOnlyList<string> ToNames(ClusterSpec spec, string[] names, string option)
-    {
-        return [.. AddressLists.Split(option, names).Select(text => Find(text)?.Name ?? text).Distinct()];
-
-        NodeSpec? Find(string text) =>
-            spec.Nodes.FirstOrDefault(node => node.Name == text) ?? FindAt(TalosEndpoint.Canonical(text.Trim('[', ']')));
-
-        NodeSpec? FindAt(string address) =>
-            spec.Nodes.FirstOrDefault(node => TalosEndpoint.Canonical(node.Address) == address)
-            ?? spec.NodesWith(address) switch
-            {
-                [] => null,
-                [var only] => only,
-                var several => throw TextFiles.Bad(
-                    option,
-                    $"several nodes have the address {address}",
-                    $"one of {string.Join(", ", several.Select(node => node.Name).Take(20))}"
-                ),
-            };
-    }
+    /// <summary>Replaces addresses by names, in the given order. Keeps unknown names: the spec may lack a node of the cluster.</summary>
+    public static IReadOnlyList<string> ToNames(ClusterSpec spec, string[] names, string option) =>
+        [.. AddressLists.Split(option, names).Select(text => FindNode(spec, text, option)?.Name ?? text).Distinct()];
 
     /// <summary>As <see cref="ToNames"/>, for a command that takes one node.</summary>
     public static string ToName(ClusterSpec spec, string[] names, string option) =>
         ToNames(spec, names, option) is [var name] ? name : throw TextFiles.Bad(option, "this takes exactly one node", "a name or address");
+
+    private static NodeSpec? FindNode(ClusterSpec spec, string nameOrAddress, string option)
+    {
+        if (spec.Nodes.FirstOrDefault(node => node.Name == nameOrAddress) is { } named)
+        {
+            return named;
+        }
+
+        var address = TalosEndpoint.Canonical(nameOrAddress.Trim('[', ']'));
+        if (spec.Nodes.FirstOrDefault(node => TalosEndpoint.Canonical(node.Address) == address) is { } addressed)
+        {
+            return addressed;
+        }
+
+        return spec.NodesWith(address) switch
+        {
+            [] => null,
+            [var only] => only,
+            var several => throw TextFiles.Bad(option, $"several nodes have the address {address}", $"one of {ListNames(several)}"),
+        };
+    }
+
+    private static string ListNames(IEnumerable<NodeSpec> nodes) => string.Join(", ", nodes.Select(node => node.Name).Take(20));
 }

@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Cli.Commands.Clusters;
 
 /// <summary>
-/// Option of 'up' that confirms the identity of machines in maintenance mode; same effect as maintenanceFingerprint in the spec.
+/// The option that confirms the identity of machines in maintenance mode; same effect as maintenanceFingerprint in the spec.
 /// </summary>
 internal sealed class TrustedFingerprints
 {
@@ -19,14 +19,17 @@ internal sealed class TrustedFingerprints
             HelpName = "node=fingerprint",
         };
 
+    /// <summary>Returns a copy of the spec in which each named node has its fingerprint from the command line.</summary>
     /// <exception cref="BadInputException">The node is not in the spec, or the value is not a fingerprint.</exception>
     public ClusterSpec Into(ClusterSpec spec, CommandContext context)
     {
         foreach (var given in context.Get(Option) ?? [])
         {
-            var (name, fingerprint) = given.IndexOf('=', StringComparison.Ordinal) is > 0 and var at
-                ? (given[..at], given[(at + 1)..])
-                : throw TextFiles.Bad(Name, $"'{given}' does not name a node", "node=fingerprint", null);
+            if (given.Split('=', 2) is not [{ Length: > 0 } name, var fingerprint])
+            {
+                throw TextFiles.Bad(Name, $"'{given}' does not name a node", "node=fingerprint", null);
+            }
+
             ThrowIfMalformed(Name, fingerprint);
             if (spec.Nodes.All(node => node.Name != name))
             {
@@ -43,7 +46,7 @@ internal sealed class TrustedFingerprints
     }
 
     /// <summary>True when the command line has a fingerprint for this node.</summary>
-    public bool Names(CommandContext context, string node) =>
+    public bool IsGivenFor(CommandContext context, string node) =>
         context.Get(Option)?.Any(given => given.StartsWith($"{node}=", StringComparison.Ordinal)) == true;
 
     public static void ThrowIfMalformed(string option, string fingerprint)

@@ -13,32 +13,28 @@ internal abstract class LeavingCommand : OperationCommand
 
     private readonly WindowFlag _windows = new();
 
-    /// <summary>Only of commands for dead machines.</summary>
+    /// <summary>Added only by the commands that can remove a dead machine.</summary>
     protected Option<bool> SwitchedOff { get; } =
         new("--switched-off") { Description = "confirm that the old machine of a validator is switched off; needed with --yes" };
 
     protected LeavingCommand(string name, string description)
         : base(name, description) => AddOptions([.. _drain.All, _windows.Option]);
 
-    protected virtual bool MayLoseNodes(CommandContext context) => false;
+    /// <summary>True if the operator accepts a network change that cannot be tested and may make the node unreachable.</summary>
+    protected virtual bool AllowsUntestedNetwork(CommandContext context) => false;
 
+    /// <summary>Opens the cluster with the drain and window options, and runs the operation, or prints its plan in a dry run.</summary>
     protected async Task<int> RunAsync(
         CommandContext context,
         SpecInput input,
-        Func<ClusterSpec, Operation> operation,
+        Func<ClusterSpec, Operation> createOperation,
         CancellationToken cancellationToken
     )
     {
         await using var session = ClusterSession.Open(context, input);
-        session.Options = _windows.Into(
-            session.Options with
-            {
-                Drain = _drain.Read(context),
-                MayLoseNodes = MayLoseNodes(context),
-            },
-            context
-        );
-        await RunAsync(context, session, operation(session.Spec), cancellationToken);
+        var options = session.Options with { Drain = _drain.Read(context), MayLoseNodes = AllowsUntestedNetwork(context) };
+        session.Options = _windows.Into(options, context);
+        await RunAsync(context, session, createOperation(session.Spec), cancellationToken);
         return ExitCodes.Ok;
     }
 }

@@ -8,7 +8,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Cli.Commands.Nodes;
 
 /// <summary>
-/// The nodes that a command is about, as arguments or with <c>--node</c>. A command that disturbs nodes never takes all of them unasked.
+/// The target nodes of a command, given as arguments or with <c>--node</c>. A disruptive command never defaults to all nodes.
 /// </summary>
 internal sealed class NodeChoice
 {
@@ -24,9 +24,9 @@ internal sealed class NodeChoice
 
     private readonly bool _mustName;
 
-    private bool _takesValidators;
+    private bool _acceptsValidators;
 
-    private bool _takesService;
+    private bool _acceptsService;
 
     private NodeChoice(Command command, string description, bool mustName, bool hasAll, bool isOne = false)
     {
@@ -42,13 +42,13 @@ internal sealed class NodeChoice
         }
     }
 
-    /// <summary>For commands that only look.</summary>
+    /// <summary>For read-only commands, which default to all nodes.</summary>
     public static NodeChoice Reading(Command command) => new(command, NamedOrAll, mustName: false, hasAll: false);
 
-    /// <summary>For commands that disturb nodes.</summary>
+    /// <summary>For disruptive commands, which require names or <c>--all</c>.</summary>
     public static NodeChoice Disturbing(Command command) => new(command, Named, mustName: true, hasAll: true);
 
-    /// <summary>For commands that do either.</summary>
+    /// <summary>For commands that are read-only or disruptive, depending on their arguments.</summary>
     public static NodeChoice Either(Command command) => new(command, NamedOrAll, mustName: false, hasAll: true);
 
     /// <summary>For commands that wipe nodes, and so have no <c>--all</c>. Read it with <see cref="SelectNames"/>.</summary>
@@ -58,18 +58,18 @@ internal sealed class NodeChoice
     public static NodeChoice One(Command command, string description) =>
         new(command, description, mustName: true, hasAll: false, isOne: true);
 
-    /// <summary>Lets the name of a validator stand for its nodes.</summary>
+    /// <summary>Also accepts the name of a validator, which selects its nodes.</summary>
     public NodeChoice OrValidators()
     {
-        _takesValidators = true;
+        _acceptsValidators = true;
         _nodes.Description = _nodes.Description?.Replace(Named, $"names of validators, or {Named}", StringComparison.Ordinal);
         return this;
     }
 
-    /// <summary>Lets <see cref="ServiceWords"/> stand in front of the nodes.</summary>
+    /// <summary>Accepts <see cref="ServiceWords"/> before the nodes.</summary>
     public NodeChoice AfterService()
     {
-        _takesService = true;
+        _acceptsService = true;
         return this;
     }
 
@@ -82,28 +82,40 @@ internal sealed class NodeChoice
 
     private IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSpec spec, bool mustName)
     {
-        var names = Given(context, spec);
-        var all = (_mustName || mustName) && context.Get(_all);
-        if ((_mustName || mustName) && names.Length > 0 == all)
+        var names = ReadNodes(context, spec);
+        if (_mustName || mustName)
         {
-            throw TextFiles.Bad("node", all ? "name nodes or say --all, not both" : "no node is named", $"{Named}, or --all");
+            RequireNamesOrAll(hasNames: names.Length > 0, hasAll: context.Get(_all));
         }
 
         return ChosenNodes.Select(spec, spec.Nodes, names, "node");
     }
 
+    private static void RequireNamesOrAll(bool hasNames, bool hasAll)
+    {
+        if (hasNames && hasAll)
+        {
+            throw TextFiles.Bad("node", "name nodes or say --all, not both", $"{Named}, or --all");
+        }
+
+        if (!hasNames && !hasAll)
+        {
+            throw TextFiles.Bad("node", "no node is named", $"{Named}, or --all");
+        }
+    }
+
     /// <inheritdoc cref="ChosenNodes.ToNames"/>
     public IReadOnlyList<string> SelectNames(CommandContext context, ClusterSpec spec) =>
-        Given(context, spec) is [_, ..] names
+        ReadNodes(context, spec) is [_, ..] names
             ? ChosenNodes.ToNames(spec, names, "node")
             : throw TextFiles.Bad("node", "no node is named", Named);
 
     /// <inheritdoc cref="ChosenNodes.ToName"/>
     public string SelectName(CommandContext context, ClusterSpec spec) =>
-        _takesValidators ? ValidatorNames.ToNode(spec, Given(context), "node") : ChosenNodes.ToName(spec, Given(context), "node");
+        _acceptsValidators ? ValidatorNames.ToNode(spec, ReadWords(context), "node") : ChosenNodes.ToName(spec, ReadWords(context), "node");
 
     /// <summary>For commands that need only the Talos API: opens the nodes of the spec, or those of a talosconfig.</summary>
-    /// <param name="mayShowConfigs">False when no answer quotes a machine config: none is rendered then to learn its secrets.</param>
+    /// <param name="mayShowConfigs">False if no response can quote a machine config, which saves rendering them for redaction.</param>
     public async Task<OpenedNodes> OpenAsync(
         CommandContext context,
         TalosconfigOptions talosconfig,
@@ -111,7 +123,7 @@ internal sealed class NodeChoice
         bool mayShowConfigs = true
     )
     {
-        if (talosconfig.OpenInsteadOfSpec(context, Given(context)) is { } known)
+        if (talosconfig.OpenInsteadOfSpec(context, ReadWords(context)) is { } known)
         {
             context.Output.Note($"no spec: using {known.Path}, context {known.Context}");
             return new OpenedNodes(known.Fleet, known.Nodes, known);
@@ -120,7 +132,7 @@ internal sealed class NodeChoice
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         if (!mayShowConfigs && ClusterSession.OpenFleet(context, input) is var (spec, fleet))
         {
-            // It has no connection to close before its first call.
+            // The fleet connects lazily, so there is nothing to dispose if the selection throws.
             return new OpenedNodes(fleet, Select(context, spec, mustName: false), fleet);
         }
 
@@ -136,13 +148,14 @@ internal sealed class NodeChoice
         }
     }
 
-    private string[] Given(CommandContext context, ClusterSpec spec) =>
-        _takesValidators ? ValidatorNames.ToNodes(spec, Given(context), "node") : Given(context, spec.Nodes);
+    private string[] ReadNodes(CommandContext context, ClusterSpec spec) =>
+        _acceptsValidators ? ValidatorNames.ToNodes(spec, ReadWords(context), "node") : ReadWords(context, spec.Nodes);
 
-    private string[] Given(CommandContext context, params IEnumerable<NodeSpec> known)
+    private string[] ReadWords(CommandContext context, params IEnumerable<NodeSpec> known)
     {
         var arguments = ListArguments(context);
-        return [.. arguments.Skip(_takesService ? ServiceWords.Read(arguments, known).Count : 0), .. context.Get(_option) ?? []];
+        var serviceWords = _acceptsService ? ServiceWords.Read(arguments, known).Count : 0;
+        return [.. arguments.Skip(serviceWords), .. context.Get(_option) ?? []];
     }
 }
 

@@ -36,8 +36,12 @@ internal sealed class NodeRemoveCommand : LeavingCommand
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var source = ClusterSession.Source(context, input);
-        Operation Remove(ClusterSpec spec) =>
-            NodeOperations.Remove(source, _nodes.SelectNames(context, spec), context.Get(_dead), context.Get(SwitchedOff));
-        return await RunAsync(context, input, Remove, cancellationToken);
+        return await RunAsync(context, input, CreateOperation, cancellationToken);
+
+        Operation CreateOperation(ClusterSpec spec)
+        {
+            var names = _nodes.SelectNames(context, spec);
+            return NodeOperations.Remove(source, names, dead: context.Get(_dead), switchedOff: context.Get(SwitchedOff));
+        }
     }
 }

@@ -35,12 +35,17 @@ internal sealed class NodeReplaceCommand : LeavingCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var other = context.Get(_with) is { } text ? ReadAddress(text) : null;
+        var newAddress = context.Get(_with) is { } text ? ReadAddress(text) : null;
         var input = await SpecInput.ReadAsync(context, cancellationToken);
+        // A fingerprint belongs to the new machine, so it applies only to the spec that the operation edits.
         var source = ClusterSession.Source(context, input with { Place = spec => _trusted.Into(spec, context) });
-        Operation Replace(ClusterSpec spec) =>
-            NodeOperations.Replace(source, _node.SelectName(context, spec), other, context.Get(SwitchedOff), context.Get(_trusted.Option));
-        return await RunAsync(context, input, Replace, cancellationToken);
+        return await RunAsync(context, input, CreateOperation, cancellationToken);
+
+        Operation CreateOperation(ClusterSpec spec)
+        {
+            var name = _node.SelectName(context, spec);
+            return NodeOperations.Replace(source, name, newAddress, context.Get(SwitchedOff), context.Get(_trusted.Option));
+        }
     }
 
     private static string ReadAddress(string text) =>

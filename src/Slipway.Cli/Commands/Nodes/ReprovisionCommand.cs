@@ -2,6 +2,7 @@ using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Core.Operating;
+using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Nodes;
 
@@ -32,13 +33,18 @@ internal sealed class ReprovisionCommand : LeavingCommand
         ),
     ];
 
-    protected override bool MayLoseNodes(CommandContext context) => context.Get(_untested);
+    protected override bool AllowsUntestedNetwork(CommandContext context) => context.Get(_untested);
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var input = (await SpecInput.ReadAsync(context, cancellationToken)) with { Place = spec => _trusted.Into(spec, context) };
-        return await RunAsync(context, input, spec => Reprovision(_node.SelectName(context, spec)), cancellationToken);
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        input = input with { Place = spec => _trusted.Into(spec, context) };
+        return await RunAsync(context, input, CreateOperation, cancellationToken);
 
-        Operation Reprovision(string name) => NodeOperations.Reprovision(name, _trusted.Names(context, name));
+        Operation CreateOperation(ClusterSpec spec)
+        {
+            var name = _node.SelectName(context, spec);
+            return NodeOperations.Reprovision(name, hasFingerprint: _trusted.IsGivenFor(context, name));
+        }
     }
 }
