@@ -5,12 +5,12 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.MachineConfig.Yaml;
 
 /// <summary>
-/// Finds odd characters in YAML or JSON, line by line, because the text may not parse. Leaves alone what people mean as it stands:
+/// Finds odd characters in YAML or JSON, line by line, because the text may not parse. Ignores text in which they are intended:
 /// comments, blocks after <c>|</c> and <c>&gt;</c>, the punctuation of prose, and words of other languages.
 /// </summary>
 internal static partial class OddCharacterScan
 {
-    /// <param name="withTabs">Also the tabs in indentation.</param>
+    /// <param name="withTabs">True to report tabs in indentation too.</param>
     public static IEnumerable<OddPlace> Find(string text, bool withTabs)
     {
         if (Ascii.IsValid(text) && !(withTabs && text.Contains('\t', StringComparison.Ordinal)))
@@ -21,14 +21,14 @@ internal static partial class OddCharacterScan
         // A byte order mark belongs at the start, where it has no column.
         var start = text.StartsWith('\uFEFF') ? 1 : 0;
         var number = 0;
-        var block = int.MaxValue;
+        var blockIndent = int.MaxValue;
         foreach (var line in text[start..].Split('\n'))
         {
             number++;
             var indent = line.AsSpan().IndexOfAnyExcept(' ', '\r');
-            if (indent >= 0 && indent <= block)
+            if (indent >= 0 && indent <= blockIndent)
             {
-                block = BlockHeader().Match(line) is { Success: true } header ? header.Groups["indent"].Length : int.MaxValue;
+                blockIndent = BlockHeader().Match(line) is { Success: true } header ? header.Groups["indent"].Length : int.MaxValue;
                 foreach (var (at, odd, word) in FindInLine(line, withTabs))
                 {
                     yield return new OddPlace(start + at, number, at + 1, odd, word);
@@ -50,52 +50,50 @@ internal static partial class OddCharacterScan
             }
         }
 
-        var quotedUntil = -1;
-        var hasBadQuote = false;
-        var previous = ':';
+        var quotes = new QuoteTracker(line);
         foreach (var word in (IEnumerable<Match>)Token().Matches(line))
         {
-            var isForeign = word.Value.Any(c => !char.IsAscii(c) && !char.IsPunctuation(c) && OddCharacter.Classify(c) is null);
-            var hasAscii = word.Value.Any(char.IsAsciiLetterOrDigit);
+            var traits = WordTraits.From(word.Value);
             for (var at = word.Index; at < word.Index + word.Length; at++)
             {
-                var c = line[at];
-                var isQuoted = at <= quotedUntil;
-                var odd = OddCharacter.Classify(line[at]);
-                if (c == '#' && !isQuoted && (at == 0 || char.IsWhiteSpace(line[at - 1])))
+                var isQuoted = quotes.IsQuoted(at);
+                if (!isQuoted && StartsComment(line, at))
                 {
                     yield break;
                 }
 
-                if (!isQuoted && previous is ':' or '-' or ',' or '[' or '{' && (c is '"' or '\'' || odd?.Kind == OddKind.Quote))
+                var odd = OddCharacter.Classify(line[at]);
+                quotes.Advance(at, odd);
+                if (odd is null)
                 {
-                    quotedUntil = odd is null ? line.IndexOf(c, at + 1) : -1;
-                    hasBadQuote |= quotedUntil < 0;
+                    continue;
                 }
 
-                var isMistake = odd?.Kind switch
-                {
-                    null => false,
-                    OddKind.Space => true,
-                    OddKind.Quote => hasBadQuote && !isQuoted,
-                    OddKind.Dash => !isForeign && (word.Length > 1 || at == indentation.Length),
-                    OddKind.Letter => !isForeign && hasAscii,
-                    // Scripts and emoji need the joiners.
-                    OddKind.Invisible => !isForeign || c is not ('\u200C' or '\u200D'),
-                    _ => !isForeign,
-                };
+                var isMistake =
+                    odd.Kind == OddKind.Quote
+                        ? quotes.HasBadQuote && !isQuoted
+                        : IsMistakeInWord(line[at], odd.Kind, traits, startsLine: at == indentation.Length);
                 if (isMistake)
                 {
-                    yield return (at, odd!, word);
-                }
-
-                if (odd?.Kind is not (OddKind.Space or OddKind.Invisible))
-                {
-                    previous = c;
+                    yield return (at, odd, word);
                 }
             }
         }
     }
+
+    private static bool StartsComment(string line, int at) => line[at] == '#' && (at == 0 || char.IsWhiteSpace(line[at - 1]));
+
+    private static bool IsMistakeInWord(char character, OddKind kind, WordTraits word, bool startsLine) =>
+        kind switch
+        {
+            OddKind.Space => true,
+            // A dash between spaces is punctuation, unless it is where a list item would begin.
+            OddKind.Dash => !word.IsForeign && (word.Length > 1 || startsLine),
+            OddKind.Letter => !word.IsForeign && word.HasAscii,
+            // Some writing systems and emoji need the zero-width joiners.
+            OddKind.Invisible => !word.IsForeign || character is not ('\u200C' or '\u200D'),
+            _ => !word.IsForeign,
+        };
 
     [GeneratedRegex(@"^[ \t]*(-[ \t]+)*")]
     private static partial Regex Indentation();
@@ -106,8 +104,47 @@ internal static partial class OddCharacterScan
     /// <summary>The lines of the block are indented deeper than its key, or than its dash if it has no key.</summary>
     [GeneratedRegex(@"^((?<indent>(?> *(- +)*))[^#]*:|(?<indent> *)-) +[|>][-+0-9]{0,2}\s*(#.*)?$", RegexOptions.ExplicitCapture)]
     private static partial Regex BlockHeader();
+
+    /// <param name="IsForeign">The word has a non-ASCII character that is neither punctuation nor an odd character.</param>
+    private readonly record struct WordTraits(int Length, bool IsForeign, bool HasAscii)
+    {
+        public static WordTraits From(string word) =>
+            new(
+                word.Length,
+                IsForeign: word.Any(c => !char.IsAscii(c) && !char.IsPunctuation(c) && OddCharacter.Classify(c) is null),
+                HasAscii: word.Any(char.IsAsciiLetterOrDigit)
+            );
+    }
+
+    /// <summary>Tracks the quoted scalars of one line, from left to right.</summary>
+    private sealed class QuoteTracker(string line)
+    {
+        private int _closingQuote = -1;
+        private bool _mayStartScalar = true;
+
+        /// <summary>True once a scalar has begun with a typographic quote, or with a quote that is not closed in this line.</summary>
+        public bool HasBadQuote { get; private set; }
+
+        public bool IsQuoted(int at) => at <= _closingQuote;
+
+        public void Advance(int at, OddCharacter? odd)
+        {
+            var character = line[at];
+            var isQuote = character is '"' or '\'' || odd?.Kind == OddKind.Quote;
+            if (isQuote && _mayStartScalar && !IsQuoted(at))
+            {
+                _closingQuote = odd is null ? line.IndexOf(character, at + 1) : -1;
+                HasBadQuote |= _closingQuote < 0;
+            }
+
+            if (odd?.Kind is not (OddKind.Space or OddKind.Invisible))
+            {
+                _mayStartScalar = character is ':' or '-' or ',' or '[' or '{';
+            }
+        }
+    }
 }
 
-/// <param name="Index">In the whole text.</param>
+/// <param name="Index">The offset in the whole text.</param>
 /// <param name="Word">The word of the line that has the character.</param>
 internal readonly record struct OddPlace(int Index, int Line, int Column, OddCharacter Odd, Match Word);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Net.Sockets;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
@@ -77,29 +78,13 @@ internal sealed class InitCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var addresses = NodeRange.Expand(context.Get(_nodes)!);
-        if (context.Get(_endpoint) is { } typed && !MiscFormats.TryEndpoint(typed, out _))
-        {
-            var expected = MiscFormats.Endpoint.Hint?.Invoke(typed) is { } hint ? $"https://host:port; {hint}" : "https://host:port";
-            throw TextFiles.Bad(_endpoint.Name, $"'{PlainText.Escape(typed)}' is not an API endpoint", expected);
-        }
-
+        ThrowIfEndpointIsMalformed(context);
         var choices = _choices.Read(context, context.Get(_choices.ValidatorArguments) ?? []);
-        var leastWorkers = choices.Client is null ? 0 : 1;
-        var controlPlanes = context.Get(_controlPlanes) ?? (addresses.Count < 3 + leastWorkers ? 1 : 3);
-        if (controlPlanes != 0 && (controlPlanes < 1 || controlPlanes > addresses.Count || controlPlanes % 2 == 0))
+        var controlPlanes = CountControlPlanes(context, addresses.Count, needsWorker: choices.Client is not null);
+        var printsOnlyWorkers = controlPlanes == 0;
+        if (printsOnlyWorkers)
         {
-            throw new SlipwayException(FailureReason.BadInput, $"{controlPlanes} control planes of {addresses.Count} nodes")
-            {
-                Expected = $"an odd number from 1 to {addresses.Count}, or 0 to add workers to a cluster",
-                Hint = "etcd needs an odd number of members for quorum",
-            };
-        }
-
-        var given = _choices.Options.Where(option => context.Parsed.GetResult(option) is not null).ToList();
-        if (controlPlanes == 0 && given.Count > 0)
-        {
-            var hint = $"leave out {string.Join(", ", given.Select(option => option.Name))}; the cluster's spec has those settings";
-            throw TextFiles.Bad(_controlPlanes.Name, "0 prints only nodes", null, hint);
+            ThrowIfClusterOptionsAreGiven(context);
         }
 
         var machines = await SurveyAsync(context, addresses, cancellationToken);
@@ -108,14 +93,14 @@ internal sealed class InitCommand : SlipwayCommand
             .Select((machine, index) => machine.ToDraft(addresses[index], index < controlPlanes ? NodeRole.ControlPlane : NodeRole.Worker))
             .ToList();
         nodes.ForEach(node => MaintenanceSurvey.WarnAboutLosses(context, node));
-        if (controlPlanes == 0)
+        if (printsOnlyWorkers)
         {
             context.Output.Text(SpecWriter.WriteNodes(await NameAsAdditionsAsync(context, nodes, cancellationToken)));
             return ExitCodes.Ok;
         }
 
         var (talos, kubernetes, cilium) = await _versions.ChooseAsync(context, seen, cancellationToken);
-        var answering = addresses.Where((_, index) => seen[index].Mode != NodeMode.Unreachable).ToList();
+        var reachable = addresses.Where((_, index) => seen[index].Mode != NodeMode.Unreachable).ToList();
         var proxy = ProxySettings.FromEnvironment(context.Environment.Variable);
         var draft = new SpecDraft
         {
@@ -124,13 +109,13 @@ internal sealed class InitCommand : SlipwayCommand
             Talos = talos,
             Kubernetes = kubernetes,
             Cilium = cilium,
-            OperatorCidrs = choices.OperatorCidrs ?? await OperatorNetworks.FindAsync(answering, proxy, cancellationToken),
+            OperatorCidrs = choices.OperatorCidrs ?? await OperatorNetworks.FindAsync(reachable, proxy, cancellationToken),
             Nodes = InitVersions.KeepLines(context, nodes, talos, kubernetes),
         };
-        var candidate = DraftVirtualIp.Choose(draft);
+        var virtualIp = DraftVirtualIp.Choose(draft);
         draft = choices.ApplyTo(draft) with
         {
-            IsEndpointTaken = candidate is not null && await IsTakenAsync(new Uri(draft.Endpoint!), proxy, cancellationToken),
+            IsEndpointTaken = virtualIp is not null && await IsTakenAsync(new Uri(draft.Endpoint!), proxy, cancellationToken),
         };
         if (choices.Client is null)
         {
@@ -139,9 +124,54 @@ internal sealed class InitCommand : SlipwayCommand
         }
         else
         {
-            await PrintIfWholeAsync(context, draft, cancellationToken);
+            await ValidateAndPrintAsync(context, draft, cancellationToken);
         }
 
+        ExplainVirtualIp(context, draft, virtualIp);
+        ExplainDefaults(context, draft, controlPlanes, addresses.Count);
+        return ExitCodes.Ok;
+    }
+
+    private void ThrowIfEndpointIsMalformed(CommandContext context)
+    {
+        if (context.Get(_endpoint) is { } typed && !MiscFormats.TryEndpoint(typed, out _))
+        {
+            var expected = MiscFormats.Endpoint.Hint?.Invoke(typed) is { } hint ? $"https://host:port; {hint}" : "https://host:port";
+            throw TextFiles.Bad(_endpoint.Name, $"'{PlainText.Escape(typed)}' is not an API endpoint", expected);
+        }
+    }
+
+    private int CountControlPlanes(CommandContext context, int machines, bool needsWorker)
+    {
+        var minWorkers = needsWorker ? 1 : 0;
+        var defaultCount = machines < 3 + minWorkers ? 1 : 3;
+        var controlPlanes = context.Get(_controlPlanes) ?? defaultCount;
+        var isValidEtcdSize = controlPlanes >= 1 && controlPlanes <= machines && int.IsOddInteger(controlPlanes);
+        if (controlPlanes != 0 && !isValidEtcdSize)
+        {
+            throw new SlipwayException(FailureReason.BadInput, $"{controlPlanes} control planes of {machines} nodes")
+            {
+                Expected = $"an odd number from 1 to {machines}, or 0 to add workers to a cluster",
+                Hint = "etcd needs an odd number of members for quorum",
+            };
+        }
+
+        return controlPlanes;
+    }
+
+    private void ThrowIfClusterOptionsAreGiven(CommandContext context)
+    {
+        var given = _choices.Options.Where(option => context.Parsed.GetResult(option) is not null).ToList();
+        if (given.Count > 0)
+        {
+            var hint = $"leave out {string.Join(", ", given.Select(option => option.Name))}; the cluster's spec has those settings";
+            throw TextFiles.Bad(_controlPlanes.Name, "0 prints only nodes", null, hint);
+        }
+    }
+
+    /// <param name="candidate">The address of the endpoint, if it qualifies as a virtual IP.</param>
+    private static void ExplainVirtualIp(CommandContext context, SpecDraft draft, IPAddress? candidate)
+    {
         if (candidate is not null)
         {
             context.Output.Hint(
@@ -150,19 +180,22 @@ internal sealed class InitCommand : SlipwayCommand
                     : $"nothing answers at {candidate}, so it is the virtual IP; if it is a load balancer's, remove network.virtualIP"
             );
         }
-        else if (DraftVirtualIp.Choose(draft with { Endpoint = WithUsualPort(draft.Endpoint) }) is { } free)
+        else if (DraftVirtualIp.Choose(draft with { Endpoint = WithDefaultPort(draft.Endpoint) }) is { } free)
         {
             context.Output.Hint(
                 $"{free} can be the virtual IP only with port {ClusterSpec.ApiServerPort}; as it is, it needs a load balancer"
             );
         }
+    }
 
+    private void ExplainDefaults(CommandContext context, SpecDraft draft, int controlPlanes, int machines)
+    {
         if (draft.OperatorCidrs.Count == 0)
         {
             context.Output.Warn("NAT or a proxy hides the address that the machines see of you: set network.operatorCIDRs in the file");
         }
 
-        if (context.Get(_controlPlanes) is null && (controlPlanes, addresses.Count) is (1, 3))
+        if (context.Get(_controlPlanes) is null && controlPlanes == 1 && machines == 3)
         {
             context.Output.Hint(
                 "only the first machine is a control plane, because a worker is needed; three control planes need a fourth machine"
@@ -173,8 +206,6 @@ internal sealed class InitCommand : SlipwayCommand
         {
             context.Output.Hint("the endpoint is only the first control plane; for production use --endpoint");
         }
-
-        return ExitCodes.Ok;
     }
 
     private async Task<IReadOnlyList<SurveyedMachine>> SurveyAsync(
@@ -184,9 +215,9 @@ internal sealed class InitCommand : SlipwayCommand
     )
     {
         var machines = await MaintenanceSurvey.RunAsync(addresses, context, cancellationToken);
-        var isAnyThere = machines.Any(machine => machine.Seen.Mode != NodeMode.Unreachable);
+        var isAnyReachable = machines.Any(machine => machine.Seen.Mode != NodeMode.Unreachable);
         var configured = machines.Select(machine => machine.Seen).Where(seen => seen.Failure?.IsOfOtherCluster == true).ToList();
-        if (!isAnyThere && configured.Count > 0)
+        if (!isAnyReachable && configured.Count > 0)
         {
             throw new SlipwayException(FailureReason.Unreachable, "the machines already belong to a cluster")
             {
@@ -196,7 +227,7 @@ internal sealed class InitCommand : SlipwayCommand
             };
         }
 
-        if (isAnyThere)
+        if (isAnyReachable)
         {
             machines = await MaintenanceSurvey.AwaitSilentAsync(machines, context, cancellationToken);
         }
@@ -210,7 +241,7 @@ internal sealed class InitCommand : SlipwayCommand
             );
         }
 
-        return isAnyThere
+        return isAnyReachable
             ? machines
             : throw new SlipwayException(FailureReason.Unreachable, "none of the nodes answered")
             {
@@ -241,8 +272,8 @@ internal sealed class InitCommand : SlipwayCommand
         return string.Join(' ', words.Select(ShellText.Quote));
     }
 
-    /// <summary>Prints the spec only if it has no gap and no error.</summary>
-    private static async Task PrintIfWholeAsync(CommandContext context, SpecDraft draft, CancellationToken cancellationToken)
+    /// <summary>Prints the spec only if it has no missing value and no error.</summary>
+    private static async Task ValidateAndPrintAsync(CommandContext context, SpecDraft draft, CancellationToken cancellationToken)
     {
         SpecFolder.ThrowIfErrors([.. DraftGaps.Find(draft)]);
         var text = SpecWriter.Write(draft);
@@ -259,10 +290,10 @@ internal sealed class InitCommand : SlipwayCommand
         context.Output.Hint(SpecWriter.DescribeNextSteps(draft));
     }
 
-    private static string? WithUsualPort(string? endpoint) =>
+    private static string? WithDefaultPort(string? endpoint) =>
         endpoint is null ? null : $"{endpoint[..endpoint.LastIndexOf(':')]}:{ClusterSpec.ApiServerPort}";
 
-    /// <summary>A virtual IP at the address of a load balancer would take that one's packets.</summary>
+    /// <summary>True if a machine responds at the endpoint. A virtual IP there would take over the traffic of a load balancer.</summary>
     private static async Task<bool> IsTakenAsync(Uri endpoint, ProxySettings proxy, CancellationToken cancellationToken)
     {
         // Linux gives up on a neighbor after 3 s.
@@ -288,10 +319,13 @@ internal sealed class InitCommand : SlipwayCommand
     )
     {
         var file = context.Settings.File ?? GlobalOptions.DefaultFile;
-        if (
-            !File.Exists(context.FullPath(file))
-            || SpecReader.Read(file, await TextFiles.ReadAsync(context, file, cancellationToken)).Spec is not { } spec
-        )
+        if (!File.Exists(context.FullPath(file)))
+        {
+            return nodes;
+        }
+
+        var text = await TextFiles.ReadAsync(context, file, cancellationToken);
+        if (SpecReader.Read(file, text).Spec is not { } spec)
         {
             return nodes;
         }

@@ -12,9 +12,9 @@ namespace Slipway.Cli.Commands.Clusters;
 /// <summary>The versions that 'init' writes: those that were named, else the newest patch that a registry or the table has.</summary>
 internal sealed class InitVersions
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan s_registryTimeout = TimeSpan.FromSeconds(8);
 
-    // What a cluster pulls last: Sidero Labs builds a kubelet some time after Kubernetes' release, and the chart follows Cilium's images.
+    // These artifacts are published last: Sidero Labs builds the kubelet after a Kubernetes release, and Cilium's chart follows its images.
     private static readonly PatchSearch s_talos = new("ghcr.io", "siderolabs/imager", "v");
     private static readonly PatchSearch s_kubernetes = new("ghcr.io", "siderolabs/kubelet", "v");
     private static readonly PatchSearch s_cilium = new("quay.io", "cilium/charts/cilium", "");
@@ -46,17 +46,58 @@ internal sealed class InitVersions
 
     public IEnumerable<Option> Options => [_talos, _kubernetes, _cilium, _registry, _offline];
 
-    public async Task<(ReleaseVersion Talos, ReleaseVersion Kubernetes, ReleaseVersion Cilium)> ChooseAsync(
+    public async Task<ChosenVersions> ChooseAsync(
         CommandContext context,
         IReadOnlyList<NodeObservation> machines,
         CancellationToken cancellationToken
     )
     {
         var table = VersionTable.Known;
-        var runs = machines.Select(machine => machine.Talos).OfType<ReleaseVersion>().ToList();
-        var supported = runs.FindAll(version => TalosRelease.ForVersion(version) is not null);
-        var talos = context.Get(_talos) ?? DraftVersions.ChooseTalos(supported.Max() ?? runs.Max() ?? VersionOption.DefaultTalos);
+        var (talos, kubernetes, cilium) = ChooseFromTable(context, machines);
+        var mirror = context.Get(_registry);
+        var isOffline = context.Get(_offline) || (mirror is null && machines.Any(machine => machine.IsRehearsed));
+
+        using var http = new HttpClient { MaxResponseContentBufferSize = 64 * 1024 };
+        using var timeout = new CancellationTokenSource(s_registryTimeout, context.Environment.Time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        var chosen = await Task.WhenAll(
+            ChoosePatchAsync(table.Talos, s_talos, talos, isNamed: context.Get(_talos) is not null),
+            ChoosePatchAsync(table.Kubernetes, s_kubernetes, kubernetes, isNamed: context.Get(_kubernetes) is not null),
+            ChoosePatchAsync(table.Cilium, s_cilium, cilium, isNamed: context.Get(_cilium) is { IsExact: true })
+        );
+        ReportUnconfirmed(context, chosen);
+
+        // Checked last, because a registry may offer only an older patch release than the table has.
+        var versions = new ChosenVersions(chosen[0].Version, chosen[1].Version, chosen[2].Version);
+        InitVersionChecks.ThrowIfReportedToFail(versions.Talos, versions.Cilium);
+        InitVersionChecks.ReportUnknowns(context, versions.Talos, versions.Cilium);
+        return versions;
+
+        async Task<Choice> ChoosePatchAsync(KnownProduct product, PatchSearch search, ReleaseVersion known, bool isNamed)
+        {
+            if (isNamed)
+            {
+                return new(product, known, Doubt: null);
+            }
+
+            if (isOffline)
+            {
+                return new(product, known, "no registry was asked");
+            }
+
+            search = search with { Registry = mirror ?? search.Registry };
+            return await AskRegistryAsync(http, search, product, known, deadline.Token, cancellationToken);
+        }
+    }
+
+    /// <summary>Chooses compatible versions from the options, the machines and the built-in table, without asking a registry.</summary>
+    private ChosenVersions ChooseFromTable(CommandContext context, IReadOnlyList<NodeObservation> machines)
+    {
+        var booted = machines.Select(machine => machine.Talos).OfType<ReleaseVersion>().ToList();
+        var supported = booted.FindAll(version => TalosRelease.ForVersion(version) is not null);
+        var talos = context.Get(_talos) ?? DraftVersions.ChooseTalos(supported.Max() ?? booted.Max() ?? VersionOption.DefaultTalos);
         InitVersionChecks.ThrowIfUnsupported(talos, context.Get(_talos) is null ? "--nodes" : _talos.Name);
+
         var wanted = context.Get(_cilium);
         var newestKubernetes = DraftVersions.ChooseKubernetes(supported.Append(talos).Min()!);
         var preferredCilium = wanted?.Version ?? DraftVersions.ChooseCilium(newestKubernetes, talos);
@@ -81,69 +122,60 @@ internal sealed class InitVersions
             );
         }
 
-        var mirror = context.Get(_registry);
-        var isOffline = context.Get(_offline) || (mirror is null && machines.Any(machine => machine.IsRehearsed));
+        return new(talos, kubernetes, cilium);
+    }
 
-        using var http = new HttpClient { MaxResponseContentBufferSize = 64 * 1024 };
-        using var patience = new CancellationTokenSource(s_patience, context.Environment.Time);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);
-        var chosen = await Task.WhenAll(
-            ChoosePatchAsync(table.Talos, s_talos, talos, isNamed: context.Get(_talos) is not null),
-            ChoosePatchAsync(table.Kubernetes, s_kubernetes, kubernetes, isNamed: context.Get(_kubernetes) is not null),
-            ChoosePatchAsync(table.Cilium, s_cilium, cilium, isNamed: wanted is { IsExact: true })
-        );
+    /// <summary>Finds the newest patch release. If the registry fails, keeps the known one, unless the registry lacks it.</summary>
+    private static async Task<Choice> AskRegistryAsync(
+        HttpClient http,
+        PatchSearch search,
+        KnownProduct product,
+        ReleaseVersion known,
+        CancellationToken deadline,
+        CancellationToken cancellationToken
+    )
+    {
+        string? notFound = null;
+        try
+        {
+            if (await search.FindNewestAsync(http, known, deadline) is { } newest)
+            {
+                return new(product, newest, Doubt: null);
+            }
+
+            notFound = $"{search.Registry} has no {product.Name} {known}";
+            var other = await search.FindOtherAsync(http, known, deadline);
+            return new(product, other, other < known ? notFound : null);
+        }
+        catch (Exception error) when (error is SlipwayException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var timedOut = $"{search.Registry} did not answer within {s_registryTimeout.TotalSeconds} s";
+            var reason = error is SlipwayException ? error.Message : timedOut;
+            if (notFound is null)
+            {
+                return new(product, known, reason);
+            }
+
+            throw new SlipwayException(FailureReason.Rejected, $"{notFound}, and {reason}", error)
+            {
+                Hint = "name a mirror that has it with --registry; if your cluster gets it from elsewhere, add --offline",
+            };
+        }
+    }
+
+    private static void ReportUnconfirmed(CommandContext context, Choice[] chosen)
+    {
         foreach (var same in chosen.Where(choice => choice.Doubt is not null).GroupBy(choice => choice.Doubt))
         {
             context.Output.Hint(
                 $"{string.Join(", ", same.Select(choice => $"{choice.Product.Name} {choice.Version}"))}: there may be newer patches. "
-                    + $"Slipway's {table.DescribeAge(context.Environment.Time.GetUtcNow())}, and {same.Key}"
+                    + $"Slipway's {VersionTable.Known.DescribeAge(context.Environment.Time.GetUtcNow())}, and {same.Key}"
             );
-        }
-
-        // Checked last, because a registry may offer only an older patch release than the table has.
-        InitVersionChecks.ThrowIfReportedToFail(talos: chosen[0].Version, cilium: chosen[2].Version);
-        InitVersionChecks.ReportUnknowns(context, talos: chosen[0].Version, cilium: chosen[2].Version);
-        return (chosen[0].Version, chosen[1].Version, chosen[2].Version);
-
-        async Task<Choice> ChoosePatchAsync(KnownProduct product, PatchSearch search, ReleaseVersion known, bool isNamed)
-        {
-            if (isNamed || isOffline)
-            {
-                return new(product, known, isNamed ? null : "no registry was asked");
-            }
-
-            search = search with { Registry = mirror ?? search.Registry };
-            string? denial = null;
-            try
-            {
-                if (await search.FindNewestAsync(http, known, deadline.Token) is { } newest)
-                {
-                    return new(product, newest, null);
-                }
-
-                denial = $"{search.Registry} has no {product.Name} {known}";
-                var other = await search.FindOtherAsync(http, known, deadline.Token);
-                return new(product, other, other < known ? denial : null);
-            }
-            catch (Exception error) when (error is SlipwayException or OperationCanceledException)
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                var silence = $"{search.Registry} did not answer within {s_patience.TotalSeconds} s";
-                var reason = error is SlipwayException ? error.Message : silence;
-                if (denial is null)
-                {
-                    return new(product, known, reason);
-                }
-
-                throw new SlipwayException(FailureReason.Rejected, $"{denial}, and {reason}", error)
-                {
-                    Hint = "name a mirror that has it with --registry; if your cluster gets it from elsewhere, add --offline",
-                };
-            }
         }
     }
 
-    /// <summary>A blank machine must understand its config, so one with an older line of Talos keeps that line.</summary>
+    /// <summary>Keeps a machine on the older Talos minor version that it booted, because that version must parse its config.</summary>
     public static List<DraftNode> KeepLines(CommandContext context, List<DraftNode> nodes, ReleaseVersion talos, ReleaseVersion kubernetes)
     {
         nodes.ForEach(node => InitVersionChecks.ThrowIfBootImageUnfit(node, talos, kubernetes));
@@ -162,3 +194,5 @@ internal sealed class InitVersions
     /// <param name="Doubt">Why a newer patch may exist; null when a registry or the operator has decided.</param>
     private sealed record Choice(KnownProduct Product, ReleaseVersion Version, string? Doubt);
 }
+
+internal sealed record ChosenVersions(ReleaseVersion Talos, ReleaseVersion Kubernetes, ReleaseVersion Cilium);
