@@ -35,11 +35,12 @@ internal sealed class PinnedChart(HelmProcess helm, string workFolder)
         try
         {
             var fetched = await FetchAsync(chart, version, draft, cancellationToken);
-            if (DigestOf(fetched) is var found && found != chart.Digest)
+            var found = DigestOf(fetched);
+            if (found != chart.Digest)
             {
                 throw new SlipwayException(
                     FailureReason.Unsafe,
-                    $"the chart {ConfigRedactor.RedactMessage(chart.Location)} {version} does not match the " + $"digest in the spec"
+                    $"the chart {ConfigRedactor.RedactMessage(chart.Location)} {version} does not match the digest in the spec"
                 )
                 {
                     Expected = chart.Digest,

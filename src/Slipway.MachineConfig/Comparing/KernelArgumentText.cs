@@ -55,9 +55,9 @@ public static class KernelArgumentText
     /// <param name="argument">Such as <c>isolcpus=6-31</c>.</param>
     public static string Mask(string argument)
     {
-        var (name, value) = argument.IndexOf('=', StringComparison.Ordinal) is > 0 and var at
-            ? (argument[..at], argument[(at + 1)..])
-            : (argument, "");
+        var separator = argument.IndexOf('=', StringComparison.Ordinal);
+        var name = separator > 0 ? argument[..separator] : argument;
+        var value = separator > 0 ? argument[(separator + 1)..] : "";
         if (value.Length == 0)
         {
             return HarmlessText.IsFlag(name) ? argument : Sensitive.Mask;

@@ -4,13 +4,13 @@ using System.Text.RegularExpressions;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// Masks the secrets inside a text that is harmless else: private keys, what a URL holds beside its host, and <c>NAME_TOKEN=value</c>.
+/// Masks the secrets inside an otherwise harmless text: private keys, credentials in URLs, and <c>NAME_TOKEN=value</c>.
 /// </summary>
 internal static partial class SecretText
 {
     public static string Mask(string text)
     {
-        // In base64 "PRIVATE KEY" reads in one of three ways, by where it begins.
+        // "PRIVATE KEY" has three base64 encodings, depending on its offset.
         if (text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) || EncodedKey().IsMatch(text))
         {
             return Sensitive.Mask;
@@ -19,7 +19,7 @@ internal static partial class SecretText
         return MaskAssignments(Url().Replace(text, match => MaskUrl(match.Groups)));
     }
 
-    /// <summary>A value that sounds harmless may hold another assignment: <c>rw,uid=5,pass=…</c></summary>
+    /// <summary>Also finds an assignment inside the value of a harmless one: <c>rw,uid=5,pass=…</c></summary>
     private static string MaskAssignments(string text)
     {
         var masked = new StringBuilder();
@@ -31,17 +31,22 @@ internal static partial class SecretText
                 continue;
             }
 
-            var end = text.AsSpan(match.Index + match.Length).IndexOfAny("& \t\r\n") is >= 0 and var length
-                ? match.Index + match.Length + length
-                : text.Length;
-            masked.Append(text, from, match.Index + match.Length - from).Append(end > match.Index + match.Length ? Sensitive.Mask : "");
-            from = end;
+            var valueStart = match.Index + match.Length;
+            var valueLength = text.AsSpan(valueStart).IndexOfAny("& \t\r\n");
+            var valueEnd = valueLength < 0 ? text.Length : valueStart + valueLength;
+            masked.Append(text, from, valueStart - from);
+            if (valueEnd > valueStart)
+            {
+                masked.Append(Sensitive.Mask);
+            }
+
+            from = valueEnd;
         }
 
         return from == 0 ? text : masked.Append(text, from, text.Length - from).ToString();
     }
 
-    /// <summary>Of <c>NAME=value</c> the name; of anything else nothing.</summary>
+    /// <summary>Keeps the name of <c>NAME=value</c>, and masks any other text completely.</summary>
     public static string MaskAssignment(string text) =>
         Variable().Match(text) is { Success: true } match ? $"{match.Value}{Sensitive.Mask}" : Sensitive.Mask;
 
@@ -53,20 +58,29 @@ internal static partial class SecretText
     }
 
     /// <summary>
-    /// Masks the URLs in a text that leaves the house, such as a log. Only those of addresses and local names keep plain words of their
-    /// path: they are calls inside the cluster.
+    /// Masks the URLs in a text that is shared with others, such as a log. URLs with an IP address or a local name are calls inside the
+    /// cluster, and keep the plain words of their path.
     /// </summary>
-    public static string MaskUrls(string text) =>
-        Url()
-            .Replace(text, match => match.Groups["host"] is { Length: 0 } && !match.Groups["user"].Success ? match.Value
-                : LocalHost().IsMatch(match.Groups["host"].Value) ? MaskUrl(match.Groups)
-                : ShowHost(match.Groups, match.Index + match.Length - match.Groups["host"].Index));
+    public static string MaskUrls(string text) => Url().Replace(text, MaskSharedUrl);
 
-    /// <param name="length">Of the host and all that follows it.</param>
+    private static string MaskSharedUrl(Match url)
+    {
+        var host = url.Groups["host"];
+        if (host.Length == 0 && !url.Groups["user"].Success)
+        {
+            return url.Value;
+        }
+
+        return LocalHost().IsMatch(host.Value) ? MaskUrl(url.Groups) : ShowHost(url.Groups, url.Index + url.Length - host.Index);
+    }
+
+    /// <param name="length">The length of the URL from the start of its host.</param>
     private static string ShowHost(GroupCollection url, int length)
     {
-        var rest = length - url["host"].Length > url["path"].Value.Count(c => c == '/') ? $"/{Sensitive.Mask}" : url["path"].Value;
-        return $"://{(url["user"].Success ? $"{Sensitive.Mask}@" : "")}{url["host"].Value}{rest}";
+        var user = url["user"].Success ? $"{Sensitive.Mask}@" : "";
+        var hasMoreThanSlashes = length - url["host"].Length > url["path"].Value.Count(c => c == '/');
+        var rest = hasMoreThanSlashes ? $"/{Sensitive.Mask}" : url["path"].Value;
+        return $"://{user}{url["host"].Value}{rest}";
     }
 
     /// <summary>

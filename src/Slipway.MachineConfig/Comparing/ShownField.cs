@@ -9,10 +9,10 @@ namespace Slipway.MachineConfig.Comparing;
 /// <summary>
 /// One place in a machine config or in chart values, and how much of it may be shown. Secret by default: numbers, booleans,
 /// enumerations, addresses and sizes are shown for their type, text only in a field that is known to be harmless. Files,
-/// environments and everything that nobody here knows are masked. Empty values are shown: that a key is missing is worth seeing.
+/// environments and unknown fields are masked. Empty values are shown, so that a missing key can be noticed.
 /// </summary>
-/// <param name="Name">The key that the value stands under; the elements of a list have that of their list.</param>
-/// <param name="IsHidden">Nothing below is shown, whatever it looks like.</param>
+/// <param name="Name">The key of the value. List items have the key of their list.</param>
+/// <param name="IsHidden">True if all nested values are masked, regardless of their type.</param>
 internal readonly record struct ShownField(MergeType Type, string Name, bool IsHidden)
 {
     /// <summary>The agent's configuration is made by Slipway and holds no secret but, perhaps, the path of an RPC.</summary>
@@ -34,7 +34,7 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
             return new ShownField(MergeType.Any, AgentFile, IsHidden);
         }
 
-        // The keys of a map are the user's: what its values are is said by the name of the map.
+        // The user chooses the keys of a map, so the name of the map decides whether its values are harmless.
         var isMap = Type.Form is MergeForm.Map && Type.Of.Form is MergeForm.Text;
         var child = DecodedValue.Child(Type, key);
         return new ShownField(
@@ -45,41 +45,51 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
     }
 
     /// <summary>A copy of the value with everything masked that is not known to be harmless.</summary>
-    public YamlNode Mask(YamlNode node)
-    {
-        var field = this;
-        switch (node)
+    public YamlNode Mask(YamlNode node) =>
+        node switch
         {
-            case YamlMappingNode map:
-                var copy = new YamlMappingNode { Style = map.Style };
-                foreach (var (key, value) in map.Children)
-                {
-                    var isDeletion = key.KeyText() == "$patch" && value.Text() == "delete";
-                    copy.Add(
-                        SecretText.Mask(key.KeyText()) is var name && name != key.KeyText()
-                            ? new YamlScalarNode(name) { Style = ScalarStyle.DoubleQuoted }
-                            : key,
-                        isDeletion ? value : Child(key.KeyText(), map).Mask(value)
-                    );
-                }
+            YamlMappingNode map => MaskMap(map),
+            YamlSequenceNode list => new YamlSequenceNode(list.Children.Select(Element().Mask)) { Style = list.Style },
+            YamlScalarNode scalar => MaskScalar(scalar),
+            _ => node,
+        };
 
-                return copy;
-            case YamlSequenceNode list:
-                var element = Element();
-                return new YamlSequenceNode(list.Children.Select(element.Mask)) { Style = list.Style };
-            case YamlScalarNode scalar when scalar.IsNil() || scalar.Value is "":
-                return scalar;
-            case YamlScalarNode scalar when Text(scalar) is var shown && shown != scalar.Value:
-                return new YamlScalarNode(shown)
-                {
-                    Style =
-                        scalar.Style is ScalarStyle.Plain or ScalarStyle.Any || shown == Sensitive.Mask
-                            ? ScalarStyle.DoubleQuoted
-                            : scalar.Style,
-                };
-            default:
-                return node;
+    private YamlMappingNode MaskMap(YamlMappingNode map)
+    {
+        var copy = new YamlMappingNode { Style = map.Style };
+        foreach (var (key, value) in map.Children)
+        {
+            var name = key.KeyText();
+            var shownName = SecretText.Mask(name);
+            var shownKey = shownName == name ? key : new YamlScalarNode(shownName) { Style = ScalarStyle.DoubleQuoted };
+            var isDeletion = name == "$patch" && value.Text() == "delete";
+            copy.Add(shownKey, isDeletion ? value : Child(name, map).Mask(value));
         }
+
+        return copy;
+    }
+
+    private YamlScalarNode MaskScalar(YamlScalarNode scalar)
+    {
+        if (FindReplacement(scalar) is not { } shown)
+        {
+            return scalar;
+        }
+
+        var needsQuotes = scalar.Style is ScalarStyle.Plain or ScalarStyle.Any || shown == Sensitive.Mask;
+        return new YamlScalarNode(shown) { Style = needsQuotes ? ScalarStyle.DoubleQuoted : scalar.Style };
+    }
+
+    /// <summary>Returns the masked text, or null if the value may be shown unchanged.</summary>
+    private string? FindReplacement(YamlScalarNode scalar)
+    {
+        if (scalar.IsNil() || scalar.Value is "")
+        {
+            return null;
+        }
+
+        var shown = Text(scalar);
+        return shown == scalar.Value ? null : shown;
     }
 
     /// <summary>Every value in a node that may not be shown as it is, with what is shown in its place.</summary>
@@ -90,10 +100,7 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
         {
             YamlMappingNode map => map.Children.SelectMany(pair => field.Child(pair.Key.KeyText(), map).Masked(pair.Value)),
             YamlSequenceNode list => list.Children.SelectMany(field.Element().Masked),
-            YamlScalarNode { Value.Length: > 0 } scalar when !scalar.IsNil() && Text(scalar) is var shown && shown != scalar.Value =>
-            [
-                (scalar, shown),
-            ],
+            YamlScalarNode { Value.Length: > 0 } scalar when FindReplacement(scalar) is { } shown => [(scalar, shown)],
             _ => [],
         };
     }

@@ -45,8 +45,14 @@ public sealed class ConfigurationApi(TalosConnection connection)
                 new Sensitive(answer.ModeDetails)
             );
         }
-        catch (SlipwayException error) when (sent.Mask(error) is var masked && masked != error)
+        catch (SlipwayException error)
         {
+            var masked = sent.Mask(error);
+            if (masked == error)
+            {
+                throw;
+            }
+
             throw masked;
         }
     }

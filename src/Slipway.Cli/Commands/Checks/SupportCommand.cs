@@ -16,7 +16,7 @@ namespace Slipway.Cli.Commands.Checks;
 
 internal sealed class SupportCommand : SlipwayCommand
 {
-    private const int Runs = 5;
+    private const int MaxRuns = 5;
 
     private readonly Option<string?> _file = new("--to")
     {
@@ -49,7 +49,7 @@ internal sealed class SupportCommand : SlipwayCommand
         [
             SupportText.Prepare("version.txt", $"slipway {BuildInfo.Version}\n"),
             SupportText.Prepare("cluster.yaml", OperatorFiles.CleanSpec(input.Text)),
-            .. Journals(session.Folder),
+            .. ReadJournals(session.Folder),
         ];
         var report = await new NetworkExaminer(session.Fleet, cluster).ExamineAsync(session.Desired, nodes, cancellationToken);
         items.Add(SupportText.Prepare("doctor.json", Json.Document("DoctorReport", report).ToJsonString(Json.Pretty)));
@@ -62,19 +62,7 @@ internal sealed class SupportCommand : SlipwayCommand
         var now = session.Time.GetUtcNow();
         var name = string.Create(CultureInfo.InvariantCulture, $"slipway-support-{session.Spec.Name}-{now:yyyyMMdd'T'HHmmss'Z'}");
         var path = context.FullPath(context.Get(_file) ?? $"{name}.tar.gz");
-        var redactor = context.Output.Redactor;
-        // A config names this namespace in a place where others may have secrets.
-        redactor.Register(HiddenTexts(session, input.Text).Where(text => text.Reveal() != CiliumPlanner.ReleaseNamespace));
-        // One by one in their place: the texts are large, and nobody needs them twice.
-        for (var i = 0; i < items.Count; i++)
-        {
-            items[i] = new SupportItem(
-                items[i].Path,
-                items[i].Text is { } text ? redactor.Redact(text) : null,
-                items[i].Problem is { } problem ? redactor.Redact(SecretPatterns.Mask(problem)) : null
-            );
-        }
-
+        Redact(items, context.Output.Redactor, FindSecrets(session, input.Text));
         var size = SupportBundle.Write(path, name, items, now);
         if (GitIgnore.IsMissing(path))
         {
@@ -99,16 +87,33 @@ internal sealed class SupportCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
+    /// <summary>Replaces the items in place, so that the large texts are not held in memory twice.</summary>
+    private static void Redact(List<SupportItem> items, Redactor redactor, IEnumerable<Sensitive> secrets)
+    {
+        // The namespace is no secret, although configs have it in a field that is masked.
+        redactor.Register(secrets.Where(text => text.Reveal() != CiliumPlanner.ReleaseNamespace));
+        for (var i = 0; i < items.Count; i++)
+        {
+            // SupportText.Prepare has already applied the patterns to the text, but not to the problem.
+            var (path, text, problem) = items[i];
+            var maskedText = text is null ? null : redactor.Redact(text);
+            var maskedProblem = problem is null ? null : redactor.Redact(SecretPatterns.Mask(problem));
+            items[i] = new SupportItem(path, maskedText, maskedProblem);
+        }
+    }
+
     /// <summary>Secrets from the configs and the spec, to be masked wherever a node or a pod repeats them.</summary>
-    private static IEnumerable<Sensitive> HiddenTexts(ClusterSession session, string spec) =>
+    private static IEnumerable<Sensitive> FindSecrets(ClusterSession session, string spec) =>
         session
             .Desired.Configs.Values.Select(config => config.Reveal())
             .SelectMany(config => OperatorFiles.FindHidden(config, ConfigRedactor.Redact(config)))
             .Concat(new SpecSecrets(spec).Hidden);
 
-    private static IEnumerable<SupportItem> Journals(StateFolder folder)
+    private static IEnumerable<SupportItem> ReadJournals(StateFolder folder)
     {
-        var runs = Directory.Exists(folder.Runs) ? Directory.GetDirectories(folder.Runs).Order(StringComparer.Ordinal).TakeLast(Runs) : [];
+        var runs = Directory.Exists(folder.Runs)
+            ? Directory.GetDirectories(folder.Runs).Order(StringComparer.Ordinal).TakeLast(MaxRuns)
+            : [];
         foreach (var file in runs.SelectMany(run => (string[])[Path.Combine(run, FileJournal.FileName), Path.Combine(run, "plan.json")]))
         {
             var name = $"runs/{Path.GetRelativePath(folder.Runs, file)}";

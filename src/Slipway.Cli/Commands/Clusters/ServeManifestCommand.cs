@@ -73,7 +73,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         var read = SpecReader.Read(input.File, input.Text);
         await using var session = ClusterSession.Open(context, input with { Read = read });
         var isKeyless = context.Get(_withoutKeys);
-        var files = new DaemonFiles(read.Spec!, input.OpenFolder(), text => context.Output.Redactor.Redact(text) != text)
+        var files = new DaemonFiles(read.Spec!, input.OpenFolder(), text => HasSecret(context.Output.Redactor, text))
         {
             IsKeyless = isKeyless,
         };
@@ -114,7 +114,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
 
         var keys = new Redactor();
         keys.Register(desired.SecretsYaml);
-        if (files.FirstOrDefault(one => Encoding.UTF8.GetString(one.Content.Span) is var text && keys.Redact(text) != text) is { } found)
+        if (files.FirstOrDefault(one => HasSecret(keys, Encoding.UTF8.GetString(one.Content.Span))) is { } found)
         {
             throw TextFiles.Bad(file, $"the daemon needs {found.Path}, which holds keys of the cluster", null, "leave out --without-keys");
         }
@@ -129,6 +129,8 @@ internal sealed class ServeManifestCommand : SlipwayCommand
             );
         }
     }
+
+    private static bool HasSecret(Redactor redactor, string text) => redactor.Redact(text) != text;
 
     private void Print(CommandContext context, DaemonManifest manifest)
     {
@@ -210,17 +212,24 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         if (!context.Get(_withSecrets) && manifest.Files.Where(file => file.IsSecret).ToList() is [_, ..] secret)
         {
             output.Warn($"not printed, because they may hold secrets: {string.Join(", ", secret.Select(file => file.Path))}");
-            var sources = secret.Select(file =>
-                File.Exists(file.Source) && RegularFile.ReadText(file.Source) is var stored && SopsFile.IsEncrypted(stored)
-                    ? $"--from-file={file.Key}=<({Sops.WriteDecryptCommand(file.Source, stored)})"
-                    : ShellText.Quote($"--from-file={file.Key}={file.Source}")
-            );
+            var sources = secret.Select(WriteFromFileOption);
             output.Hint(
                 "add --with-secrets, or make the Secret yourself and again when one of them changes: "
                     + $"kubectl create secret generic {DaemonManifest.Name} -n {DaemonManifest.Namespace} {string.Join(' ', sources)}"
                     + " --dry-run=client -o yaml | kubectl apply --server-side -f -"
             );
         }
+    }
+
+    private static string WriteFromFileOption(DaemonFile file)
+    {
+        var stored = File.Exists(file.Source) ? RegularFile.ReadText(file.Source) : null;
+        if (stored is not null && SopsFile.IsEncrypted(stored))
+        {
+            return $"--from-file={file.Key}=<({Sops.WriteDecryptCommand(file.Source, stored)})";
+        }
+
+        return ShellText.Quote($"--from-file={file.Key}={file.Source}");
     }
 
     internal sealed record Rendering(IReadOnlyList<JsonObject> Objects);

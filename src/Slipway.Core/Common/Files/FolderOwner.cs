@@ -12,11 +12,10 @@ public static partial class FolderOwner
 {
     private const UnixFileMode OthersMayWrite = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
 
-    /// <exception cref="SlipwayException">Unsafe: the folder, or the one that it lies in, is open to others.</exception>
+    /// <exception cref="SlipwayException">Unsafe: other users can write to the folder or to its parent.</exception>
     public static void ThrowIfNotPrivate(string folder)
     {
-        // Anyone with write access to the parent can replace this folder, unless the parent is sticky like /tmp.
-        var problem = Problem(folder) ?? (Path.GetDirectoryName(folder) is { } above && !IsSticky(above) ? Problem(above) : null);
+        var problem = Problem(folder) ?? FindParentProblem(folder);
         if (problem is not null)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"other users of this machine can change Slipway's state folder: {problem}")
@@ -30,17 +29,28 @@ public static partial class FolderOwner
         }
     }
 
-    /// <summary>Why others could change what lies in the folder; null when they cannot, or when there is no such folder.</summary>
+    /// <summary>Why others could change the folder's content; null when they cannot, or when there is no such folder.</summary>
     public static string? Problem(string folder) => Directory.Exists(folder) ? ProblemOf(folder) : null;
 
-    /// <summary>As <see cref="Problem"/>, for a file or folder that is there.</summary>
+    /// <summary>As <see cref="Problem"/>, for a file or folder that exists.</summary>
     internal static string? ProblemOf(string path)
     {
         var mode = File.GetUnixFileMode(path);
-        return (mode & OthersMayWrite) != 0 ? $"{path} has mode {Convert.ToString((int)mode, 8)}"
-            : FileStatus.Read(path, followLinks: true)?.Owner is { } owner && owner != 0 && owner != UserId()
-                ? $"{path} belongs to the user with id {owner}"
-            : null;
+        if ((mode & OthersMayWrite) != 0)
+        {
+            return $"{path} has mode {Convert.ToString((int)mode, 8)}";
+        }
+
+        var owner = FileStatus.Read(path, followLinks: true)?.Owner;
+        var belongsToOtherUser = owner is not (null or 0) && owner != UserId();
+        return belongsToOtherUser ? $"{path} belongs to the user with id {owner}" : null;
+    }
+
+    /// <summary>Anyone with write access to the parent can replace the folder, unless the parent is sticky like /tmp.</summary>
+    private static string? FindParentProblem(string folder)
+    {
+        var parent = Path.GetDirectoryName(folder);
+        return parent is null || IsSticky(parent) ? null : Problem(parent);
     }
 
     internal static bool IsSticky(string folder) =>

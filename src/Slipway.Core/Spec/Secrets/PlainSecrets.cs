@@ -21,8 +21,10 @@ internal static partial class PlainSecrets
     public static bool LooksLikePatch(string text) => PatchStart().IsMatch(text);
 
     /// <summary>Lists the paths of the keys, tokens and passwords in YAML or JSON.</summary>
-    public static List<string> Find(string text) =>
-        [.. ListValues(text).Where(value => IsSecret(value.Path, value.Node)).Select(value => value.Path).Distinct()];
+    public static List<string> Find(string text) => FindSecretPaths(ListValues(text));
+
+    private static List<string> FindSecretPaths(IEnumerable<(string Path, YamlScalarNode Node)> values) =>
+        [.. values.Where(value => IsSecret(value.Path, value.Node)).Select(value => value.Path).Distinct()];
 
     /// <summary>Finds an encrypted value in a file that has lost its section of sops; null when there is none.</summary>
     public static string? FindOrphanedCiphertext(string text) =>
@@ -54,8 +56,8 @@ internal static partial class PlainSecrets
             return null;
         }
 
-        var paths = Find(text);
         var values = ListValues(text).ToList();
+        var paths = FindSecretPaths(values);
         if (Comment().Matches(text).Any(comment => IsSecretText(comment.Value)))
         {
             paths.Add("a secret in a comment");
@@ -76,10 +78,16 @@ internal static partial class PlainSecrets
         };
     }
 
-    private static bool IsSecret(string path, YamlScalarNode node) =>
-        !SopsFile.IsCiphertext(node)
-        && node.TextOrNothing() is not ("true" or "false") and var text
-        && (SecretPath().IsMatch(path) || IsSecretText(text));
+    private static bool IsSecret(string path, YamlScalarNode node)
+    {
+        var text = node.TextOrNothing();
+        if (SopsFile.IsCiphertext(node) || text is "true" or "false")
+        {
+            return false;
+        }
+
+        return SecretPath().IsMatch(path) || IsSecretText(text);
+    }
 
     private static bool IsSecretText(string text)
     {

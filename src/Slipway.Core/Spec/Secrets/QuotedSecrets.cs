@@ -8,17 +8,18 @@ namespace Slipway.Core.Secrets;
 
 /// <summary>
 /// An error about a config or chart values may quote them. Masks in a response everything that <see cref="ConfigRedactor"/> masks in the
-/// text that was sent: whole values, their lines, and those of their words that look like no word of a language.
+/// text that was sent: whole values, their lines, and their words that resemble tokens.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class QuotedSecrets
 {
-    /// <summary>Shorter values turn up by chance.</summary>
-    private const int Shortest = 6;
+    /// <summary>Shorter values would match unrelated text.</summary>
+    private const int MinLength = 6;
 
     private readonly Lazy<IReadOnlyList<string>> _secrets;
 
-    private QuotedSecrets(Func<IEnumerable<(YamlNode Root, ShownField Field)>> documents) => _secrets = new(() => Hidden([.. documents()]));
+    private QuotedSecrets(Func<IEnumerable<(YamlNode Root, ShownField Field)>> documents) =>
+        _secrets = new(() => FindSecrets([.. documents()]));
 
     /// <param name="config">Documents of a machine config. It is read when there is something to mask.</param>
     public static QuotedSecrets InConfig(Sensitive config) =>
@@ -35,50 +36,57 @@ public sealed partial class QuotedSecrets
     public string Mask(string answer) =>
         _secrets.Value.Aggregate(new StringBuilder(answer), (text, secret) => text.Replace(secret, Sensitive.Mask)).ToString();
 
-    /// <summary>The same failure; when it quotes a secret, without the exception behind it, which quotes it too.</summary>
-    public SlipwayException Mask(SlipwayException error) =>
-        Mask(error.Message) == error.Message && Mask(error.Found ?? "") == (error.Found ?? "")
-            ? error
-            : new SlipwayException(error.Reason, Mask(error.Message))
-            {
-                Node = error.Node,
-                Phase = error.Phase,
-                Expected = error.Expected,
-                Found = error.Found is null ? null : Mask(error.Found),
-                Hint = error.Hint,
-            };
+    /// <summary>Returns the error itself if it quotes no secret. A masked copy omits the inner exception, which quotes it too.</summary>
+    public SlipwayException Mask(SlipwayException error)
+    {
+        var message = Mask(error.Message);
+        var found = error.Found is null ? null : Mask(error.Found);
+        if (message == error.Message && found == error.Found)
+        {
+            return error;
+        }
 
-    private static IReadOnlyList<string> Hidden(IReadOnlyList<(YamlNode Root, ShownField Field)> documents)
+        return new SlipwayException(error.Reason, message)
+        {
+            Node = error.Node,
+            Phase = error.Phase,
+            Expected = error.Expected,
+            Found = found,
+            Hint = error.Hint,
+        };
+    }
+
+    private static IReadOnlyList<string> FindSecrets(IReadOnlyList<(YamlNode Root, ShownField Field)> documents)
     {
         var pairs = documents.Select(document => (document.Root, Masked: document.Field.Mask(document.Root))).ToList();
         var shown = string.Join('\n', pairs.Select(pair => ConfigWriter.WriteFlow(pair.Masked)));
         return
         [
             .. pairs
-                .SelectMany(pair => Different(pair.Root, pair.Masked))
-                .SelectMany(Pieces)
-                .Where(piece => piece.Length >= Shortest && !shown.Contains(piece, StringComparison.Ordinal))
+                .SelectMany(pair => FindMasked(pair.Root, pair.Masked))
+                .SelectMany(Split)
+                .Where(piece => piece.Length >= MinLength && !shown.Contains(piece, StringComparison.Ordinal))
                 .Distinct(StringComparer.Ordinal)
-                // A secret that holds another must go as a whole.
+                // Longest first, because a secret may contain another one.
                 .OrderByDescending(piece => piece.Length),
         ];
     }
 
-    /// <summary>Texts of which the masked copy shows less.</summary>
-    private static IEnumerable<string> Different(YamlNode raw, YamlNode masked) =>
+    /// <summary>Returns the original of each key and value that differs in the masked copy.</summary>
+    private static IEnumerable<string> FindMasked(YamlNode raw, YamlNode masked) =>
         (raw, masked) switch
         {
             (YamlMappingNode left, YamlMappingNode right) => left
                 .Children.Zip(right.Children)
-                .SelectMany(pair => Different(pair.First.Key, pair.Second.Key).Concat(Different(pair.First.Value, pair.Second.Value))),
+                .SelectMany(pair => FindMasked(pair.First.Key, pair.Second.Key).Concat(FindMasked(pair.First.Value, pair.Second.Value))),
             (YamlSequenceNode left, YamlSequenceNode right) => left
                 .Children.Zip(right.Children)
-                .SelectMany(pair => Different(pair.First, pair.Second)),
+                .SelectMany(pair => FindMasked(pair.First, pair.Second)),
             (YamlScalarNode { Value: { } left }, YamlScalarNode right) when left != right.Value => [left],
             _ => [],
         };
 
-    private static IEnumerable<string> Pieces(string value) =>
+    private static IEnumerable<string> Split(string value) =>
         [
             value,
             .. value.Split('\n', StringSplitOptions.TrimEntries),

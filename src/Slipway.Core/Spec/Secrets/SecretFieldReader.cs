@@ -21,7 +21,7 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
         var clusterId = Bytes32(find("cluster.id"));
         var clusterSecret = Bytes32(find("cluster.secret"));
         var bootstrapToken = Token(find("secrets.bootstraptoken"));
-        // Either will do: the second is the form of clusters from before Talos 1.2.
+        // One of the two is enough. Clusters from before Talos 1.2 use AES-CBC.
         var current = find("secrets.secretboxencryptionsecret");
         var old = find("secrets.aescbcencryptionsecret");
         var secretbox = current.Node is null && old.Node is not null ? null : Bytes32(current);
@@ -32,22 +32,25 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
         var aggregator = Pair(find, "certs.k8saggregator");
         var serviceAccount = Key(find("certs.k8sserviceaccount.key"));
         var os = Pair(find, "certs.os");
-        return findings.Count > before
-            ? null
-            : new SecretsBundle
-            {
-                ClusterId = clusterId!,
-                ClusterSecret = new Sensitive(clusterSecret!),
-                BootstrapToken = new Sensitive(bootstrapToken!),
-                SecretboxEncryptionSecret = secretbox is null ? null : new Sensitive(secretbox),
-                AescbcEncryptionSecret = aescbc is null ? null : new Sensitive(aescbc),
-                TrustdToken = new Sensitive(trustdToken!),
-                Etcd = etcd!,
-                Kubernetes = kubernetes!,
-                KubernetesAggregator = aggregator!,
-                KubernetesServiceAccountKey = serviceAccount!,
-                Os = os!,
-            };
+        if (findings.Count > before)
+        {
+            return null;
+        }
+
+        return new SecretsBundle
+        {
+            ClusterId = clusterId!,
+            ClusterSecret = new Sensitive(clusterSecret!),
+            BootstrapToken = new Sensitive(bootstrapToken!),
+            SecretboxEncryptionSecret = secretbox is null ? null : new Sensitive(secretbox),
+            AescbcEncryptionSecret = aescbc is null ? null : new Sensitive(aescbc),
+            TrustdToken = new Sensitive(trustdToken!),
+            Etcd = etcd!,
+            Kubernetes = kubernetes!,
+            KubernetesAggregator = aggregator!,
+            KubernetesServiceAccountKey = serviceAccount!,
+            Os = os!,
+        };
     }
 
     public void Error(YamlNode? at, string path, string message, string? expected = null, string? hint = null) =>

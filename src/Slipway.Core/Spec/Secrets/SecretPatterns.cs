@@ -6,7 +6,7 @@ namespace Slipway.Core.Support;
 
 /// <summary>
 /// Masks whatever looks like a key, a token or a password, in text of any kind. Secrets that nobody knows beforehand, such as a pod's own,
-/// are found by their form. It rather masks a harmless identifier than shows a secret.
+/// are found by their form. In doubt, a harmless identifier is masked too.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SecretPatterns
@@ -31,38 +31,50 @@ public static partial class SecretPatterns
         return Long().Replace(text, match => IsRandom(match.ValueSpan) ? Sensitive.Mask : match.Value);
     }
 
-    /// <summary>In keys nearly every other character is of another kind than the one before. In words, paths and names few are.</summary>
+    /// <summary>Keys often switch between digits, upper case and lower case. Words, paths and names rarely do.</summary>
     private static bool IsRandom(ReadOnlySpan<char> text)
     {
-        var kinds = 0;
-        var changes = 0;
-        var last = 0;
+        var kinds = CharacterKinds.None;
+        var previous = CharacterKinds.None;
+        var switches = 0;
         var isHex = true;
-        foreach (var letter in text.TrimEnd('='))
+        foreach (var character in text.TrimEnd('='))
         {
-            isHex &= char.IsAsciiHexDigit(letter);
-            if (char.IsAsciiLetterOrDigit(letter))
+            isHex &= char.IsAsciiHexDigit(character);
+            var kind = Classify(character);
+            if (kind != CharacterKinds.None && kind != previous)
             {
-                var kind =
-                    char.IsAsciiDigit(letter) ? 1
-                    : char.IsAsciiLetterUpper(letter) ? 2
-                    : 4;
-                changes += kind != last ? 1 : 0;
-                kinds = kinds | kind;
-                last = kind;
+                switches++;
+                kinds |= kind;
+                previous = kind;
             }
         }
 
-        // A filled-up end is base64's own.
-        return isHex ? kinds is not (1 or 2 or 4) : (kinds & 6) == 6 && (text[^1] == '=' || changes * 10 >= text.Length * 3);
+        if (isHex)
+        {
+            return kinds is not (CharacterKinds.Digit or CharacterKinds.Upper or CharacterKinds.Lower);
+        }
+
+        var hasBase64Padding = text[^1] == '=';
+        var switchesOften = switches * 10 >= text.Length * 3;
+        return kinds.HasFlag(CharacterKinds.Upper | CharacterKinds.Lower) && (hasBase64Padding || switchesOften);
     }
+
+    private static CharacterKinds Classify(char character) =>
+        character switch
+        {
+            >= '0' and <= '9' => CharacterKinds.Digit,
+            >= 'A' and <= 'Z' => CharacterKinds.Upper,
+            >= 'a' and <= 'z' => CharacterKinds.Lower,
+            _ => CharacterKinds.None,
+        };
 
     /// <summary>PEM, also where each line has a time or a quote before it, and PEM in base64.</summary>
     [GeneratedRegex(
-        // Up to the next beginning at most: a log full of them would take minutes.
+        // Stop at the next BEGIN line, or a log with many of them would take minutes.
         "-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY-----(?:(?!-----BEGIN )[\\s\\S]){0,16384}?"
             + "(?:-----END [A-Z0-9 ]{0,40}PRIVATE KEY-----|(?=-----BEGIN ))"
-            // A log may begin in the middle of one.
+            // A log may begin in the middle of a key.
             + "|\\A(?:(?!-----BEGIN )[\\s\\S]){0,16384}?-----END [A-Z0-9 ]{0,40}PRIVATE KEY-----"
             + "|LS0tLS1CRUdJT[A-Za-z0-9+/=]+"
     )]
@@ -93,4 +105,13 @@ public static partial class SecretPatterns
     /// <summary>Digests of images and names of containers are public.</summary>
     [GeneratedRegex("(?<!sha256:|containerd://|[A-Za-z0-9+/_=-])[A-Za-z0-9+/_-]{32,}={0,2}")]
     private static partial Regex Long();
+
+    [Flags]
+    private enum CharacterKinds
+    {
+        None = 0,
+        Digit = 1,
+        Upper = 2,
+        Lower = 4,
+    }
 }
