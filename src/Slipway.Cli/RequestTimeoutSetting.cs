@@ -12,9 +12,23 @@ internal static class RequestTimeoutSetting
     public static readonly TimeSpan Max = TimeSpan.FromHours(1);
 
     /// <returns>Null when neither is set.</returns>
-    public static TimeSpan? Read(CommandContext context) =>
-        context.Settings.RequestTimeout is { } given ? given
-        : context.Environment.Variable(Variable) is not { Length: > 0 } text ? null
-        : DurationOption.Parse(text) is { } time && time >= Min && time <= Max ? time
-        : throw TextFiles.Bad(Variable, "not a duration from 1s to 1h", "for example 30s or 2m");
+    public static TimeSpan? Read(CommandContext context)
+    {
+        if (context.Settings.RequestTimeout is { } given)
+        {
+            return given;
+        }
+
+        if (context.Environment.Variable(Variable) is not { Length: > 0 } text)
+        {
+            return null;
+        }
+
+        if (DurationOption.Parse(text) is not { } time || time < Min || time > Max)
+        {
+            throw TextFiles.Bad(Variable, "not a duration from 1s to 1h", "for example 30s or 2m");
+        }
+
+        return time;
+    }
 }

@@ -101,11 +101,11 @@ internal sealed partial class HelpPage : SynchronousCommandLineAction
         return (isSwitch ? label : $"{label} <{option.HelpName ?? option.Name.TrimStart('-')}>", option.Description + more);
     }
 
-    private static string Default(object? value) =>
-        (value is IEnumerable<string> many ? string.Join(", ", many) : Convert.ToString(value, CultureInfo.InvariantCulture))
-            is { Length: > 0 } text
-            ? $" (default {text})"
-            : "";
+    private static string Default(object? value)
+    {
+        var text = value is IEnumerable<string> many ? string.Join(", ", many) : Convert.ToString(value, CultureInfo.InvariantCulture);
+        return string.IsNullOrEmpty(text) ? "" : $" (default {text})";
+    }
 
     private static List<string> List(string title, IEnumerable<(string Name, string Text)> entries, int leastWidth = 0)
     {

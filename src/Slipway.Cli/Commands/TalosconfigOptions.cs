@@ -31,10 +31,18 @@ internal sealed class TalosconfigOptions(string purpose)
     {
         var asked = context.Get(_file);
         var path = asked is null ? TalosconfigNodes.FindDefaultPath(context) : context.FullPath(asked);
-        return File.Exists(path) ? TalosconfigNodes.Open(context, path, context.Get(_context), nodes)
-            : (asked ?? context.Environment.Variable("TALOSCONFIG")) is { Length: > 0 } named
-                ? throw TextFiles.Bad(named, "file not found", "a talosconfig", asked is null ? "TALOSCONFIG names this file" : null)
-            : throw TextFiles.Bad(_file.Name, "no talosconfig was found", "a file with access to the cluster, such as ~/.talos/config");
+        if (File.Exists(path))
+        {
+            return TalosconfigNodes.Open(context, path, context.Get(_context), nodes);
+        }
+
+        var named = asked ?? context.Environment.Variable("TALOSCONFIG");
+        if (string.IsNullOrEmpty(named))
+        {
+            throw TextFiles.Bad(_file.Name, "no talosconfig was found", "a file with access to the cluster, such as ~/.talos/config");
+        }
+
+        throw TextFiles.Bad(named, "file not found", "a talosconfig", asked is null ? "TALOSCONFIG names this file" : null);
     }
 
     /// <summary>Returns null when the command shall use a spec: neither option is given, and there is a spec or no talosconfig.</summary>

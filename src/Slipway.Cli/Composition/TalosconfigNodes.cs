@@ -41,7 +41,8 @@ internal sealed class TalosconfigNodes : IAsyncDisposable
     public static TalosconfigNodes Open(CommandContext context, string path, string? contextName, IReadOnlyList<string> addresses)
     {
         var config = TalosconfigFile.Load(path);
-        var name = contextName ?? config.Context ?? (config.Contexts is [var only] ? only.Key : null);
+        var onlyContext = config.Contexts is [var only] ? only.Key : null;
+        var name = contextName ?? config.Context ?? onlyContext;
         if (name is null || config.Find(name) is not { } found)
         {
             throw TextFiles.Bad(

@@ -74,15 +74,20 @@ public sealed record FailureReport
         var message = mistyped is null
             ? parsed.Errors[0].Message.ReplaceLineEndings(" ").TrimEnd('.', ' ')
             : $"'{path}' has no option '{mistyped.Split('=')[0]}'";
-        return For(FailureReason.BadInput, message) with
+        return For(FailureReason.BadInput, message) with { Hint = SuggestCorrection(parsed, path, mistyped) };
+    }
+
+    private static string SuggestCorrection(ParseResult parsed, string path, string? mistyped)
+    {
+        var command = parsed.CommandResult.Command;
+        var firstUnmatched = parsed.UnmatchedTokens is [var word, ..] ? word : null;
+        var written = mistyped ?? firstUnmatched;
+        if (written is not null && DidYouMean.Suggest(written.Split('=')[0], CommandNames.After(command)) is { } nearest)
         {
-            Hint =
-                (mistyped ?? (parsed.UnmatchedTokens is [var word, ..] ? word : null)) is { } written
-                && DidYouMean.Suggest(written.Split('=')[0], CommandNames.After(command)) is { } nearest
-                    ? $"did you mean '{nearest}'?"
-                : FindStraySpec(parsed) is { } file ? $"did you mean '{path} -f {ShellText.Quote(file)}'?"
-                : $"see '{path} --help'",
-        };
+            return $"did you mean '{nearest}'?";
+        }
+
+        return FindStraySpec(parsed) is { } file ? $"did you mean '{path} -f {ShellText.Quote(file)}'?" : $"see '{path} --help'";
     }
 
     public static FailureReport Create(Exception error, CommandContext context, CancellationToken cancellationToken) =>

@@ -40,11 +40,17 @@ internal static class MachineConfigFiles
         return config.Text() ?? YamlOutput.Write(config);
     }
 
-    public static bool IsConfig(string text) =>
-        text.Contains(V1Alpha1, StringComparison.Ordinal)
-        && Load(text) is var documents
-        && !documents.Exists(one => one.Find("nodes") is not null)
-        && documents.Exists(one => IsResource(one) || (one.Find("version") ?? one.Find("apiVersion")).Text() == V1Alpha1);
+    public static bool IsConfig(string text)
+    {
+        if (!text.Contains(V1Alpha1, StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var documents = Load(text);
+        var isSpec = documents.Exists(one => one.Find("nodes") is not null);
+        return !isSpec && documents.Exists(one => IsResource(one) || (one.Find("version") ?? one.Find("apiVersion")).Text() == V1Alpha1);
+    }
 
     public static string SuggestValidation(string file, string? talos = null) =>
         $"did you mean 'slipway config validate {ShellText.Quote(file)} --talos-version {talos ?? $"{VersionOption.DefaultTalos}"}'?";

@@ -136,24 +136,29 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
         var path = context.FullPath(argument);
         if (!Path.Exists(path))
         {
-            // A bare name would be Docker Hub's latest image of that name, whoever owns it.
-            return
-                !LayoutWriter.IsTar(argument)
-                && ImageReference.TryParse(argument, out var reference)
-                && reference is not { Registry: null, Tag: null, Digest: null }
-                ? new ExtensionSource(ShortName(reference.Repository), argument, IsLocal: false)
-                : throw TextFiles.Bad(
-                    argument,
-                    "file not found",
-                    "an extension image: a file, or REGISTRY/NAME:TAG",
-                    ShortName(path) == FilterFile ? BuildHint : null
-                );
+            return ReadReference(argument, path);
         }
 
         var report = ExtensionChecker.Check(argument, path, null, CheckLimits.Default);
         SpecFolder.ThrowIfErrors(report.Findings);
         var manifest = report.Images[0].Extension!;
         return new(manifest.Name, path, IsLocal: true, ReleaseVersion.TryParse(manifest.Version, out var version) ? version : null);
+    }
+
+    private static ExtensionSource ReadReference(string argument, string path)
+    {
+        if (!LayoutWriter.IsTar(argument) && ImageReference.TryParse(argument, out var reference))
+        {
+            // A bare name would be Docker Hub's latest image of that name, whoever owns it.
+            var isBareName = reference is { Registry: null, Tag: null, Digest: null };
+            if (!isBareName)
+            {
+                return new ExtensionSource(ShortName(reference.Repository), argument, IsLocal: false);
+            }
+        }
+
+        var hint = ShortName(path) == FilterFile ? BuildHint : null;
+        throw TextFiles.Bad(argument, "file not found", "an extension image: a file, or REGISTRY/NAME:TAG", hint);
     }
 
     private bool IsListed(ExtensionSource source) => spec.Nodes.Any(node => NodeImage.Select(spec, node).Extensions.Contains(source.Name));

@@ -38,19 +38,27 @@ internal sealed record Imager(string Program)
         }
 
         var path = context.FullPath(name);
-        var program =
-            File.Exists(path) ? new Imager(path)
-            : Path.GetFileName(name) == name ? Search(name)
-            : null;
-        return program
-            ?? (isPrinted ? new Imager(name) : null)
-            ?? throw TextFiles.Bad(given is null ? Variable : "--imager", $"'{name}' was not found", "Talos' imager, docker or podman");
+        if (File.Exists(path))
+        {
+            return new Imager(path);
+        }
+
+        if (Path.GetFileName(name) == name && Search(name) is { } program)
+        {
+            return program;
+        }
+
+        if (isPrinted)
+        {
+            return new Imager(name);
+        }
+
+        throw TextFiles.Bad(given is null ? Variable : "--imager", $"'{name}' was not found", "Talos' imager, docker or podman");
 
         Imager? Search(string tool) =>
-            ToolLocator.Find(tool, Variable, key => key == Variable ? null : context.Environment.Variable(key), AppContext.BaseDirectory)
-                is { } found
-                ? new Imager(found)
-                : null;
+            ToolLocator.Find(tool, Variable, ReadOtherVariable, AppContext.BaseDirectory) is { } found ? new Imager(found) : null;
+
+        string? ReadOtherVariable(string key) => key == Variable ? null : context.Environment.Variable(key);
     }
 
     /// <param name="draft">A folder for unpacked extensions.</param>

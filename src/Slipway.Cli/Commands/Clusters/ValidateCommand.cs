@@ -4,7 +4,6 @@ using Slipway.Core.Fit;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
-using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -35,14 +34,10 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
         var controlPlanes = spec.ControlPlanes.Count();
         var workers = spec.Workers.Count();
         var result = new Validation(request.File, true, spec.Name, controlPlanes, workers, findings);
-        context.Output.Write("Validation", result, console =>
-            console.WriteLine(
-                $"{request.File}: valid: cluster {spec.Name}, {controlPlanes} control plane{(controlPlanes == 1 ? "" : "s")}, "
-                    + $"{workers} worker{(workers == 1 ? "" : "s")}"
-                    + (findings.Count > 0 ? $", {findings.Count} warning{(findings.Count == 1 ? "" : "s")}" : "")
-            )
-        );
-        // No finding: only the network tells a free address from a load balancer's.
+        var nodes = $"{Count(controlPlanes, "control plane")}, {Count(workers, "worker")}";
+        var warnings = findings.Count > 0 ? $", {Count(findings.Count, "warning")}" : "";
+        context.Output.Write("Validation", result, $"{request.File}: valid: cluster {spec.Name}, {nodes}{warnings}");
+        // Only a hint: without contacting it, a free address cannot be distinguished from a load balancer.
         var free = FreeEndpoint.Find(spec, new Dictionary<string, NodeObservation>());
         if (free?.FindLeaseHolder(spec) is { } holder)
         {
@@ -64,6 +59,8 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
 
         return ExitCodes.Ok;
     }
+
+    private static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
     internal sealed record Validation(
         string File,

@@ -75,9 +75,9 @@ internal sealed class XdpLimitsCommand()
         console.Table(
             limits.Reserves.GroupBy(reserves => reserves.Role),
             new("RESERVES", role => Choice.Format(role.Key)),
-            new("KNOWN", role => Number(Of(role, PeerGroup.Known)?.Shared)),
-            new("STAKED", role => Number(Of(role, PeerGroup.Staked)?.Shared)),
-            new("EACH STAKED AT LEAST", role => Number(Of(role, PeerGroup.Staked)?.Least))
+            new("KNOWN", role => Number(FindReserves(role, PeerGroup.Known)?.Shared)),
+            new("STAKED", role => Number(FindReserves(role, PeerGroup.Staked)?.Shared)),
+            new("EACH STAKED AT LEAST", role => Number(FindReserves(role, PeerGroup.Staked)?.Least))
         );
         console.WriteLine();
         console.Paragraph("", $"Defaults are {limits.Headroom} times the following rates; paths are those of Agave 4.2.1:");
@@ -86,13 +86,20 @@ internal sealed class XdpLimitsCommand()
             console.Paragraph($"[{index + 1}] ", basis);
         }
 
-        string? Cell(IEnumerable<LimitEntry> row, LimitScope scope) =>
-            row.FirstOrDefault(entry => entry.Scope == scope) is { } found
-                ? $"{Figures(found.Limit)} [{(found.IsConfigured ? "spec" : $"{bases.IndexOf(found.Basis) + 1}")}]"
-                : null;
+        string? Cell(IEnumerable<LimitEntry> row, LimitScope scope)
+        {
+            if (row.FirstOrDefault(entry => entry.Scope == scope) is not { } found)
+            {
+                return null;
+            }
+
+            var source = found.IsConfigured ? "spec" : $"{bases.IndexOf(found.Basis) + 1}";
+            return $"{Figures(found.Limit)} [{source}]";
+        }
     }
 
-    private static PeerReserves? Of(IEnumerable<PeerReserves> role, PeerGroup group) => role.FirstOrDefault(one => one.Group == group);
+    private static PeerReserves? FindReserves(IEnumerable<PeerReserves> role, PeerGroup group) =>
+        role.FirstOrDefault(one => one.Group == group);
 
     private static string? Number(int? rate) => rate is null ? null : $"{rate}";
 

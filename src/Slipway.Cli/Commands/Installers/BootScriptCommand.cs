@@ -113,18 +113,22 @@ internal sealed class BootScriptCommand : SlipwayCommand
             throw TextFiles.Bad(_talos.Name, $"Talos {talos} is not supported", $"a release of {TalosRelease.SupportedRange}");
         }
 
+        // These arguments decide the names of links and where the fingerprint is shown. The others only tune the installed system.
+        var arguments = (image?.KernelArguments ?? []).Where(argument => argument.Split('=')[0] is "net.ifnames" or "console").ToList();
+        if (node is not null)
+        {
+            arguments.AddRange(BootNetwork.ForNode(spec!, node));
+        }
+        else if (isAddress)
+        {
+            arguments.Add(ReadAddress(context, machine!));
+        }
+
         return new BootScripts(spec?.ImageFactory ?? ClusterSpec.PublicFactory, talos, context.Get(_architecture)!)
         {
             SecureBoot = image?.SecureBoot ?? spec?.SecureBoot ?? false,
             Extensions = [.. (image?.ListedExtensions ?? spec?.Extensions ?? []).Where(NodeImage.IsOfficial).Order(StringComparer.Ordinal)],
-            KernelArguments =
-            [
-                // The others tune the installed system; these decide what the links are called, and where the fingerprint is shown.
-                .. (image?.KernelArguments ?? []).Where(argument => argument.Split('=')[0] is "net.ifnames" or "console"),
-                .. node is not null ? BootNetwork.ForNode(spec!, node)
-                : isAddress ? [ReadAddress(context, machine!)]
-                : [],
-            ],
+            KernelArguments = arguments,
         };
     }
 

@@ -248,23 +248,21 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         return [.. all.Where(policy => !own.Contains(policy.Id))];
     }
 
-    private IReadOnlyList<TrafficPort> Ports(CommandContext context) =>
-        [
-            .. (context.Get(_ports) ?? []).Select(text =>
-                text.Split('/') is var parts
-                && parts.Length <= 2
-                && ushort.TryParse(parts[0], out var port)
-                && port > 0
-                && Enum.TryParse<Transport>(parts.ElementAtOrDefault(1) ?? "tcp", ignoreCase: true, out var transport)
-                && Enum.IsDefined(transport)
-                    ? new TrafficPort("", new PortRange(port, port), transport)
-                    : throw TextFiles.Bad(
-                        "--port",
-                        $"'{text}' is not a port",
-                        "a number from 1 to 65535, with /udp or /sctp if it is not TCP"
-                    )
-            ),
-        ];
+    private IReadOnlyList<TrafficPort> Ports(CommandContext context) => [.. (context.Get(_ports) ?? []).Select(ParsePort)];
+
+    private static TrafficPort ParsePort(string text)
+    {
+        var parts = text.Split('/');
+        var protocol = parts.ElementAtOrDefault(1) ?? "tcp";
+        var isPort = ushort.TryParse(parts[0], out var port) && port > 0;
+        var isTransport = Enum.TryParse<Transport>(protocol, ignoreCase: true, out var transport) && Enum.IsDefined(transport);
+        if (parts.Length > 2 || !isPort || !isTransport)
+        {
+            throw TextFiles.Bad("--port", $"'{text}' is not a port", "a number from 1 to 65535, with /udp or /sctp if it is not TCP");
+        }
+
+        return new TrafficPort("", new PortRange(port, port), transport);
+    }
 
     /// <param name="Audit">True while the spec has Cilium only report what it would drop.</param>
     /// <param name="Cut">Control connections that the policies would drop.</param>

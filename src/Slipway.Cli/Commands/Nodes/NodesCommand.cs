@@ -56,10 +56,17 @@ internal sealed class NodesCommand : SlipwayCommand
 
     private static System.Globalization.CultureInfo Invariant => System.Globalization.CultureInfo.InvariantCulture;
 
-    private static string? Kubernetes(NodeOverview node) =>
-        node.KubernetesReady is { } ready
-            ? $"{node.Kubernetes}, {(ready ? "Ready" : "NotReady")}{(node.IsCordoned ? ", cordoned" : "")}"
-            : null;
+    private static string? Kubernetes(NodeOverview node)
+    {
+        if (node.KubernetesReady is not { } ready)
+        {
+            return null;
+        }
+
+        var readiness = ready ? "Ready" : "NotReady";
+        var cordon = node.IsCordoned ? ", cordoned" : "";
+        return $"{node.Kubernetes}, {readiness}{cordon}";
+    }
 
     internal sealed record NodeList(IReadOnlyList<NodeOverview> Nodes);
 }

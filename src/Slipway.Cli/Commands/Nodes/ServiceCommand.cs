@@ -148,9 +148,17 @@ internal sealed class ServiceCommand : SlipwayCommand
             new("NODE", row => row.Node),
             new("SERVICE", row => row.Service.Id, row => Tint(row.Service)),
             new("STATE", row => row.Service.State, row => Tint(row.Service)),
-            new("HEALTH", row => row.Service.Healthy is { } healthy ? (healthy ? "ok" : "failing") : null, row => Tint(row.Service)),
+            new("HEALTH", row => DescribeHealth(row.Service), row => Tint(row.Service)),
             new("MESSAGE", row => row.Service.Message.ReplaceLineEndings(" "))
         );
+
+    private static string? DescribeHealth(ServiceObservation service) =>
+        service.Healthy switch
+        {
+            true => "ok",
+            false => "failing",
+            null => null,
+        };
 
     private static Color Tint(ServiceObservation service) => IsWell(service) ? Color.Default : Color.Yellow;
 

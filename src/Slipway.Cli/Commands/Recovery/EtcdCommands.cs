@@ -189,23 +189,24 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         var ranked = usable
             .OrderBy(one => restore?.IsOldMember(one.Member) == true)
             .ThenBy(one => restore?.FindDataWarning(one.Member) is not null);
-        return ranked.ToList() is [var newest, ..]
-            ? newest
-            : throw new SlipwayException(
-                FailureReason.Unreachable,
-                $"{(named is null ? "no member of etcd answered" : $"{named.Name} shows no data of etcd")}, so no snapshot was saved"
-            )
+        if (ranked.ToList() is [var newest, ..])
+        {
+            return newest;
+        }
+
+        var cause = named is null ? "no member of etcd answered" : $"{named.Name} shows no data of etcd";
+        throw new SlipwayException(FailureReason.Unreachable, $"{cause}, so no snapshot was saved")
+        {
+            Expected = "a control plane that has data of etcd",
+            Found = string.Join("; ", health.Problems()),
+            Hint = health switch
             {
-                Expected = "a control plane that has data of etcd",
-                Found = string.Join("; ", health.Problems()),
-                Hint = health switch
-                {
-                    { IsLate: true } => LateAnswer.Hint,
-                    { IsStarting: true } => "try again when 'slipway etcd status' shows a leader",
-                    _ when named is not null => "leave out --node to take it from the member that has the newest data",
-                    _ => "check that the control planes are on and reachable",
-                },
-            };
+                { IsLate: true } => LateAnswer.Hint,
+                { IsStarting: true } => "try again when 'slipway etcd status' shows a leader",
+                _ when named is not null => "leave out --node to take it from the member that has the newest data",
+                _ => "check that the control planes are on and reachable",
+            },
+        };
     }
 
     internal sealed record Result(string Path, long Bytes, string Sha256, string Node);

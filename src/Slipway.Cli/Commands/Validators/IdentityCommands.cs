@@ -78,17 +78,24 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
     private static ValidatorSpec Choose(ClusterSpec spec, string? name)
     {
         List<ValidatorSpec> voting = [.. spec.Validators.Where(validator => validator.VoteAccount is not null)];
-        name = name is null ? null : ValidatorNames.Find(spec, name, "VALIDATOR")?.Name ?? name;
-        return (name is null ? (voting is [var only] ? only : null) : voting.Find(validator => validator.Name == name))
-            ?? throw TextFiles.Bad(
-                "VALIDATOR",
-                voting.Count == 0 ? "the spec has no validator that votes"
-                    : name is null ? "several validators vote"
-                    : $"no validator that votes is named '{PlainText.Escape(name)}'",
-                voting.Count == 0
-                    ? "an entry with voteAccount under validators"
-                    : string.Join(" or ", voting.Select(validator => validator.Name))
-            );
+        if (name is not null)
+        {
+            name = ValidatorNames.Find(spec, name, "VALIDATOR")?.Name ?? name;
+        }
+
+        if (voting.Count == 0)
+        {
+            throw TextFiles.Bad("VALIDATOR", "the spec has no validator that votes", "an entry with voteAccount under validators");
+        }
+
+        var expected = string.Join(" or ", voting.Select(validator => validator.Name));
+        if (name is null)
+        {
+            return voting is [var only] ? only : throw TextFiles.Bad("VALIDATOR", "several validators vote", expected);
+        }
+
+        return voting.Find(validator => validator.Name == name)
+            ?? throw TextFiles.Bad("VALIDATOR", $"no validator that votes is named '{PlainText.Escape(name)}'", expected);
     }
 }
 

@@ -88,8 +88,15 @@ internal static class StatusView
 
     private static string Describe(string mode) => mode is "audit" or "observe" ? $"{mode} (drops nothing)" : mode;
 
-    private static string? Kubernetes(NodeStatus node) =>
-        node.KubernetesReady is { } ready
-            ? $"{(ready ? "Ready" : "NotReady")}{(node.IsCordoned ? ", cordoned" : "")}, {node.Kubelet}"
-            : null;
+    private static string? Kubernetes(NodeStatus node)
+    {
+        if (node.KubernetesReady is not { } ready)
+        {
+            return null;
+        }
+
+        var readiness = ready ? "Ready" : "NotReady";
+        var cordon = node.IsCordoned ? ", cordoned" : "";
+        return $"{readiness}{cordon}, {node.Kubelet}";
+    }
 }

@@ -8,11 +8,14 @@ internal static class XdpStatusView
 {
     public static void Write(IAnsiConsole console, IReadOnlyList<NodeFilterReport> reports)
     {
+        // A node without interfaces still gets a row.
+        var rows =
+            from report in reports
+            let interfaces = report.Status?.Interfaces ?? []
+            from link in interfaces.Where(link => link is not { Name: "lo", Attach: "none" }).DefaultIfEmpty()
+            select (Report: report, Link: link);
         console.Table(
-            reports.SelectMany(
-                report => (report.Status?.Interfaces ?? []).Where(link => link is not { Name: "lo", Attach: "none" }).DefaultIfEmpty(),
-                (report, link) => (Report: report, Link: link)
-            ),
+            rows,
             new("NODE", row => row.Report.Node, row => row.Report.Healthy ? Color.Green : Color.Yellow),
             new("MODE", row => row.Report.Status?.Mode.ToString().ToLowerInvariant()),
             new("INTERFACE", row => row.Link?.Name.ReplaceLineEndings(" ")),

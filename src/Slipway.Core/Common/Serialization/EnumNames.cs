@@ -50,10 +50,12 @@ public class EnumNames(JsonNamingPolicy policy) : JsonConverterFactory
         public override void WriteAsPropertyName(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
             writer.WritePropertyName(Format(value));
 
-        private string Format(object value) =>
-            $"{value}" is var names && names[0] is '-' or (>= '0' and <= '9')
-                ? names
-                : string.Join(Comma, names.Split(Comma).Select(policy.ConvertName));
+        private string Format(object value)
+        {
+            var names = $"{value}";
+            var isNumber = names[0] is '-' or (>= '0' and <= '9');
+            return isNumber ? names : string.Join(Comma, names.Split(Comma).Select(policy.ConvertName));
+        }
 
         private object Parse(string text)
         {

@@ -138,10 +138,11 @@ public static class JournalReader
         where $"{action?["cost"]}" == "install"
         select $"{action["target"]}";
 
-    private static IEnumerable<JournalLine> Lines(string runFolder) =>
-        Path.Combine(runFolder, FileJournal.FileName) is var path && File.Exists(path)
-            ? File.ReadLines(path).Select(TryRead).OfType<JournalLine>()
-            : [];
+    private static IEnumerable<JournalLine> Lines(string runFolder)
+    {
+        var path = Path.Combine(runFolder, FileJournal.FileName);
+        return File.Exists(path) ? File.ReadLines(path).Select(TryRead).OfType<JournalLine>() : [];
+    }
 
     internal static JournalLine? TryRead(string text)
     {
