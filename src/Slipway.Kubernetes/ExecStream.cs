@@ -141,12 +141,17 @@ internal sealed class ExecStream(KubernetesApiClient api, string what, TimeSpan 
             return new CommandResult(0, output, error);
         }
 
-        var exit = status is null ? [] : ApiErrors.Causes(status).Where(cause => cause.Reason == "ExitCode").ToList();
-        return exit.Count > 0 && int.TryParse(exit[0].Message, out var code)
-            ? new CommandResult(code, output, error)
-            : throw new SlipwayException(
-                FailureReason.Kubernetes,
-                $"{what}: {(status is null ? "the connection ended before the command did" : ApiErrors.Text(status["message"]))}"
-            );
+        if (status is null)
+        {
+            throw new SlipwayException(FailureReason.Kubernetes, $"{what}: the connection ended before the command did");
+        }
+
+        var exit = ApiErrors.Causes(status).Where(cause => cause.Reason == "ExitCode").ToList();
+        if (exit.Count > 0 && int.TryParse(exit[0].Message, out var code))
+        {
+            return new CommandResult(code, output, error);
+        }
+
+        throw new SlipwayException(FailureReason.Kubernetes, $"{what}: {ApiErrors.Text(status["message"])}");
     }
 }

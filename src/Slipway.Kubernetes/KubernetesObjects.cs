@@ -34,10 +34,7 @@ internal static class KubernetesObjects
         return new KubernetesNode(
             Name(node),
             isReady,
-            isReady ? null
-                : ready is null ? "the kubelet has not reported yet"
-                : (string?)ready["message"] is { Length: > 0 } message ? message
-                : (string?)ready["reason"],
+            isReady ? null : ExplainNotReady(ready),
             (string?)node["status"]?["nodeInfo"]?["kubeletVersion"] ?? "",
             [.. addresses.Where(address => address.Length > 0)]
         )
@@ -52,6 +49,16 @@ internal static class KubernetesObjects
             IsCordonedByTalos = IsCordonedByTalos(node),
             Upgrade = UpgradeMarkJson.Read(node["metadata"]?["annotations"]?[UpgradeMark.Annotation]?.ToString()),
         };
+    }
+
+    private static string? ExplainNotReady(JsonObject? condition)
+    {
+        if (condition is null)
+        {
+            return "the kubelet has not reported yet";
+        }
+
+        return (string?)condition["message"] is { Length: > 0 } message ? message : (string?)condition["reason"];
     }
 
     public static NodeTaint Taint(JsonObject taint) => new($"{taint["key"]}", $"{taint["value"]}", $"{taint["effect"]}");
@@ -103,17 +110,17 @@ internal static class KubernetesObjects
             GraceEnds = DateTimeOffset.TryParse((string?)pod["metadata"]?["deletionTimestamp"], CultureInfo.InvariantCulture, out var end)
                 ? end
                 : null,
-            // Whoever deletes a pod may give it another period than its own.
-            GracePeriod = TimeSpan.FromSeconds(
-                Math.Clamp(
-                    (long?)(pod["metadata"]?["deletionGracePeriodSeconds"] ?? pod["spec"]?["terminationGracePeriodSeconds"]) ?? 0,
-                    0,
-                    LongestGraceSeconds
-                )
-            ),
+            GracePeriod = ReadGracePeriod(pod),
             Finalizers = [.. (pod["metadata"]?["finalizers"] as JsonArray ?? []).Select(name => PodProblems.Clean(ApiErrors.Text(name)))],
             Problem = PodProblems.Describe(pod),
         };
+
+    private static TimeSpan ReadGracePeriod(JsonObject pod)
+    {
+        // A delete request can override the pod's own grace period.
+        var seconds = pod["metadata"]?["deletionGracePeriodSeconds"] ?? pod["spec"]?["terminationGracePeriodSeconds"];
+        return TimeSpan.FromSeconds(Math.Clamp((long?)seconds ?? 0, 0, LongestGraceSeconds));
+    }
 
     public static ClusterPod ClusterPod(JsonObject pod) =>
         new(

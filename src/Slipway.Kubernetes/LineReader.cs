@@ -20,7 +20,8 @@ internal sealed class LineReader(Stream stream, string call, bool keepsRest = fa
         using var line = new MemoryStream();
         while (line.Length <= LongestLine)
         {
-            if (_unread.Span.IndexOf((byte)'\n') is >= 0 and var end)
+            var end = _unread.Span.IndexOf((byte)'\n');
+            if (end >= 0)
             {
                 line.Write(_unread.Span[..end]);
                 _unread = _unread[(end + 1)..];

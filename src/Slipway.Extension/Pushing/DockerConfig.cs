@@ -57,11 +57,7 @@ public static class DockerConfig
             return new RegistryCredential(basic, token);
         }
 
-        // With a credential helper Docker leaves an empty entry here.
-        var helper =
-            root.TryGetProperty("credHelpers", out var helpers) && helpers.TryGetProperty(registry, out var named) ? named.GetString()
-            : found is not null && root.TryGetProperty("credsStore", out var store) ? store.GetString()
-            : null;
+        var helper = FindHelper(root, registry, hasEntry: found is not null);
         return helper is null
             ? null
             : throw new SlipwayException(
@@ -72,6 +68,17 @@ public static class DockerConfig
                 Expected = $"'auths' with {registry} in {path}",
                 Hint = "set DOCKER_CONFIG to an empty folder, log in again, and push with the same setting; or push with skopeo",
             };
+    }
+
+    private static string? FindHelper(JsonElement root, string registry, bool hasEntry)
+    {
+        if (root.TryGetProperty("credHelpers", out var helpers) && helpers.TryGetProperty(registry, out var named))
+        {
+            return named.GetString();
+        }
+
+        // Docker leaves an empty entry in 'auths' for a login that is in the credential store.
+        return hasEntry && root.TryGetProperty("credsStore", out var store) ? store.GetString() : null;
     }
 
     private static Sensitive? Text(JsonElement entry, string name) =>

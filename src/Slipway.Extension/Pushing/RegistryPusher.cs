@@ -218,11 +218,9 @@ internal sealed class LayoutPush(ILayoutSource source, RegistrySession session, 
                 .RootElement.GetProperty("errors")
                 .EnumerateArray()
                 .Select(error => error.GetProperty("code").GetString() ?? "");
-            return
-                string.Join(", ", codes.Select(code => code.All(c => char.IsAsciiLetterUpper(c) || c == '_') ? code : "?").Take(5))
-                    is { Length: > 0 } text
-                ? text
-                : null;
+            var harmless = codes.Select(code => code.All(c => char.IsAsciiLetterUpper(c) || c == '_') ? code : "?");
+            var text = string.Join(", ", harmless.Take(5));
+            return text.Length > 0 ? text : null;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException or HttpRequestException)
         {

@@ -165,11 +165,13 @@ internal sealed partial record RegistryChallenge(bool IsBearer, string Realm, st
     public static RegistryChallenge? Parse(HttpResponseMessage response)
     {
         var headers = response.Headers.WwwAuthenticate;
-        return headers.FirstOrDefault(header => Is(header, "Bearer")) is { } bearer
-            && Parse(bearer.Parameter ?? "") is { Realm.Length: > 0 } token
-                ? token
-            : headers.Any(header => Is(header, "Basic")) ? new RegistryChallenge(false, "", "", "")
-            : null;
+        var bearer = headers.FirstOrDefault(header => Is(header, "Bearer"));
+        if (bearer is not null && Parse(bearer.Parameter ?? "") is { Realm.Length: > 0 } challenge)
+        {
+            return challenge;
+        }
+
+        return headers.Any(header => Is(header, "Basic")) ? new RegistryChallenge(IsBearer: false, "", "", "") : null;
     }
 
     private static bool Is(AuthenticationHeaderValue header, string scheme) =>

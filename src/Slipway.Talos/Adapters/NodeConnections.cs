@@ -61,8 +61,11 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
         };
 
     /// <summary>The connection that earlier calls have used, if any.</summary>
-    public TalosConnection? FindUsed(bool maintenance) =>
-        (maintenance ? _maintenance : _cluster) is { Fingerprint: not null } used ? used : null;
+    public TalosConnection? FindUsed(bool maintenance)
+    {
+        var connection = maintenance ? _maintenance : _cluster;
+        return connection?.Fingerprint is null ? null : connection;
+    }
 
     /// <exception cref="SlipwayException">Neither the node's address nor an endpoint reaches it.</exception>
     public Task<TalosConnection> GetAsync(bool maintenance, CancellationToken cancellationToken)
@@ -71,13 +74,15 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
         {
             if (maintenance)
             {
-                return Task.FromResult(_maintenance ??= ToOwnerOf(node.MaintenanceFingerprint));
+                _maintenance ??= ToOwnerOf(node.MaintenanceFingerprint);
+                return Task.FromResult(_maintenance);
             }
 
             // An endpoint that has closed its connection may be rebooting, so the others get their turn.
             if (_isDirect || _cluster is { IsOpen: true } || !routes.CanForwardTo(_target))
             {
-                return Task.FromResult(_cluster ??= channels.Connect(_target, credentials.Current()));
+                _cluster ??= channels.Connect(_target, credentials.Current());
+                return Task.FromResult(_cluster);
             }
 
             if (_search is not { IsCompleted: false })
@@ -186,7 +191,8 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
             _isDirect = forwarded is null;
             _wasForwarded = forwarded is not null;
             _cluster?.Dispose();
-            var connection = _cluster = forwarded ?? channels.Connect(_target, credentials.Current());
+            var connection = forwarded ?? channels.Connect(_target, credentials.Current());
+            _cluster = connection;
             if (_isDisposed)
             {
                 Close();

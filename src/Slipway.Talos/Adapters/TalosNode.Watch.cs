@@ -19,8 +19,14 @@ internal sealed partial class TalosNode
         var starting = kinds.Length;
         try
         {
-            while (Array.IndexOf(next, await Task.WhenAny(next)) is var index && await next[index])
+            while (true)
             {
+                var index = Array.IndexOf(next, await Task.WhenAny(next));
+                if (!await next[index])
+                {
+                    break;
+                }
+
                 var (kind, resource) = watches[index].Current;
                 if (resource is not null)
                 {

@@ -85,8 +85,11 @@ public static class RpcDeadlines
     };
 
     /// <summary>Quick calls get this time, and no other call gets less.</summary>
-    internal static TimeSpan ForMethod(string method, TimeSpan requestTimeout) =>
-        ForMethod(method) is var usual && usual != s_quick && usual > requestTimeout ? usual : requestTimeout;
+    internal static TimeSpan ForMethod(string method, TimeSpan requestTimeout)
+    {
+        var usual = ForMethod(method);
+        return usual != s_quick && usual > requestTimeout ? usual : requestTimeout;
+    }
 
     /// <param name="method">Full gRPC name: <c>/machine.MachineService/Version</c>.</param>
     public static TimeSpan ForMethod(string method) =>

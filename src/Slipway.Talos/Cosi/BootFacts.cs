@@ -31,14 +31,13 @@ public sealed class BootFacts(TalosConnection connection)
         var entry = _state.FindAsync(CosiKinds.BootedEntry, cancellationToken);
         await Task.WhenAll(extensions, security, cmdline, install, entry);
         var schematic = (await extensions).FirstOrDefault(found => Name(found) == SchematicName);
-        // A blank machine of Talos 1.10 does not tell its command line.
+        // A blank machine of Talos 1.10 does not report its command line.
         var metadata = await cmdline is null ? await _state.FindAsync(CosiKinds.PlatformMetadata, cancellationToken) : null;
         var boot = new BootObservation
         {
             Cmdline = await cmdline,
             Platform = metadata?.Text("platform"),
-            Installing =
-                await install is { } status && (status.Text("phase") ?? FirstPhase) is FirstPhase or "installing" or "waiting-for-reboot",
+            Installing = IsInstalling(await install),
             Uki = (await security)?.Flag("bootedWithUKI"),
             SecureBoot = (await security)?.Flag("secureBoot") == true,
             Entry = (await entry)?.Text("bootedEntry") is { Length: > 0 } name ? name : null,
@@ -53,6 +52,9 @@ public sealed class BootFacts(TalosConnection connection)
         };
         return boot with { FirmwareArguments = await ReadFirmwareArgumentsAsync(boot, cancellationToken) };
     }
+
+    private static bool IsInstalling(CosiResource? status) =>
+        status is not null && status.Text("phase") is null or FirstPhase or "installing" or "waiting-for-reboot";
 
     private async Task<IReadOnlyList<string>> ReadFirmwareArgumentsAsync(BootObservation boot, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
@@ -50,7 +51,7 @@ public sealed class CosiResource
     public bool Flag(params ReadOnlySpan<string> path) => bool.TryParse(Text(path), out var value) && value;
 
     public long? Number(params ReadOnlySpan<string> path) =>
-        long.TryParse(Text(path), System.Globalization.CultureInfo.InvariantCulture, out var value) ? value : null;
+        long.TryParse(Text(path), CultureInfo.InvariantCulture, out var value) ? value : null;
 
     /// <summary>The items of a sequence of mappings, each as key to scalar text.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, string>> Items(params ReadOnlySpan<string> path) =>
@@ -68,12 +69,8 @@ public sealed class CosiResource
     public IReadOnlyDictionary<string, int> Numbers(params ReadOnlySpan<string> path) =>
         At(path) is YamlMappingNode mapping
             ? Scalars(mapping)
-                .Where(pair => int.TryParse(pair.Value, System.Globalization.CultureInfo.InvariantCulture, out _))
-                .ToDictionary(
-                    pair => pair.Key,
-                    pair => int.Parse(pair.Value, System.Globalization.CultureInfo.InvariantCulture),
-                    StringComparer.Ordinal
-                )
+                .Where(pair => int.TryParse(pair.Value, CultureInfo.InvariantCulture, out _))
+                .ToDictionary(pair => pair.Key, pair => int.Parse(pair.Value, CultureInfo.InvariantCulture), StringComparer.Ordinal)
             : new Dictionary<string, int>();
 
     public override string ToString() => $"{Kind.Type}/{Id}@{Version}";
@@ -92,17 +89,19 @@ public sealed class CosiResource
         var node = _spec.Value;
         foreach (var key in path)
         {
-            node = node is YamlSequenceNode list
-                ? int.TryParse(key, System.Globalization.CultureInfo.InvariantCulture, out var at)
-                    ? list.ElementAtOrDefault(at)
-                    : null
-                : (node as YamlMappingNode)
-                    ?.Children.FirstOrDefault(pair => pair.Key is YamlScalarNode scalar && scalar.Value == key)
-                    .Value;
+            node = FindChild(node, key);
         }
 
         return node;
     }
+
+    private static YamlNode? FindChild(YamlNode? node, string key) =>
+        node switch
+        {
+            YamlSequenceNode list when int.TryParse(key, CultureInfo.InvariantCulture, out var index) => list.ElementAtOrDefault(index),
+            YamlMappingNode map => map.Children.FirstOrDefault(pair => pair.Key is YamlScalarNode scalar && scalar.Value == key).Value,
+            _ => null,
+        };
 
     private YamlNode? Parse()
     {

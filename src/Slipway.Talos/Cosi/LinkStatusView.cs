@@ -60,11 +60,19 @@ public sealed record LinkStatusView
             ParentIndex = (int)(resource.Number("linkIndex") ?? 0),
             MasterIndex = (int)(resource.Number("masterIndex") ?? 0),
             VlanId = (int)(resource.Number("vlan", "vlanID") ?? 0),
-            Bond =
-                resource.Text("kind") == "bond" && resource.Text("bondMaster", "mode") is { } mode
-                    ? new BondObservation(mode, resource.Text("bondMaster", "lacpRate"), resource.Text("bondMaster", "xmitHashPolicy"))
-                    : null,
-            // Links with unknown speed report 4294967295 or -1.
-            SpeedMbit = resource.Number("speedMbit") is > 0 and < int.MaxValue and var speed ? (int)speed : 0,
+            Bond = ReadBond(resource),
+            SpeedMbit = ReadSpeed(resource),
         };
+
+    private static BondObservation? ReadBond(CosiResource resource) =>
+        resource.Text("kind") == "bond" && resource.Text("bondMaster", "mode") is { } mode
+            ? new BondObservation(mode, resource.Text("bondMaster", "lacpRate"), resource.Text("bondMaster", "xmitHashPolicy"))
+            : null;
+
+    private static int ReadSpeed(CosiResource resource)
+    {
+        // Links with unknown speed report 4294967295 or -1.
+        var speed = resource.Number("speedMbit");
+        return speed is > 0 and < int.MaxValue ? (int)speed : 0;
+    }
 }

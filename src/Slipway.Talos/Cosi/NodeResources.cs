@@ -77,20 +77,23 @@ public sealed class NodeResources(ResourceState state)
         };
     }
 
-    /// <summary>Null when the node does not tell: every kernel has routes, if only for loopback.</summary>
-    internal async Task<IReadOnlyList<RouteObservation>?> RoutesAsync(CancellationToken cancellationToken) =>
-        await state.ListAsync(CosiKinds.RouteStatus, cancellationToken) is { Count: > 0 } routes
-            ?
-            [
-                .. routes
-                    .Where(route => route.Text("table") == "main" && route.Text("type") == "unicast" && route.Text("protocol") != "kernel")
-                    .Select(route => new RouteObservation(
-                        route.Text("outLinkName") ?? "",
-                        route.Text("dst") ?? (route.Text("family") == "inet6" ? "::/0" : "0.0.0.0/0"),
-                        route.Text("gateway")
-                    )),
-            ]
-            : null;
+    /// <summary>Null if the node does not report its routes: every kernel has routes, if only for loopback.</summary>
+    internal async Task<IReadOnlyList<RouteObservation>?> RoutesAsync(CancellationToken cancellationToken)
+    {
+        var routes = await state.ListAsync(CosiKinds.RouteStatus, cancellationToken);
+        if (routes.Count == 0)
+        {
+            return null;
+        }
+
+        return
+        [
+            .. from route in routes
+            where route.Text("table") == "main" && route.Text("type") == "unicast" && route.Text("protocol") != "kernel"
+            let defaultRoute = route.Text("family") == "inet6" ? "::/0" : "0.0.0.0/0"
+            select new RouteObservation(route.Text("outLinkName") ?? "", route.Text("dst") ?? defaultRoute, route.Text("gateway")),
+        ];
+    }
 
     /// <summary>Logical CPUs and cores of all sockets; null when the firmware does not report them.</summary>
     public async Task<(int? Threads, int? Cores)> ProcessorsAsync(CancellationToken cancellationToken)

@@ -19,8 +19,14 @@ public sealed record ClientIdentity
     public required DateTimeOffset NotAfter { get; init; }
 
     /// <summary>Approximate requested lifetime, without the tolerance for wrong clocks.</summary>
-    public TimeSpan Lifetime =>
-        NotAfter - NotBefore is var life && life > ClientIdentityMint.ClockSlack * 2 ? life - ClientIdentityMint.ClockSlack : life;
+    public TimeSpan Lifetime
+    {
+        get
+        {
+            var validity = NotAfter - NotBefore;
+            return validity > ClientIdentityMint.ClockSlack * 2 ? validity - ClientIdentityMint.ClockSlack : validity;
+        }
+    }
 
     /// <summary>
     /// Creates an ECDSA P-256 identity, for any type of CA. Works with .NET's TLS; apid checks only the CA's signature, the roles and the

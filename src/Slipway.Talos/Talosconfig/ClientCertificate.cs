@@ -11,8 +11,14 @@ public sealed record ClientCertificate(string Context, IReadOnlyList<string> Rol
     private static readonly TimeSpan s_longestNotice = TimeSpan.FromDays(30);
 
     /// <summary>Time from which the certificate should be renewed.</summary>
-    public DateTimeOffset DueFrom =>
-        (NotAfter - NotBefore) / 3 is var third && third < s_longestNotice ? NotAfter - third : NotAfter - s_longestNotice;
+    public DateTimeOffset DueFrom
+    {
+        get
+        {
+            var third = (NotAfter - NotBefore) / 3;
+            return third < s_longestNotice ? NotAfter - third : NotAfter - s_longestNotice;
+        }
+    }
 
     public bool IsDue(DateTimeOffset now) => now >= DueFrom;
 

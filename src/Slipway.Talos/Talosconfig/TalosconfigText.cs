@@ -95,17 +95,14 @@ public static class TalosconfigText
 
             var crt = Pem(mapping, path, "crt");
             var secret = Pem(mapping, path, "key");
-            if (crt is null != secret is null)
+            if ((crt is null) != (secret is null))
             {
                 Bad(mapping, path, crt is null ? "'key' without 'crt'" : "'crt' without 'key'", "both");
             }
 
-            var auth = Child(mapping, "auth") as YamlMappingNode;
-            var basic = auth is null ? null : Child(auth, "basic") as YamlMappingNode;
-            var siderov1 = auth is null ? null : Child(auth, "siderov1") as YamlMappingNode;
             // Very old files have a 'target', which talosctl treats as an additional endpoint.
             var target = Text(mapping, path, "target");
-            return new TalosContext
+            var context = new TalosContext
             {
                 Endpoints = target is null ? Texts(mapping, path, "endpoints") : [.. Texts(mapping, path, "endpoints"), target],
                 Nodes = Texts(mapping, path, "nodes"),
@@ -113,11 +110,25 @@ public static class TalosconfigText
                 Client = crt is not null && secret is not null ? new PemPair(crt, new Sensitive(secret)) : null,
                 Cluster = Text(mapping, path, "cluster"),
                 ProxyUrl = Text(mapping, path, "proxy-url"),
-                SideroIdentity = siderov1 is null ? null : Text(siderov1, $"{path}.auth.siderov1", "identity"),
-                BasicUser = basic is null ? null : Text(basic, $"{path}.auth.basic", "username"),
-                BasicPassword =
-                    basic is not null && Text(basic, $"{path}.auth.basic", "password") is { } password ? new Sensitive(password) : null,
             };
+            return Child(mapping, "auth") is YamlMappingNode auth ? WithAuth(context, auth, $"{path}.auth") : context;
+        }
+
+        private TalosContext WithAuth(TalosContext context, YamlMappingNode auth, string path)
+        {
+            if (Child(auth, "siderov1") is YamlMappingNode siderov1)
+            {
+                context = context with { SideroIdentity = Text(siderov1, $"{path}.siderov1", "identity") };
+            }
+
+            if (Child(auth, "basic") is YamlMappingNode basic)
+            {
+                var user = Text(basic, $"{path}.basic", "username");
+                var password = Text(basic, $"{path}.basic", "password");
+                context = context with { BasicUser = user, BasicPassword = password is null ? null : new Sensitive(password) };
+            }
+
+            return context;
         }
 
         private string? Pem(YamlMappingNode mapping, string path, string key)

@@ -46,10 +46,11 @@ internal static class BcAlerts
     }
 
     /// <summary>An alert's own message is only its name, such as <c>bad_certificate(42)</c>.</summary>
-    private static string WithCause(Exception error) =>
-        error.GetBaseException().Message is var cause && !error.Message.Contains(cause, StringComparison.Ordinal)
-            ? $"{error.Message}: {cause}"
-            : error.Message;
+    private static string WithCause(Exception error)
+    {
+        var cause = error.GetBaseException().Message;
+        return error.Message.Contains(cause, StringComparison.Ordinal) ? error.Message : $"{error.Message}: {cause}";
+    }
 
     private static bool IsRefusal(short alert) =>
         alert
