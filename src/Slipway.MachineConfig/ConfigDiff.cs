@@ -57,7 +57,7 @@ public static class ConfigDiff
         return UnmovedSettings.Mark(MovedSettings.Mark(changes));
     }
 
-    /// <summary>Without the keys that <see cref="ConfigDocument.Label"/> tells.</summary>
+    /// <summary>Describes an added or removed document, without the keys that its <see cref="ConfigDocument.Label"/> shows.</summary>
     private static ChangedNode Whole(ChangeKind kind, ConfigDocument document)
     {
         var content = new YamlMappingNode(
@@ -66,21 +66,16 @@ public static class ConfigDiff
         {
             Style = document.Root.Style,
         };
-        var text = OneLine.Write(content, ShownField.Document(document.Kind));
-        return new ChangedNode(
-            new ConfigChange
-            {
-                Kind = kind,
-                Document = document.Label,
-                Path = "",
-                Before = kind == ChangeKind.Removed ? text : null,
-                After = kind == ChangeKind.Added ? text : null,
-            },
-            kind == ChangeKind.Removed ? content : null,
-            kind == ChangeKind.Added ? content : null
-        )
+        var field = ShownField.Document(document.Kind);
+        var text = OneLine.Write(content, field);
+        var change = new ConfigChange
         {
-            Field = ShownField.Document(document.Kind),
+            Kind = kind,
+            Document = document.Label,
+            Path = "",
         };
+        return kind == ChangeKind.Added
+            ? new ChangedNode(change with { After = text }, Before: null, After: content) { Field = field }
+            : new ChangedNode(change with { Before = text }, Before: content, After: null) { Field = field };
     }
 }

@@ -32,11 +32,9 @@ internal static class DecodedValue
         {
             _ when type == MergeType.Argument => node is YamlScalarNode { Value.Length: 0 } ? null : node,
             (MergeForm.Any or MergeForm.Unknown, _) => node,
-            (_, YamlSequenceNode list) when WithoutNothing(type.Of, list) is var items => items.Children.Count > 0 || type.Optional
-                ? items
-                : null,
+            (_, YamlSequenceNode list) => ListOrNull(type, list),
             (_, YamlMappingNode { Children.Count: 0 }) => null,
-            // Structs that are no pointers are there on both sides, with zeroes in them.
+            // A struct that is not a pointer always exists in Go, so one with only zero values equals a missing one.
             (MergeForm.Struct, YamlMappingNode map)
                 when map.Children.All(pair => OrNull(Child(type, pair.Key.KeyText()), pair.Value) is null) => null,
             (MergeForm.Integer or MergeForm.Amount, YamlScalarNode { Value: { } text }) when Scalars.IsZeroNumber(text) => null,
@@ -47,6 +45,12 @@ internal static class DecodedValue
             (_, YamlScalarNode { Value.Length: 0 }) => null,
             _ => node,
         };
+    }
+
+    private static YamlSequenceNode? ListOrNull(MergeType type, YamlSequenceNode list)
+    {
+        var items = WithoutNothing(type.Of, list);
+        return items.Children.Count > 0 || type.Optional ? items : null;
     }
 
     /// <summary>The decoder leaves out items that are null, where the type has none.</summary>

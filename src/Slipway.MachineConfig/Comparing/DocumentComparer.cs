@@ -156,28 +156,26 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
 
     private void AddChange(ChangeKind kind, YamlNode? before, YamlNode? after, Place place)
     {
-        var (left, right) =
-            before is not null && after is not null
-                ? OneLine.Write(before, after, place.Field)
-                : (before is null ? null : OneLine.Write(before, place.Field), after is null ? null : OneLine.Write(after, place.Field));
-        changes.Add(
-            new ChangedNode(
-                new ConfigChange
-                {
-                    Kind = kind,
-                    Document = document,
-                    Path = place.Path,
-                    Before = left,
-                    After = right,
-                },
-                before,
-                after
-            )
-            {
-                Field = place.Field,
-            }
-        );
+        var (left, right) = Describe(before, after, place.Field);
+        var change = new ConfigChange
+        {
+            Kind = kind,
+            Document = document,
+            Path = place.Path,
+            Before = left,
+            After = right,
+        };
+        changes.Add(new ChangedNode(change, before, after) { Field = place.Field });
     }
+
+    private static (string? Before, string? After) Describe(YamlNode? before, YamlNode? after, ShownField field) =>
+        (before, after) switch
+        {
+            (not null, not null) => OneLine.Write(before, after, field),
+            (not null, null) => (OneLine.Write(before, field), null),
+            (null, not null) => (null, OneLine.Write(after, field)),
+            _ => (null, null),
+        };
 }
 
 /// <summary>The key by which a diff knows the elements of a list again.</summary>

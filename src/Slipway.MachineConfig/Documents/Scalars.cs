@@ -77,15 +77,21 @@ internal static partial class Scalars
                 : null;
         }
 
-        return
-            (scalar.Value ?? "").Split('-', 2) is [var low, var high]
-            && ushort.TryParse(low, NumberStyles.None, CultureInfo.InvariantCulture, out var from)
-            && ushort.TryParse(high, NumberStyles.None, CultureInfo.InvariantCulture, out var to)
-            ? from == to
-                ? from.ToString(CultureInfo.InvariantCulture)
-                : string.Create(CultureInfo.InvariantCulture, $"{from}-{to}")
-            : null;
+        if ((scalar.Value ?? "").Split('-', 2) is not [var low, var high])
+        {
+            return null;
+        }
+
+        if (!TryParsePort(low, out var from) || !TryParsePort(high, out var to))
+        {
+            return null;
+        }
+
+        return from == to ? from.ToString(CultureInfo.InvariantCulture) : string.Create(CultureInfo.InvariantCulture, $"{from}-{to}");
     }
+
+    private static bool TryParsePort(string text, out ushort port) =>
+        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port);
 
     /// <summary>True for an unquoted date, with or without a time.</summary>
     public static bool IsDate(YamlScalarNode scalar) =>

@@ -54,19 +54,23 @@ internal static class ListDuplicates
 
         foreach (var (key, value) in node is YamlMappingNode map ? map.Children.ToList() : [])
         {
-            // Nodes share the documents that nobody patched, so a list without duplicates stays untouched.
-            if (
-                value is YamlSequenceNode list
-                && s_sets.Contains(key.KeyText())
-                && list.Children.Distinct(NodeComparer.Instance).ToList() is var distinct
-                && distinct.Count < list.Children.Count
-            )
+            if (value is YamlSequenceNode list && s_sets.Contains(key.KeyText()))
             {
-                list.Children.Clear();
-                distinct.ForEach(list.Add);
+                KeepDistinct(list);
             }
 
             Remove(value);
+        }
+    }
+
+    private static void KeepDistinct(YamlSequenceNode list)
+    {
+        // Nodes share unpatched documents, so a list without duplicates must not be modified.
+        var distinct = list.Children.Distinct(NodeComparer.Instance).ToList();
+        if (distinct.Count < list.Children.Count)
+        {
+            list.Children.Clear();
+            distinct.ForEach(list.Add);
         }
     }
 }

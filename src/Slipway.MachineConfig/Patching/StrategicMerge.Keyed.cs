@@ -100,7 +100,14 @@ internal sealed partial class StrategicMerge
         {
             var a = left.Find(field.Key);
             var b = right.Find(field.Key);
-            return field.Value.Pointer ? a.IsNil() && b.IsNil() : (a.IsNil() ? "" : a.Text()) == (b.IsNil() ? "" : b.Text());
+            if (field.Value.Pointer)
+            {
+                return a.IsNil() && b.IsNil();
+            }
+
+            var leftText = a.IsNil() ? "" : a.Text();
+            var rightText = b.IsNil() ? "" : b.Text();
+            return leftText == rightText;
         });
 
     private static decimal Number(YamlNode? node) => node is YamlScalarNode scalar ? Scalars.Number(scalar) ?? 0 : 0;

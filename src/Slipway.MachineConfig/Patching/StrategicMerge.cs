@@ -224,12 +224,17 @@ internal static partial class UrlMerge
         var path = Pick(a, b, "path");
         var query = Pick(a, b, "query");
         var fragment = Pick(a, b, "fragment");
-        var authority =
-            host.Length + user.Length > 0 || a.Groups["slashes"].Success || b.Groups["slashes"].Success
-                ? $"//{user}{(user.Length > 0 ? "@" : "")}{host}{(path.Length > 0 && path[0] != '/' && host.Length > 0 ? "/" : "")}"
-                : "";
-        return $"{scheme}{(scheme.Length > 0 ? ":" : "")}{authority}{path}{(query.Length > 0 ? "?" : "")}{query}"
-            + $"{(fragment.Length > 0 ? "#" : "")}{fragment}";
+        if (host.Length > 0 && path.Length > 0 && path[0] != '/')
+        {
+            path = $"/{path}";
+        }
+
+        var hasAuthority = host.Length + user.Length > 0 || a.Groups["slashes"].Success || b.Groups["slashes"].Success;
+        var authority = hasAuthority ? $"//{WithSuffix(user, '@')}{host}" : "";
+        return WithSuffix(scheme, ':') + authority + path + WithPrefix('?', query) + WithPrefix('#', fragment);
+
+        static string WithPrefix(char prefix, string part) => part.Length > 0 ? prefix + part : "";
+        static string WithSuffix(string part, char suffix) => part.Length > 0 ? part + suffix : "";
     }
 
     private static string Pick(Match left, Match right, string part) =>

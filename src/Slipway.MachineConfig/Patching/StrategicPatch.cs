@@ -147,11 +147,13 @@ internal sealed class StrategicPatch(PatchSource patch, ReleaseVersion talos, So
 
         foreach (var manifest in manifests.Children.OfType<YamlMappingNode>())
         {
-            if (
-                manifest.Find("contents") is YamlScalarNode { Value: { } text } contents
-                && text.TrimStart('\t', '\n', '\v', '\f', '\r') is var trimmed
-                && trimmed.Length < text.Length
-            )
+            if (manifest.Find("contents") is not YamlScalarNode { Value: { } text } contents)
+            {
+                continue;
+            }
+
+            var trimmed = text.TrimStart('\t', '\n', '\v', '\f', '\r');
+            if (trimmed.Length < text.Length)
             {
                 manifest.Put(
                     "contents",

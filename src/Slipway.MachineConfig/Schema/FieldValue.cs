@@ -47,9 +47,7 @@ internal static partial class FieldValue
             ScalarFormat.Address => text.Length == 0 || IsAddress(text),
             ScalarFormat.AddressAndPort => text.Length == 0 || IsAddressAndPort(text),
             ScalarFormat.Prefix => text.Length == 0 || IsPrefix(text),
-            ScalarFormat.Hex => text.Replace(":", "", StringComparison.Ordinal) is var digits
-                && digits.Length % 2 == 0
-                && digits.All(char.IsAsciiHexDigit),
+            ScalarFormat.Hex => IsHex(text.Replace(":", "", StringComparison.Ordinal)),
             ScalarFormat.Base64 => IsBase64(text),
             ScalarFormat.Url => GoUrl.IsValid(text),
             ScalarFormat.ByteSize => (text.Length == 0 && type.Form == MergeForm.Always)
@@ -65,6 +63,8 @@ internal static partial class FieldValue
             ScalarFormat.Name => type.Names.Contains(text, StringComparer.OrdinalIgnoreCase),
             _ => true,
         };
+
+    private static bool IsHex(string digits) => digits.Length % 2 == 0 && digits.All(char.IsAsciiHexDigit);
 
     private static bool IsInteger(MergeType type, YamlScalarNode scalar, ReleaseLine talos) =>
         Scalars.Number(scalar) is { } number

@@ -64,10 +64,14 @@ internal sealed class ValidationContext(
     public (YamlNode? Value, string Path) Setting(string kind, string field, string old)
     {
         var node = Find(kind, field);
-        var there = Find(old);
-        return node is null || (!there.IsNil() && IsGenerated(node) && !IsGenerated(there!))
-            ? (there.IsNil() ? null : there, old)
-            : (node, $"{kind}.{field}");
+        var legacy = Find(old);
+        if (node is null)
+        {
+            return (legacy.IsNil() ? null : legacy, old);
+        }
+
+        var userOverridesDocument = !legacy.IsNil() && IsGenerated(node) && !IsGenerated(legacy!);
+        return userOverridesDocument ? (legacy, old) : (node, $"{kind}.{field}");
     }
 
     /// <summary>The value at a dotted path of the last document of a kind; null when it is not there or is null.</summary>

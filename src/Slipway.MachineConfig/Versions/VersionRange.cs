@@ -15,8 +15,11 @@ internal sealed record VersionRange(ReleaseVersion First, ReleaseVersion? Last, 
         };
 
     /// <summary>A pre-release counts as its release.</summary>
-    public bool Holds(ReleaseVersion version) =>
-        version with { PreRelease = "" } is var release && release >= First && (Last is null || release <= Last);
+    public bool Holds(ReleaseVersion version)
+    {
+        var release = version with { PreRelease = "" };
+        return release >= First && (Last is null || release <= Last);
+    }
 
     public override string ToString() => Text;
 

@@ -56,8 +56,12 @@ internal sealed class VersionTable
     /// <summary>A day as the table and messages write it: <c>2026-12-26</c>.</summary>
     public static string Format(DateOnly day) => day.ToString("O", CultureInfo.InvariantCulture);
 
-    /// <summary>The clock's day, or the table's date if the clock is behind it: what had ended by then has ended.</summary>
-    public DateOnly Today(DateTimeOffset now) => DateOnly.FromDateTime(now.UtcDateTime) is var day && day > Date ? day : Date;
+    /// <summary>Returns the later of today and the table's date, so that a slow clock does not hide an end of life.</summary>
+    public DateOnly Today(DateTimeOffset now)
+    {
+        var day = DateOnly.FromDateTime(now.UtcDateTime);
+        return day > Date ? day : Date;
+    }
 
     /// <summary>A clause to follow an article: <c>table of versions is from 2026-12-26 (3 days old)</c>.</summary>
     public string DescribeAge(DateTimeOffset now)

@@ -41,9 +41,9 @@ public static partial class YamlOutput
                 )
             ),
             JsonArray list => new YamlSequenceNode(list.Select(item => FromJson(item, key, text))),
-            _ when node.GetValueKind() == JsonValueKind.String && node.GetValue<string>() is var value => new YamlScalarNode(value)
+            _ when node.GetValueKind() == JsonValueKind.String => new YamlScalarNode(node.GetValue<string>())
             {
-                Style = text(value),
+                Style = text(node.GetValue<string>()),
             },
             _ => new YamlScalarNode(node.ToJsonString()),
         };

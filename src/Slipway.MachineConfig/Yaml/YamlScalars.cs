@@ -17,8 +17,11 @@ internal static partial class YamlScalars
         plain.Length > 1000 || NumberOfGoOnly().IsMatch(plain) ? YamlScalarKind.Text : Scalars.Resolve(plain);
 
     /// <summary>True for a word that some reader of YAML takes for a boolean or for null, in any case.</summary>
-    public static bool IsKeyword(string text) =>
-        text.ToLowerInvariant() is var word && (word is "true" or "false" or "null" || Scalars.ParseBoolean(word) is not null);
+    public static bool IsKeyword(string text)
+    {
+        var word = text.ToLowerInvariant();
+        return word is "true" or "false" or "null" || Scalars.ParseBoolean(word) is not null;
+    }
 
     /// <summary>
     /// Text as a YAML scalar: as it is when every reader, of YAML 1.1 too, takes it for the same text; in double quotes

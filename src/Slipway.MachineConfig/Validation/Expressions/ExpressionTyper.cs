@@ -232,10 +232,13 @@ internal sealed partial class ExpressionTyper
             RequireTextFunction(name, arguments);
         }
 
-        return target is not null && name is "value" or "orValue"
-            ? target?.Element ?? CelType.Any
-            : s_functions.GetValueOrDefault(name)
-                ?? (target is null ? throw new ExpressionException($"there is no function {name}") : CelType.Any);
+        if (target is null)
+        {
+            return s_functions.GetValueOrDefault(name) ?? throw new ExpressionException($"there is no function {name}");
+        }
+
+        var result = name is "value" or "orValue" ? target.Element : s_functions.GetValueOrDefault(name);
+        return result ?? CelType.Any;
     }
 
     private static void RequireTextFunction(string name, List<CelType> arguments)

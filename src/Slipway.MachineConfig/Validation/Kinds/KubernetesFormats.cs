@@ -22,6 +22,13 @@ internal static class KubernetesFormats
             "example.org/role"
         )
         {
-            Accepts = text => text.IndexOf('/', StringComparison.Ordinal) is var slash && slash <= 253 && text.Length - slash - 1 <= 63,
+            Accepts = HasValidLengths,
         };
+
+    private static bool HasValidLengths(string qualifiedName)
+    {
+        var slash = qualifiedName.IndexOf('/', StringComparison.Ordinal);
+        var nameLength = qualifiedName.Length - slash - 1;
+        return slash <= 253 && nameLength <= 63;
+    }
 }
