@@ -151,7 +151,7 @@ public sealed partial class CriteriaTests
 
     private static Flow Unroutable => Refused with { Reason = "STALE_OR_UNROUTABLE_IP" };
 
-    private static Answer<Flow> NoVerdict => new("hubble", null, ConnectionVerdict.None);
+    private static Answer<Flow> NoVerdict => ConnectionVerdict.NotFound("hubble");
 
     [Theory]
     [MemberData(nameof(FailureReasons))]

@@ -83,8 +83,8 @@ public sealed partial class CriteriaTests
                 StrangerFlow = Told(Refused with { Reason = "STALE_OR_UNROUTABLE_IP" }),
             }
         ),
-        ["policies.violations: only other flows"] = OnTrace(trace => trace with { Shown = new("hubble", null, ConnectionVerdict.None) }),
-        ["hubble.export: only other flows"] = OnTrace(trace => trace with { Kept = new("grep", null, ConnectionVerdict.None) }),
+        ["policies.violations: only other flows"] = OnTrace(trace => trace with { Shown = ConnectionVerdict.NotFound("hubble") }),
+        ["hubble.export: only other flows"] = OnTrace(trace => trace with { Kept = ConnectionVerdict.NotFound("grep") }),
         ["xdp.limits: observes"] = OnFilter(filter => filter with { Mode = FilterMode.Observe }),
         ["policies.dns: no name at all"] = OnProbes(probes => probes with { JupiterClusterName = Probe(ProbeOutcome.Refused) }),
         ["policies.dns: audit"] = InAudit,

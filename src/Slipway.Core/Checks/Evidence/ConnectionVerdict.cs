@@ -7,7 +7,8 @@ namespace Slipway.Core.Evidence;
 /// <summary>Picks Cilium's verdict on one TCP connection out of a node's flows.</summary>
 internal static class ConnectionVerdict
 {
-    public const string None = "Hubble shows no verdict on this connection";
+    public static Answer<Flow> NotFound(string command) =>
+        new(command, null, "Hubble shows no verdict on this connection") { IsNotFound = true };
 
     /// <param name="before">Flows from before the attempt. An earlier pod may have had the same address, and clocks may differ.</param>
     public static Answer<Flow> Find(Answer<FlowLog> before, Answer<FlowLog> after, IPAddress source, IPEndPoint target)
@@ -22,9 +23,9 @@ internal static class ConnectionVerdict
             !old.Contains((flow.Time, flow.SourcePort))
             && (flow.Source.Address, flow.Destination.Address, flow.Protocol, flow.DestinationPort)
                 == ($"{source}", $"{target.Address}", "TCP", target.Port)
-            // That a packet may leave its pod does not let it into the node.
+            // A forwarded egress flow only shows that the packet left its pod, not that the target node accepted it.
             && (flow.Ingress || flow.Verdict != FlowVerdict.Forwarded)
         );
-        return new(after.Command, verdict, verdict is null ? None : null);
+        return verdict is null ? NotFound(after.Command) : new(after.Command, verdict);
     }
 }

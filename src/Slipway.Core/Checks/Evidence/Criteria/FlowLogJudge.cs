@@ -4,7 +4,7 @@ using Slipway.Core.Flows;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>Judges Hubble and its file by a test pod's refused connection. Other flows prove nothing: noise fills any log.</summary>
+/// <summary>Checks that Hubble and its export file show a test pod's denied connection. Unrelated flows do not prove that.</summary>
 internal static class FlowLogJudge
 {
     private const string EventsFix =
@@ -37,7 +37,7 @@ internal static class FlowLogJudge
             _ when trace.IsAllowed => Verdict.Skipped($"a policy lets the test pod in: {SecurityCriteria.Describe(trace.Shown.Value!)}"),
             { Value: { IsPolicy: true } flow } => Verdict.Pass(SecurityCriteria.Describe(flow)),
             { Value: { } flow } => Verdict.Fail($"no policy saw the packet: {SecurityCriteria.Describe(flow)}", "check 'slipway flows'"),
-            { Problem: not ConnectionVerdict.None } => Verdict.Unknown(found.Problem),
+            { IsNotFound: false } => Verdict.Unknown(found.Problem),
             _ when IsUnguarded(answers, trace.Node) => Verdict.Unknown("no policy is in force on the node, see above"),
             _ when trace.Shown.Value is null => Verdict.Fail(
                 "no flow shows the test pod's forbidden connection",

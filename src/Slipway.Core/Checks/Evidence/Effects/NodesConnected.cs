@@ -7,8 +7,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Evidence.Effects;
 
 /// <summary>
-/// Run condition: by Cilium's own probes, the run's nodes reach the other nodes. An agent reports what it found minutes ago, so a failure
-/// counts only when it has outlasted that, and a success only when it is newer than the run's changes to the network.
+/// Waits until Cilium's health probes show that the run's nodes reach all other nodes. Probe results can be minutes old, so a failure
+/// counts only after <see cref="Patience"/>, and a success only if it is newer than the run's network changes.
 /// </summary>
 internal sealed class NodesConnected(
     ICluster kubernetes,
@@ -20,7 +20,7 @@ internal sealed class NodesConnected(
     RunClock clock
 )
 {
-    private const int Named = 3;
+    private const int MaxListed = 3;
 
     private const string Fix =
         "check the routes to the other node's pods, and port 4240/TCP between the nodes; 'slipway verify' shows more";
@@ -47,7 +47,7 @@ internal sealed class NodesConnected(
         }
     }
 
-    /// <summary>Empty for a repair of the daemon, which must not fail for a fault that it has no part in.</summary>
+    /// <summary>Creates the condition, except for the daemon's repairs, which must not fail because of an unrelated fault.</summary>
     public IEnumerable<Condition> Create() =>
         clock.Options.Supervisor is null
         && desired.NodesInScope.Count > 0
@@ -58,11 +58,11 @@ internal sealed class NodesConnected(
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
     {
         _started ??= clock.Now;
-        var (away, asked) = await clock.AskAsync(() => kubernetes.NotReadyReasonAsync(cancellationToken));
+        var (apiProblem, asked) = await clock.AskAsync(() => kubernetes.NotReadyReasonAsync(cancellationToken));
         var isSettled = asked.IsAfter(_started, Patience);
-        if (away is not null)
+        if (apiProblem is not null)
         {
-            return Verdict.Waiting(away);
+            return Verdict.Waiting(apiProblem);
         }
 
         var answers = await InParallel.SelectAsync(
@@ -78,24 +78,27 @@ internal sealed class NodesConnected(
             where answer.Health.Value is not null
             let probes = answer.Health.Value!.ToLookup(probe => probe.Node)
             from target in targets
-            let probe = probes[target!.Name].FirstOrDefault() ?? new HealthProbe(target.Name, HealthProbe.NotProbed)
+            let probe = probes[target!.Name].FirstOrDefault() ?? HealthProbe.CreatePending(target.Name)
             where probe.Problem is not null
-            select (From: answer.Name, To: probe.Node, probe.Problem)
+            select (From: answer.Name, To: probe.Node, probe.Problem, probe.IsPending)
         ).ToList();
 
-        if (paths.FindAll(path => path.Problem != HealthProbe.NotProbed) is [var first, ..] broken)
+        if (paths.FindAll(path => !path.IsPending) is [var first, ..] broken)
         {
-            var found = ShortList.Sentences([.. broken.Select(path => $"{path.From} does not reach {path.To}: {path.Problem}")], Named);
-            return isSettled
-                ? Verdict.Failed(found, first.From, FailureReason.Unfit) with
-                {
-                    Fix = Fix,
-                }
-                : Verdict.Waiting(found, first.From);
+            var found = ShortList.Sentences([.. broken.Select(path => $"{path.From} does not reach {path.To}: {path.Problem}")], MaxListed);
+            if (!isSettled)
+            {
+                return Verdict.Waiting(found, first.From);
+            }
+
+            return Verdict.Failed(found, first.From, FailureReason.Unfit) with
+            {
+                Fix = Fix,
+            };
         }
 
         List<string> unknown = [.. paths.Select(path => $"{path.From} has not probed {path.To} yet")];
-        if (effects.Done.Any(MayCutNodesApart))
+        if (effects.Done.Any(MayBreakConnectivity))
         {
             var began = answers.Select(answer => (answer.Node, Began: answer.Health.Value is [var probe, ..] ? probe.Began : null));
             var old = await InParallel.SelectAsync(
@@ -108,7 +111,7 @@ internal sealed class NodesConnected(
 
         if (unknown.Count > 0 && !isSettled)
         {
-            return Verdict.Waiting(ShortList.Sentences(unknown, Named));
+            return Verdict.Waiting(ShortList.Sentences(unknown, MaxListed));
         }
 
         unknown.AddRange(answers.Where(answer => answer.Health.Value is null).Select(answer => $"{answer.Name}: {answer.Health.Problem}"));
@@ -117,18 +120,18 @@ internal sealed class NodesConnected(
             return Verdict.Met;
         }
 
-        log.Notice($"could not check whether all nodes reach each other: {ShortList.Sentences(unknown, Named)}", warning: true);
+        log.Notice($"could not check whether all nodes reach each other: {ShortList.Sentences(unknown, MaxListed)}", warning: true);
         return Verdict.Skipped("unknown");
     }
 
-    private static bool MayCutNodesApart(PlannedAction action) =>
+    private static bool MayBreakConnectivity(PlannedAction action) =>
         action.Phase is PhaseIds.Cilium or PhaseIds.Policies or PhaseIds.Firewalls
         || action.Cost != ActionCost.Live
         || action.Trial is not null
         || action.Risks.HasFlag(Risks.Network);
 
     /// <summary>
-    /// When this check began, which is after all changes. In whole seconds of the node's clock, as its agent tells times.
+    /// Returns when this check started (after all changes) in whole seconds of the node's clock, like the agent's timestamps.
     /// </summary>
     private async Task<DateTimeOffset> FindStartAsync(NodeSpec node, CancellationToken cancellationToken)
     {
@@ -150,8 +153,9 @@ internal sealed class NodesConnected(
             // This machine's clock is the next best.
         }
 
-        var there = reading is not null && (now < reading.Earliest || now > reading.Latest) ? reading.Earliest : now;
-        var started = there - elapsed;
-        return _startedByNode[node.Name] = DateTimeOffset.FromUnixTimeSeconds(started.ToUnixTimeSeconds());
+        var nodeNow = reading is not null && (now < reading.Earliest || now > reading.Latest) ? reading.Earliest : now;
+        var started = DateTimeOffset.FromUnixTimeSeconds((nodeNow - elapsed).ToUnixTimeSeconds());
+        _startedByNode[node.Name] = started;
+        return started;
     }
 }

@@ -45,7 +45,7 @@ internal sealed class RefusalTracer(
                 ConnectionVerdict.Find(shown, await AskHubbleAsync(), source, target),
                 ConnectionVerdict.Find(kept, await AskFileAsync(), source, target)
             );
-            var isMissing = trace.Shown.Problem == ConnectionVerdict.None || trace.Kept.Problem == ConnectionVerdict.None;
+            var isMissing = trace.Shown.IsNotFound || trace.Kept.IsNotFound;
             if (!isMissing || trace.IsAllowed || attempt == Attempts)
             {
                 return trace;

@@ -12,6 +12,9 @@ public sealed record Answer<T>(string Command, T? Value, string? Problem = null)
 {
     /// <summary>The exit code of a program that ran and failed; null for any other problem.</summary>
     internal int? ExitCode { get; init; }
+
+    /// <summary>True if the query succeeded, but its output does not contain the requested item.</summary>
+    internal bool IsNotFound { get; init; }
 }
 
 [EditorBrowsable(EditorBrowsableState.Never)]

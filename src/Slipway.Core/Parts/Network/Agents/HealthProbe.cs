@@ -9,12 +9,13 @@ namespace Slipway.Core.Evidence.Answers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HealthProbe(string Node, string? Problem)
 {
-    internal const string NotProbed = "not probed yet";
+    /// <summary>True if no probe has failed, but the agent has not probed all of the node's addresses yet.</summary>
+    internal bool IsPending { get; private init; }
 
     /// <summary>When the round of probes began, in whole seconds of the node's clock; null when the report does not say.</summary>
     internal DateTimeOffset? Began { get; init; }
 
-    /// <summary>Null for what is no answer of cilium-health. Empty in the first minute of an agent, which then lists no node.</summary>
+    /// <summary>Parses the output of cilium-health; null if it is invalid. The list is empty during an agent's first minute.</summary>
     public static IReadOnlyList<HealthProbe>? Read(string text) =>
         JsonAnswer.Read<IReadOnlyList<HealthProbe>>(text, answer =>
             answer["nodes"] is { IsList: true } or { IsNull: true }
@@ -22,25 +23,30 @@ public sealed record HealthProbe(string Node, string? Problem)
                 : null
         );
 
+    internal static HealthProbe CreatePending(string node) => new(node, "not probed yet") { IsPending = true };
+
     private static DateTimeOffset? ReadTime(JsonAnswer answer) =>
         DateTimeOffset.TryParse(answer["timestamp"].Text, CultureInfo.InvariantCulture, out var time) ? time : null;
 
     private static HealthProbe Read(JsonAnswer node)
     {
-        var name = node["name"].Text ?? "?";
+        var name = (node["name"].Text ?? "?").Split('/')[^1];
         JsonAnswer[] addresses =
         [
             .. new[] { node["host"], node["health-endpoint"] }.SelectMany(place =>
                 (JsonAnswer[])[place["primary-address"], .. place["secondary-addresses"].Items]
             ),
         ];
-        // Not looked at yet is not reached: an agent that has just started knows no path.
         var paths = addresses.Where(address => address.IsObject).Select(SelectPaths).ToList();
-        return new HealthProbe(
-            name[(name.LastIndexOf('/') + 1)..],
-            paths.SelectMany(results => results).Select(path => path["status"].Text).FirstOrDefault(status => status is { Length: > 0 })
-                ?? (paths.Count == 0 || paths.Exists(results => results.Length == 0) ? NotProbed : null)
-        );
+        var statuses = paths.SelectMany(results => results).Select(path => path["status"].Text);
+        if (statuses.FirstOrDefault(status => !string.IsNullOrEmpty(status)) is { } error)
+        {
+            return new HealthProbe(name, error);
+        }
+
+        // An agent that has just started has no results, which must not count as success.
+        var isPending = paths.Count == 0 || paths.Exists(results => results.Length == 0);
+        return isPending ? CreatePending(name) : new HealthProbe(name, Problem: null);
     }
 
     /// <summary>

@@ -3,12 +3,15 @@ namespace Slipway.Core.Policies;
 /// <summary>Warns of nodes with a VLAN when the spec's Cilium is known not to apply host policies there.</summary>
 internal static class VlanBypass
 {
-    /// <summary>The condition as the table of versions words it. Only a running agent knows its links, so every VLAN counts.</summary>
-    private const string Condition = "it manages a VLAN and its parent";
+    /// <summary>
+    /// Identifies the bug in the version table. It occurs when Cilium manages a VLAN and its parent. Only a running agent knows which links
+    /// it manages, so every VLAN counts.
+    /// </summary>
+    private const string UpstreamIssue = "cilium/cilium#40247";
 
     private const int MaxNamed = 4;
 
-    /// <summary>Describes the fault and its cure if it may concern this node; null otherwise.</summary>
+    /// <summary>Describes the bug and its fix if it may affect this node; null otherwise.</summary>
     public static string? Describe(ClusterSpec spec, string name) =>
         spec.Nodes.Any(node => node.Name == name && HasVlan(spec, node)) && FindFailure(spec) is { } failure
             ? $"{failure}; {failure.Fix}"
@@ -33,7 +36,9 @@ internal static class VlanBypass
     }
 
     private static KnownFailure? FindFailure(ClusterSpec spec) =>
-        VersionTable.Known.FindFailures(spec.Talos, spec.Cilium.Version).FirstOrDefault(known => known.When == Condition);
+        VersionTable
+            .Known.FindFailures(spec.Talos, spec.Cilium.Version)
+            .FirstOrDefault(known => known.Source.Split("; ").Contains(UpstreamIssue));
 
     private static bool HasVlan(ClusterSpec spec, NodeSpec node) => spec.NetworkOf(node).Links.Any(link => link.Kind == LinkKind.Vlan);
 }

@@ -3,8 +3,6 @@ namespace Slipway.Core.Cilium;
 /// <summary>Rules about what needs eBPF host routing. The values can turn it off, and so can the agent where it cannot work.</summary>
 internal static class HostRoutingRules
 {
-    private const string Asked = "needs eBPF host routing, but bpf.hostLegacyRouting is true";
-
     private const string Remedy = "eBPF host routing needs 'cilium.masquerade: ebpf' and 'cilium.hostRouting: auto' in the spec";
 
     /// <summary>BBR for the host's network alone exists for legacy host routing (cilium/cilium#38898), and covers validators.</summary>
@@ -43,13 +41,13 @@ internal static class HostRoutingRules
             return;
         }
 
-        if (obstacle == Asked || spec.Cilium.Version.IsAtLeast(1, 20))
+        if (obstacle.IsExplicit || spec.Cilium.Version.IsAtLeast(1, 20))
         {
-            findings.Error(path, $"netkit {obstacle}: agents from Cilium 1.20 on would not start", "veth", Remedy);
+            findings.Error(path, $"netkit {obstacle.Text}: agents from Cilium 1.20 on would not start", "veth", Remedy);
         }
         else
         {
-            findings.Warning(path, $"netkit {obstacle}: agents from Cilium 1.20 on would not start", "veth", Remedy);
+            findings.Warning(path, $"netkit {obstacle.Text}: agents from Cilium 1.20 on would not start", "veth", Remedy);
         }
     }
 
@@ -66,30 +64,52 @@ internal static class HostRoutingRules
         }
     }
 
-    /// <summary>The agent checks these before it falls back, so only the value itself stops it.</summary>
+    /// <summary>
+    /// Reports a feature that lacks eBPF host routing. The agent validates its features before it falls back to legacy routing, so only the
+    /// explicit setting prevents it from starting.
+    /// </summary>
     private static void Require(string path, string feature, string expected, ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         switch (FindObstacle(values, spec))
         {
-            case Asked:
-                findings.Error(path, $"{feature} {Asked}: the agent would not start", expected, Remedy);
+            case { IsExplicit: true } obstacle:
+                findings.Error(path, $"{feature} {obstacle.Text}: the agent would not start", expected, Remedy);
                 break;
             case { } obstacle:
-                findings.Warning(path, $"{feature} {obstacle}: it would not work for pods", expected, Remedy);
+                findings.Warning(path, $"{feature} {obstacle.Text}: it would not work for pods", expected, Remedy);
                 break;
         }
     }
 
     /// <summary>Null when agents use eBPF host routing (Cilium: kube_proxy_replacement.go; cilium/cilium#41997 for IPsec).</summary>
-    private static string? FindObstacle(ValueReader values, ClusterSpec spec)
+    private static Obstacle? FindObstacle(ValueReader values, ClusterSpec spec)
     {
         var natInIptables =
             RoutingRules.MasqueradesInIptables(values)
             || (!values.Flag("bpf/masquerade") && values.Flag("ipv6/enabled") && values.Flag("enableIPv6Masquerade", true));
-        return values.Flag(HostRouting.Legacy) ? Asked
-            : natInIptables ? "needs eBPF host routing, which the agent turns off beside NAT in iptables"
-            : !values.Flag("kubeProxyReplacement") ? "needs eBPF host routing, which the agent turns off without kube-proxy replacement"
-            : values.HasIpsec && !spec.Cilium.Version.IsAtLeast(1, 19) ? "needs eBPF host routing, which the agent turns off beside IPsec"
-            : null;
+        if (values.Flag(HostRouting.Legacy))
+        {
+            return new("needs eBPF host routing, but bpf.hostLegacyRouting is true", IsExplicit: true);
+        }
+
+        if (natInIptables)
+        {
+            return new("needs eBPF host routing, which the agent turns off beside NAT in iptables");
+        }
+
+        if (!values.Flag("kubeProxyReplacement"))
+        {
+            return new("needs eBPF host routing, which the agent turns off without kube-proxy replacement");
+        }
+
+        if (values.HasIpsec && !spec.Cilium.Version.IsAtLeast(1, 19))
+        {
+            return new("needs eBPF host routing, which the agent turns off beside IPsec");
+        }
+
+        return null;
     }
+
+    /// <param name="IsExplicit">True if the values request legacy host routing; false if the agent falls back to it.</param>
+    private sealed record Obstacle(string Text, bool IsExplicit = false);
 }

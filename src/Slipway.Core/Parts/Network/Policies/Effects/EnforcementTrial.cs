@@ -7,9 +7,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>
-/// Tries on the nodes themselves what the end of the audit will do: for some seconds their policies drop packets, and the node has to
-/// answer new connections while its CoreDNS resolves names. Afterwards they only count again, whatever came of it. A timer on the node
-/// sees to that if nobody else does.
+/// Enforces network policies on each node for a few seconds, during which the node must accept new connections and its CoreDNS must resolve
+/// names. The node then returns to audit mode, whatever the result. A timer on the node reverts it if Slipway is locked out.
 /// </summary>
 internal sealed class EnforcementTrial(
     ITalosFleet fleet,
@@ -20,47 +19,47 @@ internal sealed class EnforcementTrial(
     RunClock clock
 )
 {
-    private const string Untried = "its Cilium agent could not try them";
+    private const string AgentFailure = "its Cilium agent could not try them";
 
-    private const string Slow = "the node answered too slowly with them";
+    /// <summary>The time after which the node's timer ends a trial.</summary>
+    private static readonly TimeSpan s_timeLimit = TimeSpan.FromMinutes(1);
 
-    /// <summary>When the timer ends a trial.</summary>
-    private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(1);
-
-    /// <summary>For how long a node has to go on answering.</summary>
-    private static readonly TimeSpan s_watched = TimeSpan.FromSeconds(10);
+    /// <summary>How long a node must keep responding to pass.</summary>
+    private static readonly TimeSpan s_minHealthyTime = TimeSpan.FromSeconds(10);
 
     public static EnforcementTrial For(RunContext run) =>
         new(run.Ports.Fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock);
 
-    /// <exception cref="SlipwayException">Unsafe: a node fell silent. The policies of all nodes only count.</exception>
+    /// <exception cref="SlipwayException">Unsafe: a node failed the trial. All nodes remain in audit mode.</exception>
     public Task RunAsync(CancellationToken cancellationToken) => RunAsync(GuardedNodes.Find(desired), cancellationToken);
 
     /// <summary>Tests only these nodes, and leaves them in audit mode.</summary>
     public async Task RunAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         var guarded = nodes.Where(node => !desired.LeftOut.Contains(node)).ToList();
-        foreach (var alike in (await agents.FindAsync(guarded, cancellationToken)).GroupBy(pair => (pair.Node.Role, pair.Node.Profile)))
+        foreach (var group in (await agents.FindAsync(guarded, cancellationToken)).GroupBy(pair => (pair.Node.Role, pair.Node.Profile)))
         {
-            // The first goes alone: what cuts it off would cut off all that are like it.
-            await TryAsync(alike.First().Node, alike.First().Agent, cancellationToken);
+            // Test one node first: a policy that blocks it would block all nodes with the same role and profile.
+            await TestNodeAsync(group.First().Node, group.First().Agent, cancellationToken);
             var parallel = clock.Parallel(cancellationToken);
-            if (alike.Key.Role == NodeRole.ControlPlane)
+            if (group.Key.Role == NodeRole.ControlPlane)
             {
                 parallel.MaxDegreeOfParallelism = 1;
             }
 
-            await Parallel.ForEachAsync(alike.Skip(1), parallel, async (pair, token) => await TryAsync(pair.Node, pair.Agent, token));
+            await Parallel.ForEachAsync(group.Skip(1), parallel, async (pair, token) => await TestNodeAsync(pair.Node, pair.Agent, token));
         }
     }
 
-    private async Task TryAsync(NodeSpec node, AgentQueries agent, CancellationToken cancellationToken)
+    private async Task TestNodeAsync(NodeSpec node, AgentQueries agent, CancellationToken cancellationToken)
     {
-        // A trial of a killed run may still go on there.
+        // The trial of a killed run may still be active on the node.
         var host = await AwaitAuditAsync(node, agent, cancellationToken);
         var dns = new DnsWatch(agent, clock.Time);
         await dns.BeginAsync(cancellationToken);
-        await effects.StepAsync(node.Name, "test enforced policies", () => TryAsync(node, agent, host, dns, cancellationToken));
+        await effects.StepAsync(node.Name, "test enforced policies", () =>
+            EnforceAndRevertAsync(node, agent, host, dns, cancellationToken)
+        );
         log.Report(
             node,
             "reachable with enforced policies",
@@ -68,42 +67,48 @@ internal sealed class EnforcementTrial(
         );
     }
 
-    private async Task TryAsync(NodeSpec node, AgentQueries agent, long host, DnsWatch dns, CancellationToken cancellationToken)
+    private async Task EnforceAndRevertAsync(
+        NodeSpec node,
+        AgentQueries agent,
+        long host,
+        DnsWatch dns,
+        CancellationToken cancellationToken
+    )
     {
         log.Report(node, "testing enforced policies for some seconds");
         var started = clock.Now;
-        (string Cause, string Found)? problem;
+        TrialFailure? problem;
         try
         {
             var mark = $"{clock.Time.GetUtcNow().UtcTicks}";
-            var begun = await agent.RunAsync(EnforcementSwitch.Begin(host, s_longest, mark), text => text, cancellationToken);
+            var begun = await agent.RunAsync(EnforcementSwitch.Begin(host, s_timeLimit, mark), text => text, cancellationToken);
             problem = begun.Value is null
-                ? (Untried, begun.Problem ?? "no answer")
+                ? new(AgentFailure, begun.Problem ?? "no answer")
                 : await WatchAsync(node, agent, dns, started, cancellationToken);
         }
         finally
         {
-            // Also when the run is interrupted. Where this does not arrive, the timer does it.
+            // Revert even if the run is interrupted. If this command does not reach the node, the timer reverts it.
             await agent.RunAsync(EnforcementSwitch.End(host), text => text, CancellationToken.None);
         }
 
-        if (problem is var (cause, found))
+        if (problem is not null)
         {
-            log.ReportWait(node, "waiting until the node is in audit mode again", s_longest * 3, found);
+            log.ReportWait(node, "waiting until the node is in audit mode again", s_timeLimit * 3, problem.Found);
             await AwaitAuditAsync(node, agent, cancellationToken);
+            var retry = problem.MayBeTransient ? ". If nothing was, run the same command again" : "";
             throw Failed(
                 node,
-                cause,
+                problem.Cause,
                 "an answer from the node while its policies are enforced",
-                found,
-                "all nodes are in audit mode, as before; 'slipway flows' shows what was dropped"
-                    + (cause == Slow ? ". If nothing was, run the same command again" : "")
+                problem.Found,
+                "all nodes are in audit mode, as before; 'slipway flows' shows what was dropped" + retry
             );
         }
     }
 
     /// <returns>Null once the node has answered for long enough with its policies in force; else what happened instead.</returns>
-    private async Task<(string Cause, string Found)?> WatchAsync(
+    private async Task<TrialFailure?> WatchAsync(
         NodeSpec node,
         AgentQueries agent,
         DnsWatch dns,
@@ -112,10 +117,10 @@ internal sealed class EnforcementTrial(
     )
     {
         var backoff = clock.StartBackoff();
-        // Kept when the timer ends the trial: it is what the policies did.
-        (string Cause, string Found)? harm = null;
-        var enforced = new Streak(s_watched);
-        while (started.IsWithin(s_longest))
+        // Remember the failure, because its symptoms disappear when the timer ends the trial.
+        TrialFailure? lastFailure = null;
+        var enforced = new Streak(s_minHealthyTime);
+        while (started.IsWithin(s_timeLimit))
         {
             // Every command is a new connection from a control plane to the node's kubelet.
             var (answer, asked) = await clock.AskAsync(() => agent.AskHostAsync(cancellationToken));
@@ -123,18 +128,18 @@ internal sealed class EnforcementTrial(
             {
                 enforced.Break();
             }
-            else if ((answer.Problem ?? await FindSilenceAsync(node, cancellationToken)) is { } now)
+            else if ((answer.Problem ?? await FindUnreachableServiceAsync(node, cancellationToken)) is { } problem)
             {
-                harm = ("the node could not be reached with them", now);
+                lastFailure = new("the node could not be reached with them", problem);
                 enforced.Break();
             }
             else if (await dns.FindFailureAsync(cancellationToken) is { } failure)
             {
-                harm = ("they break the cluster's DNS", failure);
+                lastFailure = new("they break the cluster's DNS", failure);
                 enforced.Break();
             }
             // A later answer may have got through only because the timer has ended the trial.
-            else if (enforced.HasHeld(asked) && started.IsWithin(s_longest))
+            else if (enforced.HasHeld(asked) && started.IsWithin(s_timeLimit))
             {
                 return null;
             }
@@ -142,15 +147,24 @@ internal sealed class EnforcementTrial(
             await backoff.WaitAsync(cancellationToken);
         }
 
-        return harm is not null ? harm
-            : enforced.HasBegun ? (Slow, $"less than {s_watched.TotalSeconds} s of answers in a trial of {s_longest.TotalSeconds} s")
-            : (Untried, "the agent has not enforced the policies yet");
+        if (lastFailure is not null)
+        {
+            return lastFailure;
+        }
+
+        if (!enforced.HasBegun)
+        {
+            return new(AgentFailure, "the agent has not enforced the policies yet");
+        }
+
+        var found = $"less than {s_minHealthyTime.TotalSeconds} s of answers in a trial of {s_timeLimit.TotalSeconds} s";
+        return new("the node answered too slowly with them", found, MayBeTransient: true);
     }
 
     private static bool IsEnforced(EndpointPolicy endpoint) =>
         endpoint is { IsHost: true, IsAudit: false, JudgesIngress: true, IsSettled: true };
 
-    private async Task<string?> FindSilenceAsync(NodeSpec node, CancellationToken cancellationToken)
+    private async Task<string?> FindUnreachableServiceAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         fleet.Node(node).Disconnect();
         var seen = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
@@ -161,8 +175,12 @@ internal sealed class EnforcementTrial(
 
         try
         {
-            // etcd answers only while it has a leader.
-            _ = node.Role == NodeRole.ControlPlane ? await fleet.Node(node).EtcdMembersAsync(local: true, cancellationToken) : [];
+            if (node.Role == NodeRole.ControlPlane)
+            {
+                // etcd responds only while it has a leader.
+                await fleet.Node(node).EtcdMembersAsync(local: true, cancellationToken);
+            }
+
             return null;
         }
         catch (SlipwayException error)
@@ -171,13 +189,13 @@ internal sealed class EnforcementTrial(
         }
     }
 
-    /// <summary>Waits until the node's policies are known to its programs and only count.</summary>
-    /// <returns>The number of the node's own endpoint.</returns>
+    /// <summary>Waits until the node's datapath has the current policies and is in audit mode.</summary>
+    /// <returns>The ID of the host endpoint.</returns>
     private async Task<long> AwaitAuditAsync(NodeSpec node, AgentQueries agent, CancellationToken cancellationToken)
     {
         var host = 0L;
         await clock.RetryUntilAsync(
-            s_longest * 3,
+            s_timeLimit * 3,
             async token =>
             {
                 var answer = await agent.AskHostAsync(token);
@@ -195,7 +213,7 @@ internal sealed class EnforcementTrial(
 
                 return seen is { IsAudit: true, IsSettled: true } ? null : "the agent has not taken its policies yet";
             },
-            reason => Failed(node, Untried, "the node's policies count packets", reason, "'slipway verify' shows all agents"),
+            reason => Failed(node, AgentFailure, "the node's policies count packets", reason, "'slipway verify' shows all agents"),
             cancellationToken
         );
         return host;
@@ -209,4 +227,6 @@ internal sealed class EnforcementTrial(
             Found = found,
             Hint = hint,
         };
+
+    private sealed record TrialFailure(string Cause, string Found, bool MayBeTransient = false);
 }

@@ -5,13 +5,13 @@ namespace Slipway.Core.Policies.Simulation;
 /// <summary>Traffic that a policy change allows or blocks, for peers named in the spec or the old policies.</summary>
 internal static class TrafficChanges
 {
-    /// <summary>More would hide the first ones; 'slipway policy simulate' shows all.</summary>
-    private const int Max = 6;
+    /// <summary>Keeps the plan readable; 'slipway policy simulate' shows all traffic.</summary>
+    private const int MaxListed = 6;
 
-    /// <summary>Names that no policy has.</summary>
-    private const string Others = "all others";
+    /// <summary>Represents all DNS names that no policy lists.</summary>
+    private const string UnlistedName = "unnamed.invalid";
 
-    /// <param name="audit">True when packets pass all the same, before the change or after it: then only DNS names are told.</param>
+    /// <param name="audit">True if Cilium is in audit mode before or after the change. Only DNS names are reported then.</param>
     /// <returns>Such as <c>closes RPC 8899-8900/tcp of val-1 to operators 192.0.2.0/24</c>.</returns>
     public static IReadOnlyList<string> Find(
         ClusterSpec spec,
@@ -24,11 +24,14 @@ internal static class TrafficChanges
         var will = new PolicySimulation(after, audit);
         if (audit)
         {
-            return [.. Names(spec, [.. before, .. after], was, will)];
+            return [.. DescribeDnsChanges(spec, [.. before, .. after], was, will)];
         }
 
         var ends = TrafficTable.Protected(spec, will);
-        var forgotten = Named(before).ExceptBy(Named(after).Select(peer => peer.Name), peer => peer.Name).Take(Max).ToList();
+        var removedPeers = ListAllowedPeers(before)
+            .ExceptBy(ListAllowedPeers(after).Select(peer => peer.Name), peer => peer.Name)
+            .Take(MaxListed)
+            .ToList();
         var changes = Rows(was)
             .Zip(Rows(will))
             .Where(pair => pair.First.Verdict.GetsThrough != pair.Second.Verdict.GetsThrough)
@@ -42,20 +45,25 @@ internal static class TrafficChanges
             .ToList();
         return
         [
-            .. Names(spec, [.. before, .. after], was, will),
-            .. changes.Take(Max),
-            .. changes.Count > Max ? [$"and {changes.Count - Max} more such changes"] : (string[])[],
+            .. DescribeDnsChanges(spec, [.. before, .. after], was, will),
+            .. changes.Take(MaxListed),
+            .. changes.Count > MaxListed ? [$"and {changes.Count - MaxListed} more such changes"] : (string[])[],
         ];
 
         IEnumerable<TrafficRow> Rows(PolicySimulation policies) =>
             [
                 .. TrafficTable.Build(spec, policies, [], ends, []),
-                .. forgotten.Count > 0 ? TrafficTable.Build(spec, policies, forgotten, ends, []) : [],
+                .. removedPeers.Count > 0 ? TrafficTable.Build(spec, policies, removedPeers, ends, []) : [],
             ];
     }
 
-    /// <summary>DNS names that Jupiter's pods can reach no more, or from now on.</summary>
-    private static IEnumerable<string> Names(ClusterSpec spec, IEnumerable<Manifest> policies, PolicySimulation was, PolicySimulation will)
+    /// <summary>Describes the DNS names that become reachable or unreachable for Jupiter's pods.</summary>
+    private static IEnumerable<string> DescribeDnsChanges(
+        ClusterSpec spec,
+        IEnumerable<Manifest> policies,
+        PolicySimulation was,
+        PolicySimulation will
+    )
     {
         var pod = ClusterEnds.JupiterPod(spec);
         var patterns = policies
@@ -64,26 +72,30 @@ internal static class TrafficChanges
             .SelectMany(rule => PolicyRules.Items(rule.Item["toFQDNs"]))
             .Select(name => $"{name.Item["matchName"] ?? name.Item["matchPattern"]}")
             .Where(pattern => pattern != "*")
-            .Append(Others)
             .ToHashSet(StringComparer.Ordinal);
-        var closed = patterns.Where(pattern => Reaches(was, pattern) && !Reaches(will, pattern)).ToHashSet(StringComparer.Ordinal);
-        if (closed.Contains(Others))
+        var closed = patterns.Where(IsClosed).ToHashSet(StringComparer.Ordinal);
+        if (IsClosed(UnlistedName))
         {
             var open = patterns.Where(pattern => Reaches(will, pattern)).ToHashSet(StringComparer.Ordinal);
-            yield return $"closes names to {pod.Name}: all but {ShortList.Names(["those of the cluster", .. Shown(open)], Max)}";
+            yield return $"closes names to {pod.Name}: all but {ShortList.Names(["those of the cluster", .. Shown(open)], MaxListed)}";
         }
         else if (closed.Count > 0)
         {
-            yield return $"closes names to {pod.Name}: {ShortList.Names(Shown(closed), Max)}";
+            yield return $"closes names to {pod.Name}: {ShortList.Names(Shown(closed), MaxListed)}";
         }
 
-        var opened = patterns.Where(pattern => !Reaches(was, pattern) && Reaches(will, pattern)).ToHashSet(StringComparer.Ordinal);
+        var opened = patterns.Where(IsOpened).ToHashSet(StringComparer.Ordinal);
+        if (IsOpened(UnlistedName))
+        {
+            opened.Add("all others");
+        }
+
         if (opened.Count > 0)
         {
-            yield return $"opens names to {pod.Name}: {ShortList.Names(Shown(opened), Max)}";
+            yield return $"opens names to {pod.Name}: {ShortList.Names(Shown(opened), MaxListed)}";
         }
 
-        // Slipway writes *.*.solana.com beside *.solana.com, and people mean one thing by both.
+        // Slipway adds *.*.solana.com for each *.solana.com, so show only the latter.
         static IReadOnlyList<string> Shown(IReadOnlySet<string> names) =>
             [
                 .. names
@@ -91,15 +103,19 @@ internal static class TrafficChanges
                     .Order(StringComparer.Ordinal),
             ];
 
+        bool IsClosed(string pattern) => Reaches(was, pattern) && !Reaches(will, pattern);
+
+        bool IsOpened(string pattern) => !Reaches(was, pattern) && Reaches(will, pattern);
+
         bool Reaches(PolicySimulation rules, string pattern)
         {
-            var name = pattern == Others ? "unnamed.invalid" : pattern.Replace('*', 'x');
+            var name = pattern.Replace('*', 'x');
             return rules.AllowsLookup(pod, name) && rules.Judge(pod, NetworkEnd.Outside(name), 443).GetsThrough;
         }
     }
 
-    /// <summary>Pods and networks that policies let in by name.</summary>
-    private static IEnumerable<NetworkEnd> Named(IEnumerable<Manifest> policies)
+    /// <summary>Lists the pods and networks that ingress rules allow explicitly.</summary>
+    private static IEnumerable<NetworkEnd> ListAllowedPeers(IEnumerable<Manifest> policies)
     {
         foreach (
             var (rule, _) in policies
