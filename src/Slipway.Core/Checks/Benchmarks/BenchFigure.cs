@@ -13,7 +13,7 @@ public sealed record BenchFigure(string Id, string Title, string Unit)
     /// <summary>Why there is no value.</summary>
     public string? Unknown { get; init; }
 
-    /// <summary>How the value came about.</summary>
+    /// <summary>Describes how the value was measured.</summary>
     public string? Detail { get; init; }
 
     public double? AtLeast { get; init; }
@@ -24,6 +24,17 @@ public sealed record BenchFigure(string Id, string Title, string Unit)
     public double? Previous { get; init; }
 
     /// <summary>Null without a value or a target.</summary>
-    public bool? Met =>
-        Value is not { } value || (AtLeast ?? AtMost) is null ? null : value >= (AtLeast ?? value) && value <= (AtMost ?? value);
+    public bool? Met
+    {
+        get
+        {
+            var hasTarget = AtLeast is not null || AtMost is not null;
+            if (Value is not { } value || !hasTarget)
+            {
+                return null;
+            }
+
+            return value >= (AtLeast ?? double.NegativeInfinity) && value <= (AtMost ?? double.PositiveInfinity);
+        }
+    }
 }

@@ -14,28 +14,29 @@ public static class NetworkFigures
     private const double Gigabits = 20;
     private const double BpfPercent = 10;
 
-    /// <summary>With its type: a mere "default" would become the value 0.</summary>
+    /// <summary>An explicitly typed empty result. In a conditional expression, "default" would yield the value 0.</summary>
     private static readonly (double? Value, string? Detail) s_nothing = (null, null);
 
     public static IReadOnlyList<BenchFigure> Create(NetworkMeasurements seen) =>
         [
-            Figure(seen.Gossip.Flood, new("gossip-rate", "UDP to a gossip port", "packets/s") { AtLeast = GossipRate }, report =>
-                (report.Rate?.PerSecond, report.Rate is { } rate ? $"one sender, {rate.Size:N0} bytes each" : null)
-            ),
-            Figure(seen.Gossip.Steady, new("gossip-loss", $"Lost at {GossipRate:N0} packets/s", "%"), report =>
-                report.Rate is { } rate ? (100.0 * rate.Lost / rate.Sent, Describe(rate)) : s_nothing
-            ),
+            Figure(seen.Gossip.Flood, new("gossip-rate", "UDP to a gossip port", "packets/s") { AtLeast = GossipRate }, ReadRate),
+            Figure(seen.Gossip.Steady, new("gossip-loss", $"Lost at {GossipRate:N0} packets/s", "%"), ReadLoss),
             Cpu(seen.Gossip.Receiving, "bpf-cpu", "CPU of BPF programs, receiving them"),
             Cpu(seen.Gossip.Sending, "bpf-cpu-sending", "CPU of BPF programs, sending them"),
             .. Latencies(seen.Service, "service", "New connection by a Service", ServiceMilliseconds),
             .. Latencies(seen.Direct, "direct", "The same without a Service", null),
             .. Latencies(seen.Rpc, "rpc", "Validator's RPC", null),
-            Figure(seen.Throughput, new("throughput", "TCP throughput", "Gbit/s") { AtLeast = Gigabits }, report =>
-                report.Throughput is { } tcp
-                    ? (tcp.GigabitsPerSecond, $"{tcp.Streams} streams, segments of {tcp.Segment:N0} bytes")
-                    : s_nothing
-            ),
+            Figure(seen.Throughput, new("throughput", "TCP throughput", "Gbit/s") { AtLeast = Gigabits }, ReadThroughput),
         ];
+
+    private static (double? Value, string? Detail) ReadRate(ProbeReport report) =>
+        report.Rate is { } rate ? (rate.PerSecond, $"one sender, {rate.Size:N0} bytes each") : s_nothing;
+
+    private static (double? Value, string? Detail) ReadLoss(ProbeReport report) =>
+        report.Rate is { } rate ? (100.0 * rate.Lost / rate.Sent, Describe(rate)) : s_nothing;
+
+    private static (double? Value, string? Detail) ReadThroughput(ProbeReport report) =>
+        report.Throughput is { } tcp ? (tcp.GigabitsPerSecond, $"{tcp.Streams} streams, segments of {tcp.Segment:N0} bytes") : s_nothing;
 
     private static BenchFigure Cpu(Measurement seen, string id, string title) =>
         Figure(seen, new BenchFigure(id, title, "%") { AtMost = BpfPercent }, ReadCpu);
@@ -53,35 +54,45 @@ public static class NetworkFigures
             ("P99", 0.01, latency => latency.P99),
             ("P99.9", 0.001, latency => latency.P999),
         ];
-        return percentiles.Select(percentile =>
-            Figure(
-                seen,
-                new BenchFigure($"{id}-{percentile.Name.ToLowerInvariant()}", $"{title}, {percentile.Name}", "ms")
-                {
-                    AtMost = percentile.Name == "P99" ? target : null,
-                },
-                report =>
-                    report.Latency is not { } latency ? s_nothing
-                    // A connection without an answer is slower than all others, and the probe's percentiles leave it out.
-                    : latency.Failed > (latency.Count + latency.Failed) * percentile.ShareAbove ? (null, Describe(latency, realTime: true))
-                    : (percentile.Read(latency) / 1000, Describe(latency, report.RealTime))
-            )
-        );
+        foreach (var (name, shareAbove, read) in percentiles)
+        {
+            var figure = new BenchFigure($"{id}-{name.ToLowerInvariant()}", $"{title}, {name}", "ms")
+            {
+                AtMost = name == "P99" ? target : null,
+            };
+            yield return Figure(seen, figure, report => ReadLatency(report, shareAbove, read));
+        }
+    }
+
+    private static (double? Value, string? Detail) ReadLatency(ProbeReport report, double shareAbove, Func<LatencyReport, double> read)
+    {
+        if (report.Latency is not { } latency)
+        {
+            return s_nothing;
+        }
+
+        // Failed connections count as the slowest ones, but the probe's percentiles omit them.
+        if (latency.Failed > (latency.Count + latency.Failed) * shareAbove)
+        {
+            return (null, Describe(latency, realTime: true));
+        }
+
+        return (read(latency) / 1000, Describe(latency, report.RealTime));
     }
 
     private static BenchFigure Figure(Measurement seen, BenchFigure figure, Func<ProbeReport, (double? Value, string? Detail)> read)
     {
         var (value, detail) = seen.Report is { } report ? read(report) : s_nothing;
-        return value is not null
-            ? figure with
-            {
-                Value = Math.Round(value.Value, 3),
-                Detail = detail,
-            }
-            : figure with
-            {
-                Unknown = seen.Problem ?? detail ?? "the probe did not report it",
-            };
+        if (value is null)
+        {
+            return figure with { Unknown = seen.Problem ?? detail ?? "the probe did not report it" };
+        }
+
+        return figure with
+        {
+            Value = Math.Round(value.Value, 3),
+            Detail = detail,
+        };
     }
 
     private static string Describe(RateReport rate) =>

@@ -58,13 +58,13 @@ public sealed record EvidenceReport
     {
         get
         {
-            var gap =
-                $"{Criteria(NotMeasured.Count)} {(NotMeasured.Count == 1 ? "was" : "were")} not measured"
-                + (
-                    !NotMeasured.Contains(PerformanceCriteria.Targets) ? ""
-                    : NotMeasured.Count == 1 ? ": the performance targets"
-                    : ", among them the performance targets"
-                );
+            var isSingle = NotMeasured.Count == 1;
+            var gap = $"{Criteria(NotMeasured.Count)} {(isSingle ? "was" : "were")} not measured";
+            if (NotMeasured.Contains(PerformanceCriteria.Targets))
+            {
+                gap += isSingle ? ": the performance targets" : ", among them the performance targets";
+            }
+
             return (Failed, NotMeasured.Count) switch
             {
                 (0, 0) => $"every criterion that applies to this cluster {(Simulated ? "passes" : "is proven or configured")}",

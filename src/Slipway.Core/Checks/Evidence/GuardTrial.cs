@@ -7,11 +7,11 @@ using Slipway.Core.Probes;
 namespace Slipway.Core.Evidence;
 
 /// <summary>
-/// A trial of the filter on one node: in mode guard a pod there loses datagrams. Meanwhile, a pod on another node sends the
-/// load of the <see cref="PriorityTrial"/>. Where that would be too much, it exceeds the strangers' limit for new RPC connections, the
-/// only one that is low on every node.
+/// A load test of one node's filter. In mode guard, a pod on the node causes packet loss to arm the guard. Meanwhile, a pod on another node
+/// sends the load of the <see cref="PriorityTrial"/>. If that load would be unsafe, the pod instead exceeds the unknown senders' rate limit
+/// for new RPC connections, the only limit that is low on every node.
 /// </summary>
-/// <param name="Sent">Connections that the stranger began; 0 when it sent datagrams.</param>
+/// <param name="Sent">Connections that the test pod opened; 0 when it sent datagrams.</param>
 internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long Sent)
 {
     /// <summary>Twice the default limit of unknown senders.</summary>
@@ -20,7 +20,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     /// <summary>Long enough for the guard to arm, but no longer: each connection that passes is an event of Cilium.</summary>
     private const int KnockSeconds = 3;
 
-    /// <summary>Of the load. The guard stays armed for 10.</summary>
+    /// <summary>The duration of the load. The guard stays armed for 10 seconds.</summary>
     public const int Seconds = 5;
 
     public const string Status = "'slipway xdp status' and the agent's log show why";
@@ -28,7 +28,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     public const string TryFromOutside =
         "pods reach this node by an unguarded NIC, or with their node's address: try it from outside the cluster";
 
-    /// <summary>The number of datagrams that the stranger sent; null when no safe load exceeds its limit.</summary>
+    /// <summary>The number of datagrams that the test pod sent; null when no safe load exceeds its limit.</summary>
     public long? Datagrams { get; init; }
 
     /// <summary>The number of datagrams that the trial itself lost on the node, to arm the guard.</summary>
@@ -44,7 +44,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     public static ProbeCommand Knock(PolicySpec policies, IPAddress node) =>
         ProbeCommand.Knock(node, policies.Rpc.First, ConnectionsPerSecond, KnockSeconds);
 
-    /// <summary>Why no pod of this cluster can be a stranger to the filter; null when one can.</summary>
+    /// <summary>Returns why no pod in this cluster can act as an unknown sender, or null.</summary>
     public static string? FindObstacle(DesiredState desired) =>
         desired.Spec.Nodes.Count < 2 ? "the cluster has no other node, and packets of a node's own pods do not pass its NIC"
         : PodRouting.For(desired.Spec, desired.CiliumValues).IsTunnel
@@ -64,26 +64,25 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             _ => null,
         };
 
-    /// <summary>Why this pod is no stranger to the filter; null when it is one.</summary>
-    public static string? FindObstacle(ClusterSpec spec, IPAddress pod) =>
-        spec
-            .Network.OperatorCidrs.Concat(Layouts.AgentConfigJson.KnownNetworks(spec))
-            .FirstOrDefault(range => IPNetwork.TryParse(range, out var network) && network.Contains(pod))
-            is { } named
-            ? $"the spec names {named} as a network of operators or known senders, so the pod {pod} is no stranger"
-            : null;
+    /// <summary>Returns why the filter does not treat this pod as an unknown sender, or null.</summary>
+    public static string? FindObstacle(ClusterSpec spec, IPAddress pod)
+    {
+        var known = spec.Network.OperatorCidrs.Concat(Layouts.AgentConfigJson.KnownNetworks(spec));
+        var match = known.FirstOrDefault(range => IPNetwork.TryParse(range, out var network) && network.Contains(pod));
+        return match is null ? null : $"the spec names {match} as a network of operators or known senders, so the pod {pod} is no stranger";
+    }
 
-    /// <summary>Whether the guard armed and dropped the stranger's excess.</summary>
+    /// <summary>Checks that the guard armed and dropped the test pod's excess packets.</summary>
     /// <param name="hasOwnLimits">The spec changes limits, so that the trial may have stayed below them.</param>
     public Verdict JudgeStranger(bool hasOwnLimits)
     {
         var (count, sent) = Datagrams is { } datagrams
             ? (datagrams, $"a pod sent {Number(datagrams)} datagrams")
             : (Sent, $"a pod began {Number(Sent)} connections");
-        var seen = Count(IsLoaded);
-        var dropped = Count(counter => IsLoaded(counter) && counter.Verdict is "Drop" or "Quarantine" && IsLimit(counter));
+        var seen = Count(IsTestTraffic);
+        var dropped = Count(counter => IsTestTraffic(counter) && counter.Verdict is "Drop" or "Quarantine" && IsLimit(counter));
 
-        // The datagrams follow the limits in force, and the connections do not. With a stale stake table, strangers have a larger pool.
+        // Only the datagram load adapts to the active limits. With a stale stake table, unknown senders share a higher rate limit.
         var mayBeWithinLimit = hasOwnLimits || Before.Stake?.Stale is not null || Sent < 0.9 * ConnectionsPerSecond * KnockSeconds;
         if (Datagrams is null && mayBeWithinLimit && dropped == 0 && seen >= count / 2)
         {
@@ -106,17 +105,17 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         var done = IsEnforced ? sent : $"the guard armed; {sent}";
         if (dropped > 0)
         {
-            var fate = Count(counter => IsLoaded(counter) && counter.Verdict == "Drop") > 0 ? "dropped" : "quarantined";
+            var fate = Count(counter => IsTestTraffic(counter) && counter.Verdict == "Drop") > 0 ? "dropped" : "quarantined";
             return Verdict.Pass($"{done}, and {Number(dropped)} of {Number(seen)} from strangers were {fate}");
         }
 
         return Verdict.Fail($"{done}, and none was dropped over a limit", Status);
 
-        bool IsLoaded(FilterCounter counter) =>
+        bool IsTestTraffic(FilterCounter counter) =>
             counter.Group == "Unknown" && (Datagrams is null ? counter.Role == "Rpc" : counter.Role is "Gossip" or "Guarded");
     }
 
-    /// <summary>Says why the counters do not show a filter that drops; null when they do.</summary>
+    /// <summary>Returns a verdict if the agent restarted or the guard did not arm; otherwise null.</summary>
     public Verdict? FindFault() =>
         this switch
         {
@@ -125,18 +124,29 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             _ => null,
         };
 
-    /// <summary>What real senders with stake lost meanwhile. No pod can play one without forging its address.</summary>
+    /// <summary>Checks the packet loss of real staked senders. A pod could only act as one by spoofing its address.</summary>
     public Verdict JudgeStakeholders()
     {
         var seen = Count(counter => counter.Group == "Staked");
         var lost = Count(counter => counter.Group == "Staked" && IsLoss(counter));
         var value = $"staked senders lost {Number(lost)} of {Number(seen)} packets in the filter meanwhile";
-        return HasRestarted || !HasArmed ? Verdict.Unknown("not measured: what stakeholders lose while the guard is armed")
-            : seen == 0
-                ? Verdict.Unknown("not measured: no staked sender sent a packet meanwhile", fix: "repeat it while the validator runs")
-            : Count(counter => counter.Group == "Staked" && IsLoss(counter) && IsLimit(counter)) > 0
-                ? Verdict.Fail(value, "'slipway xdp report' shows which limit they exceed")
-            : Verdict.Pass(lost == 0 ? value : $"{value}, none of them over a limit");
+        if (HasRestarted || !HasArmed)
+        {
+            return Verdict.Unknown("not measured: what stakeholders lose while the guard is armed");
+        }
+
+        if (seen == 0)
+        {
+            return Verdict.Unknown("not measured: no staked sender sent a packet meanwhile", fix: "repeat it while the validator runs");
+        }
+
+        var rateLimited = Count(counter => counter.Group == "Staked" && IsLoss(counter) && IsLimit(counter));
+        if (rateLimited > 0)
+        {
+            return Verdict.Fail(value, "'slipway xdp report' shows which limit they exceed");
+        }
+
+        return Verdict.Pass(lost == 0 ? value : $"{value}, none of them over a limit");
     }
 
     /// <summary>The trial floods no pool of staked senders, so their packets that would be dropped count as lost too.</summary>

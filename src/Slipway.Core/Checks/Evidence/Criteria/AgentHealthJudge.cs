@@ -4,28 +4,34 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>Whether a running agent is well, by its own status. A part that the spec switches off may be off.</summary>
+/// <summary>Finds problems in a Cilium agent's status. Components that the spec disables need not run.</summary>
 internal static class AgentHealthJudge
 {
     private const int MaxNamed = 3;
 
     /// <param name="values">Values of Cilium's chart.</param>
-    /// <returns>Empty when the agent is well.</returns>
+    /// <returns>Empty when the agent is healthy.</returns>
     public static IReadOnlyList<string> FindProblems(CiliumAgentStatus status, JsonObject values)
     {
         var reader = new ValueReader(values);
-        string[] off =
-        [
-            .. reader.Flag("hubble/enabled", true) ? (string[])[] : [CiliumAgentStatus.Hubble],
-            .. reader.Flag("healthChecking", true) ? (string[])[] : [CiliumAgentStatus.HealthChecks],
-        ];
         return
         [
             .. status
-                .Components.Where(part => part.State != "Ok" && !(part.State is null or "Disabled" && off.Contains(part.Name)))
+                .Components.Where(part => part.State != "Ok" && !IsDisabledBySpec(part, reader))
                 .Select(part => $"{part.Name}: {part.State ?? "not reported"} {part.Message}".TrimEnd()),
             .. status.FailingControllers.Take(MaxNamed).Select(name => $"controller {name} fails"),
             .. status.Stale.Take(MaxNamed).Select(name => $"{name}: not updated any more"),
         ];
+    }
+
+    private static bool IsDisabledBySpec(ComponentState part, ValueReader values)
+    {
+        var isWanted = part.Name switch
+        {
+            CiliumAgentStatus.Hubble => values.Flag("hubble/enabled", true),
+            CiliumAgentStatus.HealthChecks => values.Flag("healthChecking", true),
+            _ => true,
+        };
+        return !isWanted && part.State is null or "Disabled";
     }
 }

@@ -5,10 +5,10 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>Cilium runs, and does alone what kube-proxy and iptables did.</summary>
+/// <summary>Criteria that Cilium is healthy and has replaced kube-proxy and iptables.</summary>
 internal static class CiliumCriteria
 {
-    private static readonly string[] s_replaced = ["kube-proxy", "kube-flannel"];
+    private static readonly string[] s_replacedWorkloads = ["kube-proxy", "kube-flannel"];
 
     public static IReadOnlyList<Criterion> All { get; } =
     [
@@ -29,7 +29,7 @@ internal static class CiliumCriteria
             answers.PerNode(node => node.Health, probes => JudgeProbes(probes, answers.Desired.ActiveNodes.Count))
         )
         {
-            // NodesConnected gives it the time that it needs.
+            // NodesConnected checks this, and waits for fresh probe results.
             AfterRun = _ => Weight.JudgedApart,
         },
         new("cilium.programs", "eBPF programs forward packets on all nodes", answers =>
@@ -54,7 +54,7 @@ internal static class CiliumCriteria
         },
     ];
 
-    /// <summary>For criteria whose fix would take the Services away from a cluster that was imported with kube-proxy.</summary>
+    /// <summary>Skips a criterion in a cluster that was imported with kube-proxy, where its fix would break Services.</summary>
     public static Func<ClusterAnswers, IEnumerable<Proof>> UnlessKubeProxyStays(Func<ClusterAnswers, IEnumerable<Proof>> judge) =>
         answers =>
             OtherNetworking.KeepsKubeProxy(answers.Desired)
@@ -70,29 +70,35 @@ internal static class CiliumCriteria
 
     private static IEnumerable<Proof> JudgeInstalled(ClusterAnswers answers)
     {
-        yield return Proof.From(answers.Release, release =>
-            release.Owner is { } owner
-                ? Verdict.Pass($"{release.Chart}, managed by {owner.Name}")
-                : Verdict.PassIf(release.Status == "deployed", $"{release.Chart}, {release.Status}", "run 'slipway up'")
-        );
-        yield return Proof.From(answers.Workloads, workloads =>
+        yield return Proof.From(answers.Release, CheckRelease);
+        yield return Proof.From(answers.Workloads, workloads => CheckWorkloads(workloads, new ValueReader(answers.Desired.CiliumValues)));
+    }
+
+    private static Verdict CheckRelease(ReleaseObservation release) =>
+        release.Owner is { } owner
+            ? Verdict.Pass($"{release.Chart}, managed by {owner.Name}")
+            : Verdict.PassIf(release.Status == "deployed", $"{release.Chart}, {release.Status}", "run 'slipway up'");
+
+    private static Verdict CheckWorkloads(IReadOnlyList<Component> workloads, ValueReader values)
+    {
+        List<string> required = ["cilium", "cilium-operator"];
+        if (values.Flag("hubble/relay/enabled"))
         {
-            var values = new ValueReader(answers.Desired.CiliumValues);
-            string[] wanted =
-            [
-                "cilium",
-                "cilium-operator",
-                .. values.Flag("hubble/relay/enabled") ? (string[])["hubble-relay"] : [],
-                .. values.Flag("hubble/ui/enabled") ? (string[])["hubble-ui"] : [],
-            ];
-            var there = workloads.Where(workload => wanted.Contains(workload.Name) || workload.Name == "cilium-envoy").ToList();
-            var missing = wanted.Except(there.Select(workload => workload.Name)).ToList();
-            return Verdict.PassIf(
-                missing.Count == 0 && there.TrueForAll(IsReady),
-                string.Join(", ", there.Select(Describe).Concat(missing.Select(name => $"{name} missing"))),
-                missing.Count > 0 ? "run 'slipway up'" : "'kubectl -n kube-system describe pods' shows which pods are not ready, and why"
-            );
-        });
+            required.Add("hubble-relay");
+        }
+
+        if (values.Flag("hubble/ui/enabled"))
+        {
+            required.Add("hubble-ui");
+        }
+
+        var present = workloads.Where(workload => required.Contains(workload.Name) || workload.Name == "cilium-envoy").ToList();
+        var missing = required.Except(present.Select(workload => workload.Name)).ToList();
+        return Verdict.PassIf(
+            missing.Count == 0 && present.TrueForAll(IsReady),
+            string.Join(", ", present.Select(Describe).Concat(missing.Select(name => $"{name} missing"))),
+            missing.Count > 0 ? "run 'slipway up'" : "'kubectl -n kube-system describe pods' shows which pods are not ready, and why"
+        );
     }
 
     private static IEnumerable<Proof> JudgeSettings(ClusterAnswers answers)
@@ -138,16 +144,26 @@ internal static class CiliumCriteria
 
     private static Verdict JudgeProbes(IReadOnlyList<HealthProbe> probes, int nodes)
     {
-        var silent = probes.Where(probe => probe.Problem is not null).ToList();
-        return probes.Count == 0 ? Verdict.Unknown("no node was probed yet", fix: "try again in a minute")
-            : silent.Count == 0 && probes.Count < nodes
-                ? Verdict.Unknown($"the agent knows {probes.Count} of {nodes} nodes", fix: "try again in a minute")
-            : silent.Count == 0
-                ? Verdict.Pass(string.Create(CultureInfo.InvariantCulture, $"{probes.Count} of {probes.Count} nodes answer"))
-            : Verdict.Fail(
-                string.Join("; ", silent.Take(3).Select(probe => $"{probe.Node}: {probe.Problem}")),
+        if (probes.Count == 0)
+        {
+            return Verdict.Unknown("no node was probed yet", fix: "try again in a minute");
+        }
+
+        var failed = probes.Where(probe => probe.Problem is not null).ToList();
+        if (failed.Count > 0)
+        {
+            return Verdict.Fail(
+                string.Join("; ", failed.Take(3).Select(probe => $"{probe.Node}: {probe.Problem}")),
                 "check port 4240/TCP between the nodes, and the routes to the other node's pods"
             );
+        }
+
+        if (probes.Count < nodes)
+        {
+            return Verdict.Unknown($"the agent knows {probes.Count} of {nodes} nodes", fix: "try again in a minute");
+        }
+
+        return Verdict.Pass(string.Create(CultureInfo.InvariantCulture, $"{probes.Count} of {probes.Count} nodes answer"));
     }
 
     private static Verdict JudgeForwarding(IReadOnlyList<MetricSample> metrics)
@@ -162,7 +178,7 @@ internal static class CiliumCriteria
     {
         yield return Proof.From(answers.Workloads, workloads =>
         {
-            var left = workloads.Where(workload => s_replaced.Contains(workload.Name)).Select(workload => workload.Name).ToList();
+            var left = workloads.Where(workload => s_replacedWorkloads.Contains(workload.Name)).Select(workload => workload.Name).ToList();
             return Verdict.PassIf(
                 left.Count == 0,
                 left.Count == 0 ? "no kube-proxy" : $"{string.Join(", ", left)} still there",
@@ -197,7 +213,7 @@ internal static class CiliumCriteria
         );
     }
 
-    /// <summary>An agent that gave no status is told by <see cref="JudgeRouting"/> already.</summary>
+    /// <summary>Checks the host routing mode. <see cref="JudgeRouting"/> already reports agents without a status.</summary>
     private static IEnumerable<Proof> JudgeHostRouting(ClusterAnswers answers)
     {
         var wanted = HostRouting.Expect(new ValueReader(answers.Desired.CiliumValues));
@@ -221,56 +237,61 @@ internal static class CiliumCriteria
             !values.Flag("enableIPv4Masquerade", true) && !values.Flag("enableIPv6Masquerade", true) ? null
             : values.Flag("bpf/masquerade") ? "BPF"
             : "IPTables";
-        return answers.PerNode(
-            node => node.Status,
-            status =>
-                Verdict.PassIf(
-                    string.Equals(status.Masquerading, wanted, StringComparison.OrdinalIgnoreCase),
-                    $"masquerading: {status.Masquerading ?? "off"}"
-                        + (
-                            string.Equals(status.Masquerading, wanted, StringComparison.OrdinalIgnoreCase)
-                                ? ""
-                                : $", wanted: {wanted ?? "off"}"
-                        ),
-                    "run 'slipway up'; agents use new values after a restart"
-                )
-        );
+        return answers.PerNode(node => node.Status, status => CompareMasquerading(status.Masquerading, wanted));
+    }
+
+    private static Verdict CompareMasquerading(string? actual, string? wanted)
+    {
+        var found = $"masquerading: {actual ?? "off"}";
+        if (string.Equals(actual, wanted, StringComparison.OrdinalIgnoreCase))
+        {
+            return Verdict.Pass(found);
+        }
+
+        return Verdict.Fail($"{found}, wanted: {wanted ?? "off"}", "run 'slipway up'; agents use new values after a restart");
     }
 }
 
 /// <summary>
-/// "No iptables rules" cannot be had: Cilium marks its DNS proxy's packets with some, and kubelet keeps one against spoofed loopback
-/// addresses. Only kube-proxy's Services and NAT must be gone.
+/// Checks that no iptables rules remain for kube-proxy's Services or for NAT. Other rules are expected: Cilium marks its DNS proxy's
+/// packets, and kubelet blocks spoofed loopback addresses.
 /// </summary>
 internal static class IptablesJudge
 {
     private static readonly string[] s_nat = ["MASQUERADE", "SNAT", "DNAT", "NETMAP", "REDIRECT"];
 
-    /// <summary>Since Kubernetes 1.28 kubelet makes no others (IPTablesOwnershipCleanup).</summary>
+    /// <summary>Since Kubernetes 1.28 kubelet creates only these chains (IPTablesOwnershipCleanup).</summary>
     private static readonly string[] s_kubelet = ["KUBE-FIREWALL", "KUBE-KUBELET-CANARY"];
 
     /// <param name="masquerades">The spec asks Cilium for NAT in iptables.</param>
     public static Verdict Judge(IReadOnlyList<IptablesRule> rules, bool masquerades = false)
     {
-        var bad = rules.Where(rule => IsKubeProxy(rule) || (IsNat(rule) && !masquerades)).ToList();
-        var shown = bad.Count > 0 ? bad : rules;
-        var count = rules.Count.ToString(CultureInfo.InvariantCulture);
-        var verdict =
-            bad.Count > 0
-                ? Verdict.Fail(
-                    string.Create(CultureInfo.InvariantCulture, $"{bad.Count} of {count} rules are kube-proxy's or for NAT"),
-                    bad.Exists(IsKubeProxy)
-                        ? "kube-proxy leaves its rules behind: reboot the node"
-                        : "set cilium.masquerade to ebpf or none, then run 'slipway up'"
-                )
-            : rules.Count == 0
-                ? Verdict.Unknown(
-                    "no rule was listed, not even those of Cilium and kubelet",
-                    fix: "compare 'iptables-nft-save' and 'iptables-legacy-save' in the agent"
-                )
-            : masquerades ? Verdict.NotApplicable($"{count} rules, none for Services; the spec asks for NAT in iptables")
-            : Verdict.Pass($"{count} rules, none for Services or NAT");
-        return verdict with { Details = [.. shown.Select(Describe).Distinct().Take(50)] };
+        var forbidden = rules.Where(rule => IsKubeProxy(rule) || (IsNat(rule) && !masquerades)).ToList();
+        var shown = forbidden.Count > 0 ? forbidden : rules;
+        return Summarize(rules.Count, forbidden, masquerades) with { Details = [.. shown.Select(Describe).Distinct().Take(50)] };
+    }
+
+    private static Verdict Summarize(int total, List<IptablesRule> forbidden, bool masquerades)
+    {
+        if (forbidden.Count > 0)
+        {
+            var fix = forbidden.Exists(IsKubeProxy)
+                ? "kube-proxy leaves its rules behind: reboot the node"
+                : "set cilium.masquerade to ebpf or none, then run 'slipway up'";
+            return Verdict.Fail($"{forbidden.Count} of {total} rules are kube-proxy's or for NAT", fix);
+        }
+
+        if (total == 0)
+        {
+            return Verdict.Unknown(
+                "no rule was listed, not even those of Cilium and kubelet",
+                fix: "compare 'iptables-nft-save' and 'iptables-legacy-save' in the agent"
+            );
+        }
+
+        return masquerades
+            ? Verdict.NotApplicable($"{total} rules, none for Services; the spec asks for NAT in iptables")
+            : Verdict.Pass($"{total} rules, none for Services or NAT");
     }
 
     private static bool IsKubeProxy(IptablesRule rule) =>
@@ -279,6 +300,9 @@ internal static class IptablesJudge
 
     private static bool IsNat(IptablesRule rule) => s_nat.Contains(rule.Target);
 
-    private static string Describe(IptablesRule rule) =>
-        $"{rule.Table} {rule.Chain}: {rule.Comment ?? (rule.Target is null ? "counts packets" : $"{rule.Target}, without a reason")}";
+    private static string Describe(IptablesRule rule)
+    {
+        var action = rule.Target is null ? "counts packets" : $"{rule.Target}, without a reason";
+        return $"{rule.Table} {rule.Chain}: {rule.Comment ?? action}";
+    }
 }

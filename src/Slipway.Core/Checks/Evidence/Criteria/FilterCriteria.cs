@@ -3,13 +3,13 @@ using Slipway.Core.Layouts;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>The packet filter sits before the NICs, counts, and treats senders differently.</summary>
+/// <summary>Criteria that the XDP filter is attached, sees traffic, prioritizes staked senders and enforces rate limits.</summary>
 internal static class FilterCriteria
 {
     private const string Status = "'slipway xdp status' shows all details";
 
-    /// <summary>A driver's counters lag a little, so a few packets that the filter lacks prove nothing.</summary>
-    private const int FewestReceived = 1000;
+    /// <summary>Driver counters lag slightly, so a smaller difference does not prove that packets bypass the filter.</summary>
+    private const int MinReceivedPackets = 1000;
 
     public static IReadOnlyList<Criterion> All { get; } =
     [
@@ -20,7 +20,7 @@ internal static class FilterCriteria
     ];
 
     private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<IReadOnlyList<FilterStatus>, Verdict> judge) =>
-        Judge(answers, (_, words) => judge(words));
+        Judge(answers, (_, samples) => judge(samples));
 
     private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<NodeSpec, IReadOnlyList<FilterStatus>, Verdict> judge)
     {
@@ -28,59 +28,70 @@ internal static class FilterCriteria
         var guarded = answers
             .Desired.ActiveNodes.Where(node => AgentConfigJson.IsWanted(spec, node))
             .ToDictionary(node => node.Name, StringComparer.Ordinal);
-        return guarded.Count > 0
-            ? Proof.PerNode(
-                answers.Nodes.Where(node => guarded.ContainsKey(node.Node)),
-                node => node.Filter,
-                // The status file of a stopped agent proves nothing.
-                (node, words) =>
-                    words.Count < 2 || words[^1].WrittenAt <= words[0].WrittenAt
-                        ? Verdict.Unknown("the filter's agent wrote no new status meanwhile: it may have ended", fix: Status)
-                        : judge(guarded[node.Node], words)
-            )
-            :
-            [
-                Proof.From(
-                    null,
-                    Verdict.NotApplicable(
-                        "the spec asks for no filter: set xdp.mode to observe, and give a worker "
-                            + $"'profile: {ValidatorNodes.SuggestProfile(spec)}'"
-                    )
-                ),
-            ];
+        if (guarded.Count == 0)
+        {
+            var reason =
+                "the spec asks for no filter: set xdp.mode to observe, and give a worker "
+                + $"'profile: {ValidatorNodes.SuggestProfile(spec)}'";
+            return [Proof.From(null, Verdict.NotApplicable(reason))];
+        }
+
+        return Proof.PerNode(answers.Nodes.Where(node => guarded.ContainsKey(node.Node)), node => node.Filter, EvaluateNode);
+
+        Verdict EvaluateNode(NodeAnswers node, IReadOnlyList<FilterStatus> samples)
+        {
+            // The status file of a stopped agent proves nothing.
+            if (samples.Count < 2 || samples[^1].WrittenAt <= samples[0].WrittenAt)
+            {
+                return Verdict.Unknown("the filter's agent wrote no new status meanwhile: it may have ended", fix: Status);
+            }
+
+            return judge(guarded[node.Node], samples);
+        }
     }
 
-    private static Verdict JudgeAttached(NodeSpec node, IReadOnlyList<FilterStatus> words)
+    private static Verdict JudgeAttached(NodeSpec node, IReadOnlyList<FilterStatus> samples)
     {
-        var links = words[^1].Guarded;
-        var open = words[^1].FindUnguarded(node);
-        var wrong = links.Where(link => !link.IsAsWanted).ToList();
-        return links.Count == 0 ? Verdict.Fail("attached to no interface", Status)
-            : open.Count > 0 ? Verdict.Fail($"not attached to {string.Join(", ", open)}", Status)
-            : wrong.Count > 0
-                ? Verdict.Fail(
-                    string.Join("; ", wrong.Select(link => $"{link.Name}: {link.Attach} ({link.Why})")),
-                    "free the XDP hook: set cilium.acceleration to disabled, or stop the program that holds it. In the node's profile, "
-                        + "'xdpSlot: follow' shares the hook with a validator, and 'xdpSlot: tcx' accepts tc"
-                )
-            : Verdict.Pass(string.Join(", ", links.Select(link => $"{link.Name}: {link.Attach}")));
+        var links = samples[^1].Guarded;
+        if (links.Count == 0)
+        {
+            return Verdict.Fail("attached to no interface", Status);
+        }
+
+        var unfiltered = samples[^1].FindUnguarded(node);
+        if (unfiltered.Count > 0)
+        {
+            return Verdict.Fail($"not attached to {string.Join(", ", unfiltered)}", Status);
+        }
+
+        var wrongMode = links.Where(link => !link.IsAsWanted).ToList();
+        if (wrongMode.Count > 0)
+        {
+            return Verdict.Fail(
+                string.Join("; ", wrongMode.Select(link => $"{link.Name}: {link.Attach} ({link.Why})")),
+                "free the XDP hook: set cilium.acceleration to disabled, or stop the program that holds it. In the node's profile, "
+                    + "'xdpSlot: follow' shares the hook with a validator, and 'xdpSlot: tcx' accepts tc"
+            );
+        }
+
+        return Verdict.Pass(string.Join(", ", links.Select(link => $"{link.Name}: {link.Attach}")));
     }
 
-    private static Verdict JudgeCounters(IReadOnlyList<FilterStatus> words)
+    private static Verdict JudgeCounters(IReadOnlyList<FilterStatus> samples)
     {
-        if (BlindFilter.Find(words[0], words[^1]) is { } blind)
+        if (BlindFilter.Find(samples[0], samples[^1]) is { } blind)
         {
             return Verdict.Fail(blind, BlindFilter.Fix);
         }
 
-        var before = Sum(words[0], _ => true);
-        var after = Sum(words[^1], _ => true);
+        var before = Sum(samples[0], _ => true);
+        var after = Sum(samples[^1], _ => true);
         if (after > before)
         {
             return Verdict.Counted(after - before, "packets more between two samples");
         }
 
-        return after == before && Received(words[^1]) - Received(words[0]) >= FewestReceived
+        return after == before && Received(samples[^1]) - Received(samples[0]) >= MinReceivedPackets
             ? Verdict.Fail("the NICs received packets between two samples, and the filter counted none", Status)
             : Verdict.Unknown("no packet came between two samples", fix: "repeat it while the validator runs");
 
@@ -99,7 +110,7 @@ internal static class FilterCriteria
         return
         [
             .. Proof.PerNode(tried[true], node => node.Trial!, PriorityTrial.Judge),
-            .. Judge(answers with { Nodes = [.. tried[false]] }, (node, words) => CheckStatus(node, words[^1])),
+            .. Judge(answers with { Nodes = [.. tried[false]] }, (node, samples) => CheckStatus(node, samples[^1])),
         ];
 
         Verdict CheckStatus(NodeSpec node, FilterStatus status)
@@ -125,7 +136,7 @@ internal static class FilterCriteria
     private static bool NeedsLocalValidator(StakeSpec? source, FilterStake? stake) =>
         source?.Rpc is { } rpc && (rpc.IsLoopback || stake is { AgeSeconds: not null, HasNode: false });
 
-    /// <summary>Says why this filter gives nobody priority; null when it may.</summary>
+    /// <summary>Returns why the filter cannot prioritize staked senders, or null if its status shows no obstacle.</summary>
     private static Verdict? FindFault(FilterStatus status) =>
         status switch
         {
@@ -148,8 +159,8 @@ internal static class FilterCriteria
         [
             .. Proof.PerNode(tried, node => node.Trial!, trial => trial.JudgeStranger(hasOwnLimits)),
             .. Proof.PerNode(tried.Where(node => node.Trial!.Value is not null), node => node.Trial!, trial => trial.JudgeStakeholders()),
-            .. Judge(answers with { Nodes = [.. answers.Nodes.Where(node => node.Trial is null)] }, (node, words) =>
-                JudgeDrops(answers.Desired.Spec.Xdp, node, words[^1])
+            .. Judge(answers with { Nodes = [.. answers.Nodes.Where(node => node.Trial is null)] }, (node, samples) =>
+                JudgeDrops(answers.Desired.Spec.Xdp, node, samples[^1])
             ),
         ];
     }
@@ -159,20 +170,20 @@ internal static class FilterCriteria
         // Malformed packets and banned sources are dropped without any limit.
         var dropped = Sum(last, counter => counter is { Verdict: "Drop", Reason: "SourceLimit" or "ClassLimit" });
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
-        var would = Sum(last, counter => counter.Verdict == "WouldDrop");
+        var wouldDrop = Sum(last, counter => counter.Verdict == "WouldDrop");
         var mode = wanted.UnmetMode ?? wanted.Mode;
         var idle = $"xdp.mode is {mode.ToString().ToLowerInvariant()}, but the filter drops nothing";
         return (Should: Drops(mode), Does: Drops(last.Mode)) switch
         {
-            (true, false) when wanted.Stake is null => Verdict.Fail(
+            (Should: true, Does: false) when wanted.Stake is null => Verdict.Fail(
                 $"{idle}: it has no stake source",
                 "set xdp.stake.rpc or xdp.stake.file, or xdp.mode: observe; then run 'slipway up'"
             ),
-            (true, false) => Verdict.Fail(idle, $"run 'slipway up'; {Status}"),
-            (false, false) when would > 0 => Verdict.NotApplicable(
+            (Should: true, Does: false) => Verdict.Fail(idle, $"run 'slipway up'; {Status}"),
+            (Should: false, Does: false) when wouldDrop > 0 => Verdict.NotApplicable(
                 "the filter observes: it found packets to drop and let them pass. 'slipway xdp report' shows which"
             ),
-            (false, false) => Verdict.NotApplicable("the filter observes, and found nothing to drop yet"),
+            (Should: false, Does: false) => Verdict.NotApplicable("the filter observes, and found nothing to drop yet"),
             _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a limit"),
             _ when quarantined > 0 => Verdict.Counted(quarantined, "packets over a limit sent to the quarantine CPU"),
             _ when last.Mode == FilterMode.Guard => Verdict.NotApplicable(

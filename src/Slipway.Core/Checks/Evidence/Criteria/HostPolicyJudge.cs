@@ -4,8 +4,8 @@ using Slipway.Core.Evidence.Answers;
 namespace Slipway.Core.Evidence.Criteria;
 
 /// <summary>
-/// Whether the policies hold for the node itself. A ready agent, and a policy that its operator calls valid, come up to 15 seconds
-/// earlier: until then the old rules hold, and after a reboot none.
+/// Checks that network policies apply to the host endpoint. This can take up to 15 seconds after the agent is ready and the policy is
+/// reported as valid. Until then the previous rules apply, or none after a reboot.
 /// </summary>
 internal static class HostPolicyJudge
 {
@@ -14,7 +14,7 @@ internal static class HostPolicyJudge
     private const string Unselected =
         "wait a minute and repeat; if it stays, no policy selects the node: check its labels with 'kubectl get nodes --show-labels'";
 
-    /// <param name="audit">True when violations shall only be counted.</param>
+    /// <param name="audit">True if audit mode is expected.</param>
     /// <param name="wanted">Names of policies that the agent's rules have to come from.</param>
     public static Verdict Judge(IReadOnlyList<EndpointPolicy> endpoints, bool audit, IReadOnlyList<string> wanted)
     {
@@ -28,19 +28,39 @@ internal static class HostPolicyJudge
             CultureInfo.InvariantCulture,
             $"policy-enabled: {host.Enabled ?? "not reported"}, revision {host.Revision} of {newest}, {host.State}"
         );
+        if (!host.IsSettled)
+        {
+            return Verdict.Fail(value, Wait);
+        }
+
+        if (!host.JudgesIngress)
+        {
+            return Verdict.Fail(value, Unselected);
+        }
+
+        // An empty list means that the agent does not report policy names.
         var missing = host.Policies.Count > 0 ? wanted.Except(host.Policies).ToList() : [];
-        return !host.IsSettled ? Verdict.Fail(value, Wait)
-            : !host.JudgesIngress ? Verdict.Fail(value, Unselected)
-            : missing.Count > 0 ? Verdict.Fail($"{value}; without {string.Join(", ", missing)}", "run 'slipway up'")
-            : host.IsAudit && !audit
-                ? Verdict.Fail(
-                    $"{value}: violations are counted, not dropped; audit mode lasts until 'slipway policy enforce'",
-                    "run 'slipway policy enforce'"
-                )
-            : !host.IsAudit && audit ? Verdict.Fail($"{value}: violations are dropped, the spec asks for audit mode", "run 'slipway up'")
-            : Verdict.Pass(audit ? $"{value}: violations are counted, not dropped" : value) with
-            {
-                Details = [.. host.Policies.Order(StringComparer.Ordinal).Select(name => $"policy {name}")],
-            };
+        if (missing.Count > 0)
+        {
+            return Verdict.Fail($"{value}; without {string.Join(", ", missing)}", "run 'slipway up'");
+        }
+
+        if (host.IsAudit && !audit)
+        {
+            return Verdict.Fail(
+                $"{value}: violations are counted, not dropped; audit mode lasts until 'slipway policy enforce'",
+                "run 'slipway policy enforce'"
+            );
+        }
+
+        if (!host.IsAudit && audit)
+        {
+            return Verdict.Fail($"{value}: violations are dropped, the spec asks for audit mode", "run 'slipway up'");
+        }
+
+        return Verdict.Pass(audit ? $"{value}: violations are counted, not dropped" : value) with
+        {
+            Details = [.. host.Policies.Order(StringComparer.Ordinal).Select(name => $"policy {name}")],
+        };
     }
 }

@@ -1,10 +1,9 @@
-using System.Globalization;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>The network can be seen: flows, metrics, and a record of both.</summary>
+/// <summary>Criteria for Hubble's flows, UI and export file, and for Prometheus metrics.</summary>
 internal static class ObservabilityCriteria
 {
     public static IReadOnlyList<Criterion> All { get; } =
@@ -30,18 +29,7 @@ internal static class ObservabilityCriteria
             // The spec's values may choose other metrics.
             AfterRun = _ => Weight.Warns,
         },
-        new("metrics.hubble", "Prometheus can read Hubble's metrics on all nodes", answers =>
-            Off(answers, "hubble/enabled") is { } off
-                ? [off]
-                : Proof.PerNode(
-                    answers.Nodes,
-                    node => node.HubbleMetrics,
-                    (node, metrics) =>
-                        metrics.Count == 0 && !Traces(answers) && node.Status.Value?.Buffer is { Seen: 0 }
-                            ? Verdict.Pass("the metrics answer; Hubble has seen no flow on this node yet")
-                            : JudgeMetrics(metrics, AgentQuestions.Flows)
-                )
-        )
+        new("metrics.hubble", "Prometheus can read Hubble's metrics on all nodes", CheckHubbleMetrics)
         {
             // The spec's values may choose other metrics.
             AfterRun = _ => Weight.Warns,
@@ -57,38 +45,57 @@ internal static class ObservabilityCriteria
             yield break;
         }
 
-        yield return Off(answers, "hubble/relay/enabled") ?? Proof.From(answers.HubbleNodes, nodes =>
-            {
-                var away = nodes.Where(node => !node.IsConnected).ToList();
-                var connected = nodes.Count - away.Count;
-                return connected >= answers.Nodes.Count && away.Count == 0
-                    ? Verdict.PassIf(
-                        Traces(answers) ? nodes.All(node => node.SeenFlows > 0) : nodes.Any(node => node.SeenFlows > 0),
-                        string.Create(CultureInfo.InvariantCulture, $"{connected} of {answers.Nodes.Count} nodes connected"),
-                        "a node shows no flow: check 'hubble status' in its agent"
-                    )
-                    : Verdict.Fail(
-                        string.Create(CultureInfo.InvariantCulture, $"{connected} of {answers.Nodes.Count} nodes connected")
-                            + string.Concat(away.Take(5).Select(node => $"; {node.Name}: {node.State}")),
-                        "check port 4244/TCP from the relay to the node; 'kubectl -n kube-system logs deploy/hubble-relay' shows why"
-                    );
-            });
+        yield return Off(answers, "hubble/relay/enabled") ?? Proof.From(answers.HubbleNodes, peers => CheckPeers(answers, peers));
+    }
+
+    private static Verdict CheckPeers(ClusterAnswers answers, IReadOnlyList<HubbleNode> peers)
+    {
+        var disconnected = peers.Where(peer => !peer.IsConnected).ToList();
+        var connected = peers.Count - disconnected.Count;
+        var summary = $"{connected} of {answers.Nodes.Count} nodes connected";
+        if (connected < answers.Nodes.Count || disconnected.Count > 0)
+        {
+            return Verdict.Fail(
+                summary + string.Concat(disconnected.Take(5).Select(peer => $"; {peer.Name}: {peer.State}")),
+                "check port 4244/TCP from the relay to the node; 'kubectl -n kube-system logs deploy/hubble-relay' shows why"
+            );
+        }
+
+        var hasFlows = HasTraceEvents(answers) ? peers.All(peer => peer.SeenFlows > 0) : peers.Any(peer => peer.SeenFlows > 0);
+        return Verdict.PassIf(hasFlows, summary, "a node shows no flow: check 'hubble status' in its agent");
+    }
+
+    private static IEnumerable<Proof> CheckHubbleMetrics(ClusterAnswers answers)
+    {
+        if (Off(answers, "hubble/enabled") is { } off)
+        {
+            return [off];
+        }
+
+        return Proof.PerNode(answers.Nodes, node => node.HubbleMetrics, CheckNode);
+
+        Verdict CheckNode(NodeAnswers node, IReadOnlyList<MetricSample> metrics)
+        {
+            var isIdle = metrics.Count == 0 && !HasTraceEvents(answers) && node.Status.Value?.Buffer is { Seen: 0 };
+            return isIdle
+                ? Verdict.Pass("the metrics answer; Hubble has seen no flow on this node yet")
+                : JudgeMetrics(metrics, AgentQuestions.Flows);
+        }
     }
 
     /// <summary>Without traces, a node has no flows until a policy judges a connection there or a packet is dropped.</summary>
-    private static bool Traces(ClusterAnswers answers) => new ValueReader(answers.Desired.CiliumValues).Flag(EventValues.Traces, true);
+    private static bool HasTraceEvents(ClusterAnswers answers) =>
+        new ValueReader(answers.Desired.CiliumValues).Flag(EventValues.Traces, true);
 
     private static IEnumerable<Proof> JudgeUi(ClusterAnswers answers)
     {
-        yield return Off(answers, "hubble/ui/enabled")
-            ?? Proof.From(answers.HubbleUi, page =>
-                Verdict.PassIf(
-                    page.Contains("<html", StringComparison.OrdinalIgnoreCase),
-                    page.Contains("<html", StringComparison.OrdinalIgnoreCase) ? "a web page" : "no web page",
-                    "'kubectl -n kube-system logs deploy/hubble-ui' shows more"
-                )
-            );
+        yield return Off(answers, "hubble/ui/enabled") ?? Proof.From(answers.HubbleUi, CheckPage);
     }
+
+    private static Verdict CheckPage(string page) =>
+        page.Contains("<html", StringComparison.OrdinalIgnoreCase)
+            ? Verdict.Pass("a web page")
+            : Verdict.Fail("no web page", "'kubectl -n kube-system logs deploy/hubble-ui' shows more");
 
     private static IEnumerable<Proof> JudgeExport(ClusterAnswers answers) =>
         Off(answers, "hubble/export/static/enabled") is { } off ? [off] : FlowLogJudge.JudgeKept(answers);
@@ -98,7 +105,7 @@ internal static class ObservabilityCriteria
             ? Verdict.Counted(metrics.Where(sample => sample.Name == expected).Sum(sample => sample.Value), $"in {expected}")
             : Verdict.Fail($"{expected} is missing", "enable prometheus and hubble.metrics in cilium.values, then run 'slipway up'");
 
-    /// <summary>Null when all of <paramref name="path"/> is on. Without Hubble none of its parts runs.</summary>
+    /// <summary>Returns a "not applicable" proof if Hubble or its feature at <paramref name="path"/> is disabled; otherwise null.</summary>
     public static Proof? Off(ClusterAnswers answers, string path)
     {
         var values = new ValueReader(answers.Desired.CiliumValues);

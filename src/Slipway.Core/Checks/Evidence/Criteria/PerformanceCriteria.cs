@@ -71,11 +71,21 @@ internal static class PerformanceCriteria
         var modes = answers.PerNode(node => node.Status, status => JudgeMode(status.NodePortMode)).Select(Proof.MarkConfigured);
         return answers.Probes?.NodePort is { } probe ? modes.Append(CheckNodePort(probe)) : modes;
 
-        Verdict JudgeMode(string? mode) =>
-            !routing.LoadBalancerMode.Equals(mode, StringComparison.OrdinalIgnoreCase)
-                ? Verdict.Fail($"nodePort mode: {mode ?? "disabled"}", Fix)
-            : routing.UsesDsr ? Verdict.Pass($"nodePort mode: {mode}")
-            : Verdict.NotApplicable($"nodePort mode: {mode}, as {(routing.IsTunnel ? "the tunnel needs" : "cilium.values ask")}");
+        Verdict JudgeMode(string? mode)
+        {
+            if (!routing.LoadBalancerMode.Equals(mode, StringComparison.OrdinalIgnoreCase))
+            {
+                return Verdict.Fail($"nodePort mode: {mode ?? "disabled"}", Fix);
+            }
+
+            if (routing.UsesDsr)
+            {
+                return Verdict.Pass($"nodePort mode: {mode}");
+            }
+
+            var reason = routing.IsTunnel ? "the tunnel needs" : "cilium.values ask";
+            return Verdict.NotApplicable($"nodePort mode: {mode}, as {reason}");
+        }
     }
 
     private static Proof CheckNodePort(NodePortProbe probe) =>
@@ -89,7 +99,7 @@ internal static class PerformanceCriteria
             )
         );
 
-    /// <summary>By the last measurement, which somebody started: it loads the network.</summary>
+    /// <summary>Evaluates the stored benchmark. 'verify' does not run one, because it saturates the network.</summary>
     private static IEnumerable<Proof> JudgeMeasured(ClusterAnswers answers)
     {
         if (answers.Bench is not { } bench)
@@ -117,21 +127,24 @@ internal static class PerformanceCriteria
             : Verdict.Unknown($"{figure.Title}: {figure.Unknown ?? "not measured"}");
     }
 
-    private static IEnumerable<Proof> JudgeQueues(ClusterAnswers answers) =>
-        new ValueReader(answers.Desired.CiliumValues).Flag("bandwidthManager/enabled")
-            ? Proof.PerNode(
-                answers.Nodes,
-                node => node.Queues,
-                (node, queues) =>
-                    node.Status.Value is { } status
-                        ? Judge(status, queues, node.Links)
-                        : Verdict.Unknown(node.Status.Problem ?? "no answer")
-            )
-            : [Proof.From(null, Verdict.NotApplicable("bandwidthManager.enabled is false in cilium.values"))];
-
-    /// <summary>The agent's status proves nothing here: it only repeats its settings.</summary>
-    private static Verdict Judge(CiliumAgentStatus status, IReadOnlyList<QueueDiscipline> queues, IReadOnlyList<LinkObservation> links)
+    private static IEnumerable<Proof> JudgeQueues(ClusterAnswers answers)
     {
+        if (!new ValueReader(answers.Desired.CiliumValues).Flag("bandwidthManager/enabled"))
+        {
+            return [Proof.From(null, Verdict.NotApplicable("bandwidthManager.enabled is false in cilium.values"))];
+        }
+
+        return Proof.PerNode(answers.Nodes, node => node.Queues, CheckQueueDisciplines);
+    }
+
+    /// <summary>Checks the qdiscs in the kernel, because the agent's status only repeats its settings.</summary>
+    private static Verdict CheckQueueDisciplines(NodeAnswers node, IReadOnlyList<QueueDiscipline> queues)
+    {
+        if (node.Status.Value is not { } status)
+        {
+            return Verdict.Unknown(node.Status.Problem ?? "no answer");
+        }
+
         if (status.BandwidthDevices.Count == 0)
         {
             return Verdict.Fail("the agent switched its bandwidth manager off", "search its log for 'bandwidth manager' to see why");
@@ -144,10 +157,7 @@ internal static class PerformanceCriteria
             .ToList();
         return Verdict.PassIf(
             kinds.TrueForAll(pair => pair.Kinds is ["fq"]),
-            string.Join(
-                "; ",
-                kinds.Select(pair => $"{pair.Device}: {(pair.Kinds.Count > 0 ? string.Join(", ", pair.Kinds) : "no queue")}")
-            ),
+            string.Join("; ", kinds.Select(pair => $"{pair.Device}: {string.Join(", ", pair.Kinds.DefaultIfEmpty("no queue"))}")),
             "restart the agent on this node; if it stays, its kernel may lack the fq scheduler"
         );
 
@@ -161,8 +171,8 @@ internal static class PerformanceCriteria
 
         // From Cilium 1.20 on, a bond's members get fq in its place (cilium/cilium#45370).
         IEnumerable<string> FindSenders(string device) =>
-            ListKinds(device) is not ["fq"] && links.FirstOrDefault(link => link.Name == device) is { Kind: "bond" } bond
-                ? links.Where(bond.RestsOn).Select(member => member.Name).DefaultIfEmpty(device)
+            ListKinds(device) is not ["fq"] && node.Links.FirstOrDefault(link => link.Name == device) is { Kind: "bond" } bond
+                ? node.Links.Where(bond.RestsOn).Select(member => member.Name).DefaultIfEmpty(device)
                 : [device];
     }
 }

@@ -3,7 +3,7 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>Judges whether only Jupiter's pods get answers from the validators' RPC, on each node and by each Service.</summary>
+/// <summary>Checks that only Jupiter's pods can reach the validators' RPC, on each node and through each Service.</summary>
 internal static class RpcJudge
 {
     private const string Jupiter = "a pod with Jupiter's labels";
@@ -21,76 +21,103 @@ internal static class RpcJudge
         var hasNoValidator = trials.All(trial => trial is { Jupiter.Value.Outcome: ProbeOutcome.Refused, Refusal: RpcRefusal.NoValidator });
         List<Proof> proofs =
         [
-            .. trials.Select(trial => JudgeJupiter(trial) with { Nodes = [trial.Node] }),
-            .. probes.RpcServices.Select(call => JudgeService(call, hasNoValidator)),
-            .. trials.Select(trial => JudgeStranger(trial) with { Nodes = [trial.Node] }),
+            .. trials.Select(trial => Proof.From(trial.Jupiter, answer => CheckJupiter(trial, answer)) with { Nodes = [trial.Node] }),
+            .. probes.RpcServices.Select(call => Proof.From(call.Answer, answer => CheckService(call, answer, hasNoValidator))),
+            .. trials.Select(trial => Proof.From(trial.Stranger, answer => CheckOtherPod(trial, answer)) with { Nodes = [trial.Node] }),
         ];
-        // A proof would outrank the node that could not be tried, and tick the line for all nodes.
+        // "Proven" outranks "skipped", so keeping those proofs would report the criterion as proven for an untested node.
         return proofs.Exists(proof => proof.IsSkipped) ? proofs.Where(proof => proof.Outcome != EvidenceOutcome.Proven) : proofs;
     }
 
-    /// <summary>Before a validator runs, the port is closed. Only Cilium's verdict tells that from a refusal on the way.</summary>
-    private static Proof JudgeJupiter(RpcTrial trial) => Proof.From(trial.Jupiter, answer =>
+    /// <summary>
+    /// Before a validator runs, its port is closed. Only Cilium's verdict then shows whether the policy allows the connection.
+    /// </summary>
+    private static Verdict CheckJupiter(RpcTrial trial, AnswerReport answer)
+    {
+        var value = $"{Jupiter}: {Describe(answer)}";
+        if (answer.Outcome == ProbeOutcome.Answered)
         {
-            var value = $"{Jupiter}: {Describe(answer)}";
-            return (answer.Outcome, trial.Refusal, trial.JupiterFlow.Value) switch
-            {
-                (ProbeOutcome.Answered, _, _) => Verdict.Pass(value),
-                (not ProbeOutcome.Refused, _, _) or (_, _, { Verdict: not FlowVerdict.Forwarded }) => Verdict.Fail(
-                    value,
-                    "'slipway flows' shows which rule is missing"
-                ),
-                // Many operators want it so, and Slipway itself does without Talos' firewall.
-                (_, RpcRefusal.OnlyLoopback, _) => Verdict.Skipped(
-                    $"{Jupiter} is refused: the validator's RPC listens on 127.0.0.1 alone. If Jupiter needs it, turn Talos' firewall on, "
-                        + "take --rpc-bind-address out of the validator's arguments, and run 'slipway up'"
-                ),
-                (_, RpcRefusal.Unexplained, _) => Verdict.Unknown(
-                    $"{value}; the validator may be starting",
-                    fix: "repeat it when 'slipway validator status' shows that it has caught up"
-                ),
-                (_, _, { } flow) => Verdict.Pass(
-                    $"{Jupiter}: let in by Hubble's verdict ({SecurityCriteria.Describe(flow)}); no validator listens yet"
-                ),
-                _ => Verdict.Unknown($"{value}; {trial.JupiterFlow.Problem}", fix: "repeat it while the validator runs"),
-            };
-        });
+            return Verdict.Pass(value);
+        }
 
-    private static Proof JudgeService(RpcServiceCall call, bool hasNoValidator) => Proof.From(call.Answer, answer =>
+        var flow = trial.JupiterFlow.Value;
+        if (answer.Outcome != ProbeOutcome.Refused || flow is { Verdict: not FlowVerdict.Forwarded })
         {
-            var value = $"{Jupiter}, by the Service {call.Service}: {Describe(answer)}";
-            return (answer.Outcome, call.HasReadyPod) switch
-            {
-                (ProbeOutcome.Answered, _) => Verdict.Pass(value),
-                (_, false) when hasNoValidator => Verdict.NotApplicable($"{value}; no validator runs yet"),
-                (_, false) => Verdict.Unknown($"{value}; none of its validators is ready", fix: "repeat it when one has caught up"),
-                _ => Verdict.Fail(value, "check that the RPC listens on all addresses; 'slipway plan' shows edits of the Service"),
-            };
-        });
+            return Verdict.Fail(value, "'slipway flows' shows which rule is missing");
+        }
 
-    /// <summary>Silence can have many causes. It counts with Cilium's verdict, or when the same port answered Jupiter's pod.</summary>
-    private static Proof JudgeStranger(RpcTrial trial) => Proof.From(trial.Stranger, answer =>
+        // Many operators bind the RPC to loopback, and so does Slipway when Talos' firewall is off.
+        if (trial.Refusal == RpcRefusal.OnlyLoopback)
         {
-            const string Simulate = "find the policy that lets it in with 'slipway policy simulate'";
-            var flow = trial.StrangerFlow.Value;
-            var value =
-                $"another pod: {ConnectivityCriteria.Describe(answer)}; "
-                + (flow is null ? trial.StrangerFlow.Problem : $"Hubble's verdict: {SecurityCriteria.Describe(flow)}");
-            return (answer.Outcome, flow) switch
-            {
-                (_, { Verdict: FlowVerdict.Audit }) => Verdict.Fail(value, StillAudit),
-                (ProbeOutcome.Answered or ProbeOutcome.Refused, _) or (_, { Verdict: FlowVerdict.Forwarded }) => Verdict.Fail(
-                    value,
-                    Simulate
-                ),
-                (_, { Verdict: FlowVerdict.Dropped, IsPolicy: true }) => Verdict.Pass(value),
-                (_, not null) => Verdict.Fail(value, "the packet was lost for another reason: check 'slipway flows'"),
-                (ProbeOutcome.TimedOut, null) when trial.Jupiter.Value?.Outcome == ProbeOutcome.Answered => Verdict.Pass(
-                    "another pod: no answer from the port that answered Jupiter's pod"
-                ),
-                _ => Verdict.Unknown(value, fix: "repeat it while the validator runs"),
-            };
-        });
+            return Verdict.Skipped(
+                $"{Jupiter} is refused: the validator's RPC listens on 127.0.0.1 alone. If Jupiter needs it, turn Talos' firewall on, "
+                    + "take --rpc-bind-address out of the validator's arguments, and run 'slipway up'"
+            );
+        }
+
+        if (trial.Refusal == RpcRefusal.Unexplained)
+        {
+            return Verdict.Unknown(
+                $"{value}; the validator may be starting",
+                fix: "repeat it when 'slipway validator status' shows that it has caught up"
+            );
+        }
+
+        if (flow is null)
+        {
+            return Verdict.Unknown($"{value}; {trial.JupiterFlow.Problem}", fix: "repeat it while the validator runs");
+        }
+
+        return Verdict.Pass($"{Jupiter}: let in by Hubble's verdict ({SecurityCriteria.Describe(flow)}); no validator listens yet");
+    }
+
+    private static Verdict CheckService(RpcServiceCall call, AnswerReport answer, bool hasNoValidator)
+    {
+        var value = $"{Jupiter}, by the Service {call.Service}: {Describe(answer)}";
+        if (answer.Outcome == ProbeOutcome.Answered)
+        {
+            return Verdict.Pass(value);
+        }
+
+        if (call.HasReadyPod)
+        {
+            return Verdict.Fail(value, "check that the RPC listens on all addresses; 'slipway plan' shows edits of the Service");
+        }
+
+        return hasNoValidator
+            ? Verdict.NotApplicable($"{value}; no validator runs yet")
+            : Verdict.Unknown($"{value}; none of its validators is ready", fix: "repeat it when one has caught up");
+    }
+
+    /// <summary>A timeout proves the policy only with Cilium's verdict, or if the same port responded to Jupiter's pod.</summary>
+    private static Verdict CheckOtherPod(RpcTrial trial, AnswerReport answer)
+    {
+        var flow = trial.StrangerFlow.Value;
+        var hubble = flow is null ? trial.StrangerFlow.Problem : $"Hubble's verdict: {SecurityCriteria.Describe(flow)}";
+        var value = $"another pod: {ConnectivityCriteria.Describe(answer)}; {hubble}";
+        if (flow?.Verdict == FlowVerdict.Audit)
+        {
+            return Verdict.Fail(value, StillAudit);
+        }
+
+        if (answer.Outcome is ProbeOutcome.Answered or ProbeOutcome.Refused || flow?.Verdict == FlowVerdict.Forwarded)
+        {
+            return Verdict.Fail(value, "find the policy that lets it in with 'slipway policy simulate'");
+        }
+
+        if (flow is not null)
+        {
+            var isDenied = flow is { Verdict: FlowVerdict.Dropped, IsPolicy: true };
+            return Verdict.PassIf(isDenied, value, "the packet was lost for another reason: check 'slipway flows'");
+        }
+
+        if (answer.Outcome == ProbeOutcome.TimedOut && trial.Jupiter.Value?.Outcome == ProbeOutcome.Answered)
+        {
+            return Verdict.Pass("another pod: no answer from the port that answered Jupiter's pod");
+        }
+
+        return Verdict.Unknown(value, fix: "repeat it while the validator runs");
+    }
 
     private static string Describe(AnswerReport answer) =>
         answer.Outcome == ProbeOutcome.Answered

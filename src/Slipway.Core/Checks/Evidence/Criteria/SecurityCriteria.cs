@@ -4,7 +4,7 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>Policies hold on the nodes, and what they refuse is seen.</summary>
+/// <summary>Criteria that network policies are enforced and that denied traffic is logged.</summary>
 internal static class SecurityCriteria
 {
     private const string Audit =
@@ -15,12 +15,12 @@ internal static class SecurityCriteria
     [
         new("policies.in-force", "Network policies are applied to all nodes that they select", JudgeInForce)
         {
-            // PoliciesInForce has judged it, and knows when 'slipway policy audit' is to last.
+            // PoliciesInForce has already checked this, and allows for an active 'slipway policy audit'.
             AfterRun = _ => Weight.Warns,
         },
         new("policies.blocking", "Validators' nodes drop traffic that no policy allows", JudgeBlocking)
         {
-            // PoliciesInForce has judged it, and knows when 'slipway policy audit' is to last.
+            // PoliciesInForce has already checked this, and allows for an active 'slipway policy audit'.
             AfterRun = _ => Weight.Warns,
         },
         new("policies.boot", "Validators' nodes are guarded from boot until Cilium's agent has its rules", JudgeBoot)
@@ -48,45 +48,50 @@ internal static class SecurityCriteria
             (node, endpoints) => HostPolicyJudge.Judge(endpoints, audit, GuardedNodes.PoliciesOf(answers.Desired, node.Node))
         );
 
-    private static IEnumerable<Proof> JudgeBlocking(ClusterAnswers answers) =>
-        WithoutValidators(answers)
-        ?? (
-            CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
-                ? [Proof.From(null, Verdict.NotApplicable(Audit))]
-                : JudgeHosts(answers, Validators(answers), audit: false)
-                    .Concat(Proof.PerNode(Validators(answers), node => node.Refused, JudgeDrops))
-        );
+    private static IEnumerable<Proof> JudgeBlocking(ClusterAnswers answers)
+    {
+        if (WithoutEnforcement(answers) is { } notApplicable)
+        {
+            return notApplicable;
+        }
+
+        var validators = Validators(answers).ToList();
+        return JudgeHosts(answers, validators, audit: false).Concat(Proof.PerNode(validators, node => node.Refused, JudgeDrops));
+    }
 
     /// <summary>The endpoint's mode is only a setting. Drops of packets for pods show nothing about the node's own policy.</summary>
-    private static Verdict JudgeDrops(FlowLog log) =>
-        log.Flows.Count(flow => flow is { Verdict: FlowVerdict.Dropped, IsPolicy: true, Destination.Entity: "host" }) is > 0 and var drops
+    private static Verdict JudgeDrops(FlowLog log)
+    {
+        var drops = log.Flows.Count(flow => flow is { Verdict: FlowVerdict.Dropped, IsPolicy: true, Destination.Entity: "host" });
+        return drops > 0
             ? Verdict.Counted(drops, "dropped by policy, of the newest packets for the node")
             : Verdict.Unknown("Hubble shows no dropped packet for the node", fix: "connect to its RPC port from outside, and repeat");
+    }
 
-    /// <summary>By Talos' own firewall.</summary>
+    /// <summary>Checks Talos' firewall, which protects a node until Cilium has loaded its policies.</summary>
     private static IEnumerable<Proof> JudgeBoot(ClusterAnswers answers) =>
-        WithoutValidators(answers)
-        ?? (
-            CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
-                ? [Proof.From(null, Verdict.NotApplicable(Audit))]
-                : DoctorProofs.Find(answers with { Nodes = [.. Validators(answers)] }, "network.firewall")
-        );
+        WithoutEnforcement(answers) ?? DoctorProofs.Find(answers with { Nodes = [.. Validators(answers)] }, "network.firewall");
 
     private static IEnumerable<Proof> JudgeRpc(ClusterAnswers answers)
     {
-        const string All = "audit mode lets all pods in; 'slipway policy simulate' shows who would be stopped";
+        const string InAudit = "audit mode lets all pods in; 'slipway policy simulate' shows who would be stopped";
         return WithoutValidators(answers)
-            ?? WithoutAttempts(answers, All)
+            ?? WithoutAttempts(answers, InAudit)
             ?? RpcJudge.Judge(Validators(answers).First().Node, answers.Probes!);
     }
 
     /// <summary>A name that nobody can resolve proves nothing, so a pod without restrictions asks for it too.</summary>
     private static IEnumerable<Proof> JudgeDns(ClusterAnswers answers)
     {
-        const string All = "in audit mode all names are resolved";
-        if ((WithoutValidators(answers) ?? (answers.Probes is null ? WithoutAttempts(answers, All) : null)) is { } none)
+        const string InAudit = "in audit mode all names are resolved";
+        if (WithoutValidators(answers) is { } notApplicable)
         {
-            return none;
+            return notApplicable;
+        }
+
+        if (answers.Probes is not { } probes)
+        {
+            return WithoutAttempts(answers, InAudit)!;
         }
 
         if (ForbiddenName.Find(answers.Desired) is not { } name)
@@ -94,38 +99,56 @@ internal static class SecurityCriteria
             return [Proof.From(null, Verdict.NotApplicable("policies.allowedDomains allows every name, so there is nothing to refuse"))];
         }
 
-        var free = answers.Probes!.FreeLookup;
-        var jupiter = answers.Probes.JupiterLookup;
         if (CiliumPlanner.IsAudit(answers.Desired.CiliumValues))
         {
-            // Cilium's DNS proxy knows no audit mode.
-            var refused = free.Value?.Outcome == ProbeOutcome.Answered && jupiter.Value is { Outcome: not ProbeOutcome.Answered };
-            return
-            [
-                refused
-                    ? Proof.From(jupiter, _ =>
-                        Verdict.Fail(
-                            $"{name} is refused to Jupiter's pods, although policies are in audit mode",
-                            "run 'slipway up'; if it stays, another policy refuses the name"
-                        )
-                    )
-                    : Proof.From(null, Verdict.NotApplicable(All)),
-            ];
+            return [FindDenialInAudit(probes, name) ?? Proof.From(null, Verdict.NotApplicable(InAudit))];
         }
 
-        // A pod that resolves nothing is refused the forbidden name too.
-        if (answers.Probes.JupiterClusterName is { Value: not { Outcome: ProbeOutcome.Answered } } own)
+        // If the pod cannot resolve any name, a failed lookup of the forbidden name proves nothing.
+        if (probes.JupiterClusterName is { Value: not { Outcome: ProbeOutcome.Answered } } own)
         {
             return [Proof.From(own, _ => Verdict.Fail("Jupiter's pods do not resolve the cluster's names", "'slipway flows' shows why"))];
         }
 
-        return [Proof.From(jupiter, answer => answer.Outcome == ProbeOutcome.Answered
-                    ? Verdict.Fail($"Jupiter's pods resolve {name}", "run 'slipway up'; if it stays, another policy allows the name")
-                : answer.Outcome is not (ProbeOutcome.NoSuchName or ProbeOutcome.Refused)
-                    ? Verdict.Unknown($"Jupiter's pods got no answer for {name}", fix: "check the cluster's DNS")
-                : free.Value?.Outcome == ProbeOutcome.Answered
-                    ? Verdict.Pass($"{name} is refused to Jupiter's pods, and resolved for others")
-                : Verdict.Unknown($"no pod can resolve {name}, so nothing shows who may", fix: "check the cluster's DNS"))];
+        return [Proof.From(probes.JupiterLookup, lookup => CheckForbiddenLookup(name, lookup, probes.FreeLookup.Value))];
+    }
+
+    /// <summary>Cilium's DNS proxy has no audit mode, so any DNS rule that is present still denies names.</summary>
+    private static Proof? FindDenialInAudit(ProbeAnswers probes, string name)
+    {
+        var isDenied =
+            probes.FreeLookup.Value?.Outcome == ProbeOutcome.Answered
+            && probes.JupiterLookup.Value is { Outcome: not ProbeOutcome.Answered };
+        if (!isDenied)
+        {
+            return null;
+        }
+
+        var found = $"{name} is refused to Jupiter's pods, although policies are in audit mode";
+        return Proof.From(
+            probes.JupiterLookup.Command,
+            Verdict.Fail(found, "run 'slipway up'; if it stays, another policy refuses the name")
+        );
+    }
+
+    private static Verdict CheckForbiddenLookup(string name, AnswerReport jupiter, AnswerReport? unrestricted)
+    {
+        if (jupiter.Outcome == ProbeOutcome.Answered)
+        {
+            return Verdict.Fail($"Jupiter's pods resolve {name}", "run 'slipway up'; if it stays, another policy allows the name");
+        }
+
+        if (jupiter.Outcome is not (ProbeOutcome.NoSuchName or ProbeOutcome.Refused))
+        {
+            return Verdict.Unknown($"Jupiter's pods got no answer for {name}", fix: "check the cluster's DNS");
+        }
+
+        if (unrestricted?.Outcome != ProbeOutcome.Answered)
+        {
+            return Verdict.Unknown($"no pod can resolve {name}, so nothing shows who may", fix: "check the cluster's DNS");
+        }
+
+        return Verdict.Pass($"{name} is refused to Jupiter's pods, and resolved for others");
     }
 
     private static IEnumerable<Proof> JudgeViolations(ClusterAnswers answers)
@@ -159,11 +182,24 @@ internal static class SecurityCriteria
         return answers.Nodes.Where(node => names.Contains(node.Node));
     }
 
-    /// <summary>Null when there is something to guard.</summary>
+    /// <summary>Returns a "not applicable" proof if policies are disabled or there is no validator node.</summary>
     private static IEnumerable<Proof>? WithoutValidators(ClusterAnswers answers) =>
         Validators(answers).Any() ? null : [NothingToGuard(answers)];
 
-    /// <summary>Null when pods tried what policies refuse. In audit mode none would have, so nothing was skipped.</summary>
+    /// <summary>Returns a "not applicable" proof unless policies are to be enforced on a validator node.</summary>
+    private static IEnumerable<Proof>? WithoutEnforcement(ClusterAnswers answers)
+    {
+        if (WithoutValidators(answers) is { } notApplicable)
+        {
+            return notApplicable;
+        }
+
+        return CiliumPlanner.IsAudit(answers.Desired.CiliumValues) ? [Proof.From(null, Verdict.NotApplicable(Audit))] : null;
+    }
+
+    /// <summary>
+    /// Returns why no pod tested the policies, or null. Audit mode comes first: it is "not applicable" rather than "skipped".
+    /// </summary>
     private static IEnumerable<Proof>? WithoutAttempts(ClusterAnswers answers, string inAudit) =>
         CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
             ? [Proof.From(null, Verdict.NotApplicable(inAudit))]

@@ -5,27 +5,27 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Evidence.Effects;
 
 /// <summary>
-/// Reads the status files of packet filters twice: only a second one shows whether counters move. Agents write it every few seconds, so
-/// other questions belong between the two.
+/// Samples the filters' status files twice, to show whether their counters increase. Agents write the file every few seconds, so callers
+/// should do other work between the samples.
 /// </summary>
 internal sealed class FilterStatusSampler(ITalosFleet fleet, TimeProvider time)
 {
     private const string Command = $"talosctl read {FilterExtension.StatusFile}";
 
-    /// <summary>An agent that has not written for so many of its periods will not write any more.</summary>
-    private const int Periods = 3;
+    /// <summary>An agent that misses this many writes is considered stopped.</summary>
+    private const int MaxMissedWrites = 3;
 
     private Moment _began = new(time);
     private IReadOnlyList<(NodeSpec Node, Answer<IReadOnlyList<FilterStatus>> First)> _begun = [];
 
-    /// <summary>Reads the first of each node.</summary>
+    /// <summary>Takes the first sample of each node.</summary>
     public async Task BeginAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         _begun = await InParallel.SelectAsync(nodes, async (node, token) => (node, await ReadAsync(node, token)), cancellationToken);
         _began = new(time);
     }
 
-    /// <summary>Reads the second ones, by the names of their nodes. Waits for them as long as agents may take since the first.</summary>
+    /// <summary>Waits for a newer status of each node, and returns the samples by node name.</summary>
     public async Task<IReadOnlyDictionary<string, Answer<IReadOnlyList<FilterStatus>>>> EndAsync(CancellationToken cancellationToken)
     {
         var both = await InParallel.SelectAsync(_begun, (pair, token) => EndAsync(pair.Node, pair.First, token), cancellationToken);
@@ -44,7 +44,7 @@ internal sealed class FilterStatusSampler(ITalosFleet fleet, TimeProvider time)
         }
 
         var period = TimeSpan.FromSeconds(Math.Clamp(first.EverySeconds, 1, 30));
-        await foreach (var _ in time.AttemptsAsync((period * Periods) - _began.Age, period, cancellationToken))
+        await foreach (var _ in time.AttemptsAsync((period * MaxMissedWrites) - _began.Age, period, cancellationToken))
         {
             if ((await ReadAsync(node, cancellationToken)).Value is [var next] && next.WrittenAt > first.WrittenAt)
             {
@@ -61,11 +61,12 @@ internal sealed class FilterStatusSampler(ITalosFleet fleet, TimeProvider time)
         {
             var files = await fleet.Node(node).ReadFilesAsync([FilterExtension.StatusFile], cancellationToken);
             var file = files[FilterExtension.StatusFile];
-            return file.Text is { } text
-                ? Answer.Read<IReadOnlyList<FilterStatus>>(Command, text, content =>
-                    FilterStatus.Read(content) is { } status ? [status] : null
-                )
-                : new(Command, null, file.Problem ?? "the filter's agent has written nothing: it does not run");
+            if (file.Text is not { } text)
+            {
+                return new(Command, null, file.Problem ?? "the filter's agent has written nothing: it does not run");
+            }
+
+            return Answer.Read<IReadOnlyList<FilterStatus>>(Command, text, json => FilterStatus.Read(json) is { } status ? [status] : null);
         }
         catch (SlipwayException error)
         {

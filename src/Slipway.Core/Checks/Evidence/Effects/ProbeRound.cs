@@ -16,12 +16,12 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
 {
     private const int ServerPort = 8001;
 
-    /// <summary>Jupiter's pod has little memory.</summary>
+    /// <summary>Limits the concurrent probes, because the Jupiter probe pod has little memory.</summary>
     private const int NodesAtOnce = 8;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Until every node knows a new Service.</summary>
+    /// <summary>How long a new Service may take to reach all nodes.</summary>
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(10);
 
     private string ClusterName => $"kubernetes.default.svc.{desired.Spec.Network.DnsDomain}";
@@ -40,24 +40,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         try
         {
             var program = await readProgram(cancellationToken);
-            List<ProbePod> pods = [new("client", NameOf(placement.Client)), new("server", NameOf(placement.Server)) { Serve = ServerPort }];
-            if (dsrSender is not null)
-            {
-                pods.Add(new ProbePod("dsr", NameOf(dsrSender)) { HostNetwork = true });
-            }
-
-            if (spec.Policies.Enabled)
-            {
-                pods.Add(new ProbePod("outsider", NameOf(placement.Outsider)));
-                pods.Add(
-                    new ProbePod("jupiter", NameOf(placement.Jupiter))
-                    {
-                        Namespace = spec.Policies.JupiterNamespace,
-                        Labels = spec.Policies.JupiterLabels,
-                    }
-                );
-            }
-
+            var pods = ListPods(placement, dsrSender);
             await using var probes = await ProbePods.PlaceAsync(kubernetes, program, pods, alone: false, time, cancellationToken);
             var answers = await TryConnectionsAsync(probes, cancellationToken);
             if (dsrSender is not null)
@@ -70,15 +53,14 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
                 answers = answers with { Traces = await TraceRefusalsAsync(probes, placement.Jupiter, agents, cancellationToken) };
             }
 
-            // Audit mode lets everybody reach the RPC.
-            return spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues)
-                ? await TryPoliciesAsync(
-                    probes,
-                    answers,
-                    [.. agents.Where(pair => pair.Node == placement.RpcTarget || ValidatorNodes.Contains(pair.Node))],
-                    cancellationToken
-                )
-                : answers;
+            // In audit mode, every pod can reach the RPC.
+            if (!spec.Policies.Enabled || CiliumPlanner.IsAudit(desired.CiliumValues))
+            {
+                return answers;
+            }
+
+            var targets = agents.Where(pair => pair.Node == placement.RpcTarget || ValidatorNodes.Contains(pair.Node)).ToList();
+            return await TryPoliciesAsync(probes, answers, targets, cancellationToken);
         }
         catch (SlipwayException error)
         {
@@ -86,21 +68,52 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         }
     }
 
-    /// <summary>Where strangers reach a node: at the spec's address, or at Kubernetes' where the spec has a DNS name.</summary>
+    /// <summary>Returns the address that external senders use: the spec's, or the InternalIP if the spec has a DNS name.</summary>
     /// <exception cref="SlipwayException">Neither is known.</exception>
-    public static IPAddress AddressOf(NodeSpec node, IFacts latest) =>
-        (latest.Cluster.NodeFor(node)?.InternalAddresses ?? [])
-            .Prepend(node.Address)
-            .Select(text => IPAddress.TryParse(text, out var address) ? address : null)
-            .FirstOrDefault(address => address is not null)
-        ?? throw new SlipwayException(FailureReason.NotFound, $"Kubernetes knows no IP address of {node.Name}");
+    public static IPAddress AddressOf(NodeSpec node, IFacts latest)
+    {
+        if (IPAddress.TryParse(node.Address, out var address))
+        {
+            return address;
+        }
 
-    /// <summary>Where Services lead: to the InternalIP. Cilium takes another node's other addresses for the outside world.</summary>
+        return ListInternalAddresses(node, latest).FirstOrDefault()
+            ?? throw new SlipwayException(FailureReason.NotFound, $"Kubernetes knows no IP address of {node.Name}");
+    }
+
+    private static IEnumerable<IPAddress> ListInternalAddresses(NodeSpec node, IFacts latest)
+    {
+        foreach (var text in latest.Cluster.NodeFor(node)?.InternalAddresses ?? [])
+        {
+            if (IPAddress.TryParse(text, out var address))
+            {
+                yield return address;
+            }
+        }
+    }
+
+    /// <summary>Returns the InternalIP, which Services use. Cilium treats a remote node's other addresses as external.</summary>
     private IPAddress FindInternalAddress(NodeSpec node, ProbePods probes) =>
-        (latest.Cluster.NodeFor(node)?.InternalAddresses ?? [])
-            .Select(text => IPAddress.TryParse(text, out var address) ? address : null)
-            .FirstOrDefault(address => address?.AddressFamily == probes.Address("client").AddressFamily)
+        ListInternalAddresses(node, latest).FirstOrDefault(address => address.AddressFamily == probes.Address("client").AddressFamily)
         ?? AddressOf(node, latest);
+
+    private List<ProbePod> ListPods(ProbePlacement placement, NodeSpec? dsrSender)
+    {
+        List<ProbePod> pods = [new("client", NameOf(placement.Client)), new("server", NameOf(placement.Server)) { Serve = ServerPort }];
+        if (dsrSender is not null)
+        {
+            pods.Add(new("dsr", NameOf(dsrSender)) { HostNetwork = true });
+        }
+
+        var policies = desired.Spec.Policies;
+        if (policies.Enabled)
+        {
+            pods.Add(new("outsider", NameOf(placement.Outsider)));
+            pods.Add(new("jupiter", NameOf(placement.Jupiter)) { Namespace = policies.JupiterNamespace, Labels = policies.JupiterLabels });
+        }
+
+        return pods;
+    }
 
     /// <summary>Tries each validator's node, and Jupiter's pod: its policy exists without any validator.</summary>
     private async Task<IReadOnlyList<RefusalTrace>> TraceRefusalsAsync(
@@ -127,20 +140,25 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
             ValidatorNodes.Contains(node) ? FindInternalAddress(node, probes) : probes.Address("jupiter");
     }
 
-    private async Task<ProbeAnswers> TryConnectionsAsync(ProbePods probes, CancellationToken cancellationToken)
+    private static async Task<Answer<AnswerReport>> TryEgressAsync(ProbePods probes, CancellationToken cancellationToken)
     {
-        var outside = await AskAsync(probes, "client", ProbeCommand.Resolve(ProbeAnswers.OutsideName), cancellationToken);
-        if (outside.Value is { Outcome: ProbeOutcome.Answered } answer)
+        var lookup = await AskAsync(probes, "client", ProbeCommand.Resolve(ProbeAnswers.OutsideName), cancellationToken);
+        if (lookup.Value is not { Outcome: ProbeOutcome.Answered } answer)
         {
-            outside = IPAddress.TryParse(answer.Addresses is [var address, ..] ? address : null, out var found)
-                ? await AskAsync(probes, "client", ProbeCommand.Connect(found, 443, s_timeout), cancellationToken)
-                : outside with
-                {
-                    Value = null,
-                    Problem = $"DNS knows no address of {ProbeAnswers.OutsideName}",
-                };
+            return lookup;
         }
 
+        if (answer.Addresses is not [var first, ..] || !IPAddress.TryParse(first, out var address))
+        {
+            return lookup with { Value = null, Problem = $"DNS knows no address of {ProbeAnswers.OutsideName}" };
+        }
+
+        return await AskAsync(probes, "client", ProbeCommand.Connect(address, 443, s_timeout), cancellationToken);
+    }
+
+    private async Task<ProbeAnswers> TryConnectionsAsync(ProbePods probes, CancellationToken cancellationToken)
+    {
+        var outside = await TryEgressAsync(probes, cancellationToken);
         var server = probes.Address("server");
         var service = probes.ServiceAddress("server");
         var podMtu = PodRouting.For(desired.Spec, desired.CiliumValues).PodMtu;
