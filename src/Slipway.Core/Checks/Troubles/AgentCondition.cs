@@ -58,12 +58,18 @@ internal static partial class AgentCondition
     private static CheckLine Line(string check, string node, bool good, string expected, string got, string why, string fix) =>
         CheckLine.From(check, why, Verdict.PassIf(good, expected, good ? expected : got, fix, node));
 
-    /// <summary>Null for another text.</summary>
-    private static double? Share(string? used) =>
-        Allocated().Match(used ?? "") is { Success: true } match
-        && double.Parse(match.Groups[2].ValueSpan, CultureInfo.InvariantCulture) is > 0 and var all
-            ? double.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture) / all
-            : null;
+    /// <summary>Parses the allocated share of pod addresses from the IPAM status; null if the text has none.</summary>
+    private static double? Share(string? used)
+    {
+        var match = Allocated().Match(used ?? "");
+        if (!match.Success)
+        {
+            return null;
+        }
+
+        var total = double.Parse(match.Groups[2].ValueSpan, CultureInfo.InvariantCulture);
+        return total > 0 ? double.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture) / total : null;
+    }
 
     [GeneratedRegex("([0-9]{1,9})/([0-9]{1,9}) allocated")]
     private static partial Regex Allocated();

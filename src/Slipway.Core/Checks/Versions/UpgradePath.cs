@@ -20,32 +20,49 @@ internal static class UpgradePath
         var talos = Oldest(table.Talos);
         var kubernetes = Oldest(table.Kubernetes);
         var cilium = Oldest(table.Cilium);
-        var nextTalos = Next(talos);
-        var nextKubernetes = Next(kubernetes);
-        var nextCilium = Next(cilium);
 
-        // Each project tests its upgrades from the newest patch of the line before.
+        // Each project tests upgrades from the latest patch release of the previous minor version.
         return Patch(talos)
             ?? Patch(cilium)
             ?? Patch(kubernetes)
-            ?? Step(cilium, nextCilium, nextCilium?.Kubernetes?.First is not { } first || first <= kubernetes.Version)
-            ?? Step(talos, nextTalos, nextTalos?.Kubernetes?.Holds(kubernetes.Version) == true)
-            ?? Step(
-                kubernetes,
-                nextKubernetes,
-                nextKubernetes?.Newest is { } newer
-                    && Line(talos).Kubernetes!.Holds(newer)
-                    && (Line(cilium).Kubernetes?.Last is not { } last || newer <= last)
-            );
+            ?? UpgradeCilium(cilium, kubernetes.Version)
+            ?? UpgradeTalos(talos, kubernetes.Version)
+            ?? UpgradeKubernetes(kubernetes, talos, cilium);
 
         UsedVersion Oldest(KnownProduct product) => all.Where(used => used.Product == product).MinBy(used => used.Version)!;
     }
 
-    private static KnownLine Line(UsedVersion used) => used.Product.FindNearest(used.Version);
+    private static UpgradeStep? UpgradeCilium(UsedVersion cilium, ReleaseVersion kubernetes)
+    {
+        var next = NextMinor(cilium);
+        return Step(cilium, next, fits: next?.Kubernetes?.First is not { } oldest || oldest <= kubernetes);
+    }
 
-    private static KnownLine? Next(UsedVersion used) => used.Product.Lines.FirstOrDefault(known => known.Line > Line(used).Line);
+    private static UpgradeStep? UpgradeTalos(UsedVersion talos, ReleaseVersion kubernetes)
+    {
+        var next = NextMinor(talos);
+        return Step(talos, next, fits: next?.Kubernetes?.Holds(kubernetes) == true);
+    }
 
-    private static UpgradeStep? Patch(UsedVersion used) => Step(used, Line(used), fits: true);
+    private static UpgradeStep? UpgradeKubernetes(UsedVersion kubernetes, UsedVersion talos, UsedVersion cilium)
+    {
+        var next = NextMinor(kubernetes);
+        if (next?.Newest is not { } target)
+        {
+            return null;
+        }
+
+        var fitsTalos = CurrentMinor(talos).Kubernetes!.Holds(target);
+        var fitsCilium = CurrentMinor(cilium).Kubernetes?.Last is not { } newest || target <= newest;
+        return Step(kubernetes, next, fitsTalos && fitsCilium);
+    }
+
+    private static KnownLine CurrentMinor(UsedVersion used) => used.Product.FindNearest(used.Version);
+
+    private static KnownLine? NextMinor(UsedVersion used) =>
+        used.Product.Lines.FirstOrDefault(known => known.Line > CurrentMinor(used).Line);
+
+    private static UpgradeStep? Patch(UsedVersion used) => Step(used, CurrentMinor(used), fits: true);
 
     private static UpgradeStep? Step(UsedVersion used, KnownLine? line, bool fits) =>
         fits && line?.Newest is { } newest && newest > used.Version ? new UpgradeStep(used.Key, newest) : null;

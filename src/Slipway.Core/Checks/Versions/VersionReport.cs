@@ -11,7 +11,7 @@ internal sealed record RunningVersions(IReadOnlyList<(KnownProduct Product, Rele
 }
 
 /// <summary>The result of 'slipway versions': what the spec names and what runs, beside what the table knows.</summary>
-/// <param name="Date">Of the table.</param>
+/// <param name="Date">The date of the version table.</param>
 /// <param name="Next">Null when the table has no further step, or when the cluster has to catch up with its spec first.</param>
 internal sealed record VersionReport(
     string Date,
@@ -32,7 +32,7 @@ internal sealed record VersionReport(
         var seen = running.Seen.ToLookup(version => version.Product, version => version.Version);
         var differing = wanted.FirstOrDefault(product => product.Key != table.Agave && seen[product.Key].Except(product).Any())?.Key;
         var step = differing is null ? UpgradePath.FindNext(spec) : null;
-        var needsInstaller = step?.Key.EndsWith("talos.version", StringComparison.Ordinal) == true && spec.Xdp.Mode != FilterMode.Off;
+
         var failures =
             from talos in wanted[table.Talos].Union(seen[table.Talos])
             from cilium in wanted[table.Cilium].Union(seen[table.Cilium])
@@ -48,13 +48,30 @@ internal sealed record VersionReport(
             [.. failures.Distinct()],
             running.Unknown,
             step is null ? null : new Edit(step.Key, $"{step.Version}"),
-            differing is not null ? $"the cluster runs another {differing.Name} than the spec names; 'slipway plan' shows what changes"
-                : step is not null
-                    ? $"set {step.Key} to {step.Version}, then run {(needsInstaller ? $"'{InstallerTag.Command}' and " : "")}'slipway up'"
-                : used.FirstOrDefault(version => version.IsNewer) is { } newer
-                    ? $"update Slipway: it does not know {newer.Product.Name} {newer.Version.Line}"
-                : "none; these are the newest known versions that were tested together"
+            Advise(spec, used, differing, step)
         );
+    }
+
+    private static string Advise(ClusterSpec spec, IEnumerable<UsedVersion> used, KnownProduct? differing, UpgradeStep? step)
+    {
+        if (differing is not null)
+        {
+            return $"the cluster runs another {differing.Name} than the spec names; 'slipway plan' shows what changes";
+        }
+
+        if (step is not null)
+        {
+            var needsInstaller = step.Key.EndsWith("talos.version", StringComparison.Ordinal) && spec.Xdp.Mode != FilterMode.Off;
+            var build = needsInstaller ? $"'{InstallerTag.Command}' and " : "";
+            return $"set {step.Key} to {step.Version}, then run {build}'slipway up'";
+        }
+
+        if (used.FirstOrDefault(version => version.IsNewer) is { } newer)
+        {
+            return $"update Slipway: it does not know {newer.Product.Name} {newer.Version.Line}";
+        }
+
+        return "none; these are the newest known versions that were tested together";
     }
 
     /// <summary>Patch and end of life are those of the oldest version that runs or is wanted.</summary>
@@ -72,7 +89,7 @@ internal sealed record VersionReport(
         );
     }
 
-    /// <param name="Known">The range of lines in the table.</param>
+    /// <param name="Known">The range of minor versions in the table.</param>
     internal sealed record Row(
         string Product,
         IReadOnlyList<string> Runs,

@@ -1,3 +1,4 @@
+using Slipway.MachineConfig.Formats;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
@@ -23,24 +24,46 @@ internal static class AddressChecks
         var live = LiveNetwork.Read(subject.Seen, subject.Detail, wanted.Settings, subject.Node.Address);
         foreach (var link in wanted.Links.Where(link => link.HasCable))
         {
-            // Found by its address, because an alias or a selector does not tell the link's name.
-            foreach (var own in link.Addresses.Where(own => own.IsGlobal))
+            foreach (var address in link.Addresses.Where(address => address.IsGlobal))
             {
-                var there = subject.Seen.Links.FirstOrDefault(seen => seen.Name == live.LinkWith(own.Address)?.Name);
-                yield return subject.Seen.Links.Count == 0 ? Unknown("the node reports no links", $"{own}")
-                : there is null ? Fail($"on {link.Name}", "on no link", "check the link's name, and 'slipway plan'", $"{own}")
-                : PassIf(there.Up, $"on {link.Name}", $"on {there.Name}{(there.Up ? "" : ", which is down")}", "check the cable", $"{own}");
+                yield return CheckAddress(subject, live, link.Name, address);
             }
 
             foreach (var route in link.Routes.Where(route => route.Gateway is not null))
             {
-                var name = $"route {route.Destination}";
-                var via = $"via {route.Gateway}";
-                var isThere = live.Links.Any(seen => seen.Routes.Contains(route));
-                yield return subject.Detail.Routes is null
-                    ? Unknown("the node reports no routes", name)
-                    : PassIf(isThere, via, isThere ? via : "no such route", "the gateway must be on the link; check 'slipway plan'", name);
+                yield return CheckRoute(subject, live, route);
             }
         }
+    }
+
+    private static Verdict CheckAddress(NodeSubject subject, NodeNetwork live, string linkName, Cidr address)
+    {
+        if (subject.Seen.Links.Count == 0)
+        {
+            return Unknown("the node reports no links", $"{address}");
+        }
+
+        // Find the link by its address, because an alias or a selector does not reveal the link's name.
+        var link = subject.Seen.Links.FirstOrDefault(seen => seen.Name == live.LinkWith(address.Address)?.Name);
+        if (link is null)
+        {
+            return Fail($"on {linkName}", "on no link", "check the link's name, and 'slipway plan'", $"{address}");
+        }
+
+        var found = link.Up ? $"on {link.Name}" : $"on {link.Name}, which is down";
+        return PassIf(link.Up, $"on {linkName}", found, "check the cable", $"{address}");
+    }
+
+    private static Verdict CheckRoute(NodeSubject subject, NodeNetwork live, NetworkRoute route)
+    {
+        var name = $"route {route.Destination}";
+        if (subject.Detail.Routes is null)
+        {
+            return Unknown("the node reports no routes", name);
+        }
+
+        var via = $"via {route.Gateway}";
+        var exists = live.Links.Any(link => link.Routes.Contains(route));
+        return PassIf(exists, via, exists ? via : "no such route", "the gateway must be on the link; check 'slipway plan'", name);
     }
 }

@@ -61,13 +61,13 @@ internal static class DriverChecks
             ? FindDriver(subject, nic)?.FindQueueRefusal(talos, subject.Intent.KernelArguments)
             : null;
 
-    /// <summary>Any other machine may have run with these settings, and a repair must not stop at them.</summary>
+    /// <summary>True for a first install. Other machines may already run with these settings, which must not block a repair.</summary>
     private static bool IsNew(NodeSubject subject) => subject is { Stage: CheckStages.BlankMachine, GetsInstalled: true };
 
     private static NicDriver? FindDriver(NodeSubject subject, string nic) =>
         NicDriver.Find(subject.Seen.Links.FirstOrDefault(link => link.Name == nic)?.Driver);
 
-    /// <summary>A NIC gets one line: that of the program which fares worst.</summary>
+    /// <summary>Reports the worst result among the programs that need XDP on this NIC.</summary>
     private static IEnumerable<Verdict> JudgeXdp(NodeSubject subject, LinkObservation nic) =>
         ListUsers(subject, nic).Select(user => Judge(subject, nic, user)).OrderByDescending(verdict => verdict.Outcome).Take(1);
 
@@ -108,7 +108,7 @@ internal static class DriverChecks
         if (NicDriver.Find(nic.Driver) is not { } driver)
         {
             var found = $"driver {nic.Driver ?? "unknown"} without known native XDP support";
-            return Warn(expected, found, $"use a NIC with the driver mlx5_core or ice, or {user.WayOut}", nic.Name);
+            return Warn(expected, found, $"use a NIC with the driver mlx5_core or ice, or {user.Alternative}", nic.Name);
         }
 
         if (driver.FindXdpRefusals(ReadSetup(subject, nic, driver), user.Program).ToList() is [_, ..] refusals)
@@ -117,7 +117,7 @@ internal static class DriverChecks
                 false,
                 expected,
                 string.Join("; ", refusals.Select(refusal => refusal.Reason)),
-                $"{string.Join(" and ", refusals.Select(refusal => refusal.Fix))}, or {user.WayOut}",
+                $"{string.Join(" and ", refusals.Select(refusal => refusal.Fix))}, or {user.Alternative}",
                 nic.Name,
                 user.IsRequired && refusals.Exists(refusal => refusal.IsCertain) ? Outcome.Failed : Outcome.Warning
             );
@@ -125,27 +125,33 @@ internal static class DriverChecks
 
         var hasFragments = driver.Xdp!.Frags && mtu > driver.Xdp.MaxMtu;
         var got = $"{driver.Name}, {(hasFragments ? "in several pieces" : "in one piece")}";
-        (string Found, string Fix)? doubt = driver switch
+        var passed = Pass(expected, driver.TxQueuesForXdp is null ? got : $"{got}, if it has enough free TX queues", nic.Name);
+        if (subject.Stage == CheckStages.BeforeChange)
         {
-            // The end of the run reports these.
-            _ when subject.Stage == CheckStages.BeforeChange => null,
-            _ when ImageChecks.FindMissingFirmware(subject, nic) is [var firmware, ..] => (
-                $"{driver.Name} has no XDP without {firmware}",
-                "add the extension: see link.firmware"
-            ),
-            { PutsHeadersInFragments: true } when hasFragments && subject is { WantsFilter: true, Spec.Xdp.Quarantine: true } => (
-                $"{got}; the quarantine drops such frames",
-                $"remove xdp.quarantine, or lower the MTU to {driver.Xdp.MaxMtu} or less"
-            ),
-            { Xdp.Note: { } note } => ($"{got}; {note}", "test it on this NIC before relying on it"),
-            _ => null,
-        };
-        return doubt is var (problem, fix)
-            ? Warn(expected, problem, fix, nic.Name)
-            : Pass(expected, driver.TxQueuesForXdp is null ? got : $"{got}, if it has enough free TX queues", nic.Name);
+            // The warnings below are reported at the end of the run.
+            return passed;
+        }
+
+        if (ImageChecks.FindMissingFirmware(subject, nic) is [var firmware, ..])
+        {
+            return Warn(expected, $"{driver.Name} has no XDP without {firmware}", "add the extension: see link.firmware", nic.Name);
+        }
+
+        if (driver.PutsHeadersInFragments && hasFragments && subject is { WantsFilter: true, Spec.Xdp.Quarantine: true })
+        {
+            var fix = $"remove xdp.quarantine, or lower the MTU to {driver.Xdp.MaxMtu} or less";
+            return Warn(expected, $"{got}; the quarantine drops such frames", fix, nic.Name);
+        }
+
+        if (driver.Xdp.Note is { } note)
+        {
+            return Warn(expected, $"{got}; {note}", "test it on this NIC before relying on it", nic.Name);
+        }
+
+        return passed;
     }
 
-    /// <summary>Takes the NIC as the config will leave it. What the config does not set stays as a running node reports it.</summary>
+    /// <summary>Predicts the NIC's setup after the config is applied. Settings that the config omits keep their live values.</summary>
     private static NicSetup ReadSetup(NodeSubject subject, LinkObservation nic, NicDriver driver)
     {
         var wanted = subject.Intent.Links.GetValueOrDefault(nic.Name) ?? new();
@@ -190,6 +196,6 @@ internal static class DriverChecks
 
     /// <summary>This is a program that wants the XDP slot of a NIC.</summary>
     /// <param name="IsRequired">A refusal is a failure, and not only a warning.</param>
-    /// <param name="WayOut">Says how to do without native XDP.</param>
-    private sealed record XdpUser(XdpProgram Program, bool IsRequired, string WayOut);
+    /// <param name="Alternative">Says how to do without native XDP.</param>
+    private sealed record XdpUser(XdpProgram Program, bool IsRequired, string Alternative);
 }

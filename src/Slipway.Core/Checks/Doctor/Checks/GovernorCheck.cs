@@ -4,7 +4,7 @@ using static Slipway.Core.Running.Verdict;
 namespace Slipway.Core.Doctor.Checks;
 
 /// <summary>
-/// The frequency governor of a few CPUs that stand for all: one argument sets it everywhere, and each CPU asked is a call to the node.
+/// Checks the frequency governor on a sample of CPUs. One kernel argument sets it for all, and each CPU costs an API call.
 /// </summary>
 internal static class GovernorCheck
 {
@@ -17,7 +17,7 @@ internal static class GovernorCheck
             "CPUs that must wake up or speed up first can miss a slot; the kernel's default governor is schedutil",
             subject => [Judge(subject)],
             folders: subject => IsWanted(subject) ? [Policies] : [],
-            files: subject => Asked(subject).Select(FileOf)
+            files: subject => SamplePolicies(subject).Select(FileOf)
         );
 
     private static Verdict Judge(NodeSubject subject)
@@ -27,7 +27,10 @@ internal static class GovernorCheck
             return NotApplicable("no governor is configured");
         }
 
-        var governors = Asked(subject).Select(name => ReadGovernor(subject, name)).Where(governor => governor.Wanted is not null).ToList();
+        var governors = SamplePolicies(subject)
+            .Select(name => ReadGovernor(subject, name))
+            .Where(governor => governor.Wanted is not null)
+            .ToList();
         if (governors.Count == 0)
         {
             return NotApplicable("the kernel cannot control CPU frequencies on this machine (normal for virtual machines)");
@@ -39,18 +42,23 @@ internal static class GovernorCheck
         }
 
         var wrong = governors.Where(governor => governor.Found.Text != governor.Wanted).ToList();
-        var all = Names(subject).Count();
-        return PassIf(
-            wrong.Count == 0,
-            Count(governors.Select(governor => governor.Wanted), governors.Count),
-            Count((wrong.Count == 0 ? governors : wrong).Select(governor => governor.Found.Text), governors.Count)
-                + (governors.Count < all ? $" checked (of {all} CPUs)" : ""),
-            wrong.Any(governor => governor.IsSysfs)
-                ? "Talos writes machine.sysfs only at boot: reboot the node"
-                : $"set cpus.governor: {wrong.FirstOrDefault()?.Wanted} in the node's profile; "
-                    + $"it adds the kernel argument cpufreq.default_governor={wrong.FirstOrDefault()?.Wanted}",
-            otherwise: wrong.Any(governor => governor.IsSysfs) || Argument(subject) is not null ? Outcome.Failed : Outcome.Warning
-        );
+        var total = ListPolicies(subject).Count();
+        var sampleNote = governors.Count < total ? $" checked (of {total} CPUs)" : "";
+        var expected = Summarize(governors.Select(governor => governor.Wanted), governors.Count);
+        if (wrong.Count == 0)
+        {
+            return Pass(expected, expected + sampleNote);
+        }
+
+        var found = Summarize(wrong.Select(governor => governor.Found.Text), governors.Count) + sampleNote;
+        if (wrong.Exists(governor => governor.IsSysfs))
+        {
+            return Fail(expected, found, "Talos writes machine.sysfs only at boot: reboot the node");
+        }
+
+        var wanted = wrong[0].Wanted;
+        var fix = $"set cpus.governor: {wanted} in the node's profile; it adds the kernel argument cpufreq.default_governor={wanted}";
+        return Argument(subject) is null ? Warn(expected, found, fix) : Fail(expected, found, fix);
     }
 
     private static bool IsWanted(NodeSubject subject) =>
@@ -61,21 +69,18 @@ internal static class GovernorCheck
     /// <summary>The per-CPU value in sysfs overrides the global kernel argument.</summary>
     private static Governor ReadGovernor(NodeSubject subject, string policy)
     {
-        var own = Own(subject, policy);
-        return new Governor(
-            own ?? Argument(subject) ?? (subject.IsValidator ? "performance" : null),
-            own is not null,
-            subject.File(FileOf(policy))
-        );
+        var sysfs = FindSysfsValue(subject, policy);
+        var recommended = subject.IsValidator ? "performance" : null;
+        return new Governor(sysfs ?? Argument(subject) ?? recommended, IsSysfs: sysfs is not null, subject.File(FileOf(policy)));
     }
 
-    private static string? Own(NodeSubject subject, string policy)
+    private static string? FindSysfsValue(NodeSubject subject, string policy)
     {
         string[] paths = [FileOf(policy), $"/sys/devices/system/cpu/cpu{Number(policy)}/cpufreq{File}"];
         return subject.Intent.Sysfs.LastOrDefault(setting => paths.Contains(setting.Path))?.Value;
     }
 
-    private static string Count(IEnumerable<string?> governors, int all) =>
+    private static string Summarize(IEnumerable<string?> governors, int all) =>
         string.Join(
             ", ",
             governors
@@ -86,9 +91,9 @@ internal static class GovernorCheck
     private static string? Argument(NodeSubject subject) => subject.Intent.Argument("cpufreq.default_governor");
 
     /// <summary>The first and the last CPU of the machine and of each part of its profile, and those that the config sets singly.</summary>
-    private static IEnumerable<string> Asked(NodeSubject subject)
+    private static IEnumerable<string> SamplePolicies(NodeSubject subject)
     {
-        var names = Names(subject).OrderBy(Number).ToList();
+        var names = ListPolicies(subject).OrderBy(Number).ToList();
         var cpus = subject.Node.Layout?.Cpus;
         CpuSet[] parts = cpus is null ? [] : [cpus.Housekeeping, cpus.Network, cpus.Workload];
         var ends = parts
@@ -96,18 +101,18 @@ internal static class GovernorCheck
             .Prepend(names)
             .SelectMany(part => part.Take(1).Concat(part.TakeLast(1)))
             .ToHashSet(StringComparer.Ordinal);
-        return names.Where(name => ends.Contains(name) || Own(subject, name) is not null);
+        return names.Where(name => ends.Contains(name) || FindSysfsValue(subject, name) is not null);
     }
 
     private static int Number(string policy) =>
         int.TryParse(policy["policy".Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1;
 
-    private static IEnumerable<string> Names(NodeSubject subject) =>
+    private static IEnumerable<string> ListPolicies(NodeSubject subject) =>
         (subject.Folder(Policies) ?? []).Where(name => name.StartsWith("policy", StringComparison.Ordinal));
 
     private static string FileOf(string policy) => $"{Policies}/{policy}{File}";
 
-    /// <param name="Wanted">Null where nobody asks for one.</param>
-    /// <param name="IsSysfs">The machine config sets this CPU's by itself.</param>
+    /// <param name="Wanted">Null if any governor is acceptable.</param>
+    /// <param name="IsSysfs">True if machine.sysfs sets the governor of this CPU.</param>
     private sealed record Governor(string? Wanted, bool IsSysfs, FileContent Found);
 }

@@ -36,7 +36,7 @@ internal static class HardwareChecks
             "interrupts and work assigned to a missing CPU are silently lost",
             JudgeCpuLayout,
             CheckStages.Always,
-            // On a blank machine no file is to be had, but names are: cpu0, cpu1 … for each CPU that there is.
+            // Maintenance mode cannot read files, but it can list the folders cpu0, cpu1 and so on.
             folders: subject => subject.Node.Layout?.Cpus is not null && subject.Stage == CheckStages.BlankMachine ? [Cpus] : [],
             files: subject =>
                 subject.Node.Layout?.Cpus is not { } cpus ? []
@@ -55,13 +55,13 @@ internal static class HardwareChecks
             "memory.hugepages",
             "Firedancer does not start without huge pages, and Agave's AF_XDP becomes slower",
             JudgeHugepages,
-            // Before the pages are asked for as well: a machine that gives all its memory away at boot does not come back.
+            // Also check before the pages are configured: a machine that reserves all its memory cannot boot.
             CheckStages.Always,
             files: subject => subject.Runs ? [Huge, Gigantic] : []
         ),
     ];
 
-    /// <summary>A CPU that a validator can live on.</summary>
+    /// <summary>Checks that the CPU has the features and threads that a validator needs.</summary>
     private static IEnumerable<Verdict> JudgeProcessor(NodeSubject subject)
     {
         if (!subject.IsValidator)
@@ -71,7 +71,7 @@ internal static class HardwareChecks
 
         if (subject.Detail.Processor is not { } processor)
         {
-            // A blank machine tells from Talos 1.13 on.
+            // Maintenance mode reports the CPU only from Talos 1.13 on.
             return [subject.Runs ? Unknown("the node does not report its CPUs") : NotApplicable("not reported yet; it is checked later")];
         }
 
@@ -100,13 +100,13 @@ internal static class HardwareChecks
 
     private static Verdict JudgeThreads(NodeSubject subject, ProcessorObservation processor)
     {
-        const int Least = ValidatorHardware.MinThreads;
+        const int Min = ValidatorHardware.MinThreads;
         var own = ValidatorPod.OwnCpus(subject.Node);
         return PassIf(
-            processor.Count >= Least && own is 0 or >= Least,
-            $"{Least} threads or more",
+            processor.Count >= Min && own is 0 or >= Min,
+            $"{Min} threads or more",
             own == 0 ? $"{processor.Count}, {processor.Model}" : $"{own} of {processor.Count} for the validator, {processor.Model}",
-            processor.Count > Least
+            processor.Count > Min
                 ? ValidatorHardware.SuggestMoreThreads(subject.Node)
                 : "use a machine with at least 16 cores of two threads each",
             "threads",
@@ -114,7 +114,7 @@ internal static class HardwareChecks
         );
     }
 
-    /// <summary>A machine has every CPU that its profile names, as its firmware reports: known before anything is sent to it.</summary>
+    /// <summary>Compares the profile's CPUs with the firmware's CPU count, which is available before any config is sent.</summary>
     private static Verdict JudgeCpuCount(NodeSubject subject)
     {
         if (subject.Node.Layout?.Cpus is not { } cpus)
@@ -136,7 +136,7 @@ internal static class HardwareChecks
         );
     }
 
-    /// <summary>The CPUs that the profile divides are there, and those that it isolates are isolated.</summary>
+    /// <summary>Checks that the profile's CPUs are online, and isolated if the profile asks for it.</summary>
     private static IEnumerable<Verdict> JudgeCpuLayout(NodeSubject subject)
     {
         if (subject.Node.Layout?.Cpus is not { } cpus)
@@ -148,12 +148,12 @@ internal static class HardwareChecks
         if (subject.Stage == CheckStages.BlankMachine)
         {
             yield return subject.Folder(Cpus) is { } names
-                ? AreThere(cpus, CpuSet.Named(names))
+                ? CheckCpusExist(cpus, CpuSet.Named(names))
                 : NotApplicable("not available in maintenance mode before Talos 1.13; see cpu.count instead", "online");
             yield break;
         }
 
-        yield return JudgeList(subject, Online, "online", online => AreThere(cpus, online));
+        yield return JudgeList(subject, Online, "online", online => CheckCpusExist(cpus, online));
         if (IsolationCounts(subject, cpus))
         {
             yield return JudgeList(subject, Isolated, "isolated", isolated =>
@@ -168,16 +168,17 @@ internal static class HardwareChecks
         }
     }
 
-    /// <summary>Before the run is through, kernel arguments may be yet to arrive.</summary>
+    /// <summary>Isolation is checked only on running nodes, because a run may still have to apply the kernel arguments.</summary>
     private static bool IsolationCounts(NodeSubject subject, CpuLayoutSpec cpus) => cpus.Isolation == CpuIsolation.Full && subject.Runs;
 
-    private static Verdict AreThere(CpuLayoutSpec cpus, CpuSet there)
+    private static Verdict CheckCpusExist(CpuLayoutSpec cpus, CpuSet there)
     {
         var missing = cpus.All.Except(there);
+        var noun = missing.Count == 1 ? "CPU" : "CPUs";
         return PassIf(
             missing.Count == 0,
             $"{cpus.All}",
-            missing.Count == 0 ? $"{there}" : $"{there}: no {(missing.Count == 1 ? "CPU" : "CPUs")} {missing}",
+            missing.Count == 0 ? $"{there}" : $"{there}: no {noun} {missing}",
             "correct the profile's CPUs, or enable them in the firmware",
             "online"
         );
@@ -220,18 +221,16 @@ internal static class HardwareChecks
         );
     }
 
-    /// <summary>Huge pages that were asked for at boot, or that the profile's client lives on.</summary>
+    /// <summary>Checks the huge pages that kernel arguments request, or that the validator client needs.</summary>
     private static IEnumerable<Verdict> JudgeHugepages(NodeSubject subject)
     {
-        if (
-            subject is { Node.Layout.HugePages: { } asked, Detail.MemoryMib: { } memory }
-            && (asked.Gigantic * 1024L) + (asked.Huge * 2L) is > 0 and var total
-        )
+        var totalMib = subject.Node.Layout?.HugePages is { } pages ? (pages.Gigantic * 1024L) + (pages.Huge * 2L) : 0;
+        if (totalMib > 0 && subject.Detail.MemoryMib is { } memory)
         {
             yield return PassIf(
-                total < memory,
+                totalMib < memory,
                 $"less than {memory / 1024} GiB",
-                $"{total / 1024} GiB",
+                $"{totalMib / 1024} GiB",
                 "reduce the huge pages in the profile, or add memory",
                 "total"
             );
@@ -243,45 +242,32 @@ internal static class HardwareChecks
         }
 
         var wanted = WantedPages(subject.Intent.KernelArguments);
-        foreach (var (size, path) in ((string, string)[])[("2M", Huge), ("1G", Gigantic)])
+        yield return CheckPageCount(subject, "2M", Huge, wanted.GetValueOrDefault("2M"));
+        yield return CheckPageCount(subject, "1G", Gigantic, wanted.GetValueOrDefault("1G"));
+    }
+
+    private static Verdict CheckPageCount(NodeSubject subject, string size, string path, long requested)
+    {
+        var expected = requested > 0 ? $"{requested}" : "any number";
+        if (!long.TryParse(subject.File(path).Text, CultureInfo.InvariantCulture, out var pages))
         {
-            var content = subject.File(path);
-            var least = wanted.GetValueOrDefault(size);
-            if (content.Text is { } text && long.TryParse(text, CultureInfo.InvariantCulture, out var pages))
-            {
-                yield return least > 0
-                    ? PassIf(
-                        pages >= least,
-                        $"{least}",
-                        $"{pages}",
-                        "the boot argument is missing, or there was not enough contiguous memory: check /proc/cmdline, then reboot",
-                        size
-                    )
-                : subject.Node.Client == ValidatorClient.Firedancer || (subject.Node.Client == ValidatorClient.AgaveXdp && size == "2M")
-                    ? PassIf(
-                        pages > 0,
-                        "some",
-                        $"{pages}",
-                        "add hugepagesz= and hugepages= to the image's kernel arguments",
-                        size,
-                        Outcome.Warning
-                    )
-                : Pass("any number", $"{pages}", size);
-            }
-            else
-            {
-                yield return subject.Unread(
-                    path,
-                    PassIf(
-                        least == 0,
-                        least > 0 ? $"{least}" : "any number",
-                        "the CPU or kernel does not support pages of this size",
-                        "remove the argument, or use another machine",
-                        size
-                    )
-                );
-            }
+            const string Unsupported = "the CPU or kernel does not support pages of this size";
+            return subject.Unread(path, PassIf(requested == 0, expected, Unsupported, "remove the argument, or use another machine", size));
         }
+
+        if (requested > 0)
+        {
+            const string Fix = "the boot argument is missing, or there was not enough contiguous memory: check /proc/cmdline, then reboot";
+            return PassIf(pages >= requested, expected, $"{pages}", Fix, size);
+        }
+
+        if (subject.Node.Client == ValidatorClient.Firedancer || (subject.Node.Client == ValidatorClient.AgaveXdp && size == "2M"))
+        {
+            const string Fix = "add hugepagesz= and hugepages= to the image's kernel arguments";
+            return PassIf(pages > 0, "some", $"{pages}", Fix, size, Outcome.Warning);
+        }
+
+        return Pass(expected, $"{pages}", size);
     }
 
     /// <summary>Pages by size. <c>hugepages=</c> counts pages of the <c>hugepagesz=</c> before it, else of the default size.</summary>

@@ -16,7 +16,7 @@ internal static class KernelChecks
     private const string JitHarden = "/proc/sys/net/core/bpf_jit_harden";
     private const string Mounts = "/proc/mounts";
 
-    /// <summary>A note and no warning: it is Talos' default, and whether speed is worth a softer kernel is the operator's choice.</summary>
+    /// <summary>Not a warning: this is Talos' default, and trading hardening for speed is the operator's choice.</summary>
     private const string FullHardening = "2 (Talos' default; bpfJitHarden: 1 in the profile speeds up XDP, but hardens the kernel less)";
 
     private static readonly string[] s_mandatoryArguments = ["pti=on", "slab_nomerge"];
@@ -77,7 +77,7 @@ internal static class KernelChecks
         ),
     ];
 
-    /// <summary>A kernel with what XDP and its tools need.</summary>
+    /// <summary>Checks that the kernel is new enough for XDP and has no known problem with Cilium.</summary>
     private static Verdict JudgeKernelVersion(NodeSubject subject)
     {
         const string expected = "6.3 or newer";
@@ -88,11 +88,22 @@ internal static class KernelChecks
         }
 
         var number = new string([.. release.TakeWhile(letter => char.IsAsciiDigit(letter) || letter == '.')]).Trim('.');
-        return !Version.TryParse(number, out var version) ? Warn(expected, release, "unknown release format")
-            : version < s_oldestKernel ? Fail(expected, release, fix)
-            : FindFailure(subject, version) is { } failure
-                ? Warn("a kernel that works with Cilium", $"{release.Trim()}; {failure}", $"{failure.Fix} ({failure.Source})")
-            : PassIf(version >= s_wantedKernel, expected, release, fix, otherwise: Outcome.Warning);
+        if (!Version.TryParse(number, out var version))
+        {
+            return Warn(expected, release, "unknown release format");
+        }
+
+        if (version < s_oldestKernel)
+        {
+            return Fail(expected, release, fix);
+        }
+
+        if (FindFailure(subject, version) is { } failure)
+        {
+            return Warn("a kernel that works with Cilium", $"{release.Trim()}; {failure}", $"{failure.Fix} ({failure.Source})");
+        }
+
+        return PassIf(version >= s_wantedKernel, expected, release, fix, otherwise: Outcome.Warning);
     }
 
     private static KnownFailure? FindFailure(NodeSubject subject, Version linux) =>
@@ -102,7 +113,7 @@ internal static class KernelChecks
                 .FirstOrDefault(failure => failure.When is null)
             : null;
 
-    /// <summary>Kernel arguments that really arrived.</summary>
+    /// <summary>Compares the wanted kernel arguments with the active ones. A leading '-' means that an argument must be absent.</summary>
     private static IEnumerable<Verdict> JudgeCmdline(NodeSubject subject)
     {
         if (subject.File(Cmdline) is not { Text: { } text })
@@ -111,13 +122,13 @@ internal static class KernelChecks
             yield break;
         }
 
-        var there = text.Split(' ', StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
+        var present = text.Split(' ', StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
         foreach (var argument in s_mandatoryArguments)
         {
             yield return PassIf(
-                there.Contains(argument),
+                present.Contains(argument),
                 argument,
-                there.Contains(argument) ? argument : "missing",
+                present.Contains(argument) ? argument : "missing",
                 "add it to the image again; Talos requires it",
                 argument
             );
@@ -136,25 +147,32 @@ internal static class KernelChecks
             : [];
         foreach (var argument in subject.Intent.KernelArguments.Except(s_mandatoryArguments).Distinct())
         {
-            var name = ArgumentName(argument);
-            var other = there.FirstOrDefault(found => ArgumentName(found) == ArgumentName(argument));
-            yield return argument.StartsWith('-')
-                ? PassIf(
-                    !there.Any(found => found == argument[1..] || ArgumentName(found) == argument[1..]),
-                    $"no {argument[1..]}",
-                    there.FirstOrDefault(found => ArgumentName(found) == ArgumentName(argument[1..])) ?? "missing",
-                    ArgumentFix(subject),
-                    argument[1..]
-                )
-                : PassIf(
-                    there.Contains(argument),
-                    KernelArgumentText.Mask(argument),
-                    KernelArgumentText.Mask(there.Contains(argument) ? argument : other ?? "missing"),
-                    missing.GetValueOrDefault(argument) ?? ArgumentFix(subject),
-                    name
-                );
+            if (argument.StartsWith('-'))
+            {
+                yield return CheckArgumentAbsent(argument[1..], present, ArgumentFix(subject));
+            }
+            else
+            {
+                yield return CheckArgumentPresent(argument, present, missing.GetValueOrDefault(argument) ?? ArgumentFix(subject));
+            }
         }
     }
+
+    private static Verdict CheckArgumentAbsent(string argument, HashSet<string> active, string fix)
+    {
+        var isPresent = active.Any(other => other == argument || ArgumentName(other) == argument);
+        return PassIf(!isPresent, $"no {argument}", DescribeActiveValue(argument, active), fix, argument);
+    }
+
+    private static Verdict CheckArgumentPresent(string argument, HashSet<string> active, string fix)
+    {
+        var isPresent = active.Contains(argument);
+        var found = isPresent ? argument : DescribeActiveValue(argument, active);
+        return PassIf(isPresent, KernelArgumentText.Mask(argument), KernelArgumentText.Mask(found), fix, ArgumentName(argument));
+    }
+
+    private static string DescribeActiveValue(string argument, HashSet<string> active) =>
+        active.FirstOrDefault(other => ArgumentName(other) == ArgumentName(argument)) ?? "missing";
 
     private static string ArgumentFix(NodeSubject subject) =>
         subject.Detail.Security?.BootedWithUki == true
@@ -182,34 +200,50 @@ internal static class KernelChecks
         );
     }
 
-    /// <summary>The kernel's own types for BPF programs.</summary>
+    /// <summary>Checks that the kernel provides BTF type information.</summary>
     private static Verdict JudgeBtf(NodeSubject subject)
     {
-        var there = subject.Folder(BtfFolder)?.Contains("vmlinux") == true;
+        var present = subject.Folder(BtfFolder)?.Contains("vmlinux") == true;
         return PassIf(
-            there,
+            present,
             $"{BtfFolder}/vmlinux",
-            there ? "present" : "missing",
+            present ? "present" : "missing",
             "boot a kernel with CONFIG_DEBUG_INFO_BTF, such as Talos' own"
         );
     }
 
-    /// <summary>BPF programs run as machine code, and what hardening costs them.</summary>
+    /// <summary>Checks that the BPF JIT is enabled, and reports its hardening level.</summary>
     private static IEnumerable<Verdict> JudgeJit(NodeSubject subject)
     {
         var enable = subject.File(JitEnable);
-        var harden = subject.File(JitHarden);
+
         yield return enable.Text is { } on
             ? PassIf(on != "0", "1", on, "set net.core.bpf_jit_enable to 1", "enable")
             : subject.Unread(JitEnable, Fail("1", "the kernel has no BPF JIT", "boot Talos' own kernel", "enable"));
-        var wanted = subject.Intent.Sysctls.FirstOrDefault(setting => setting.Path == JitHarden)?.Value;
-        yield return harden.Text is not { } level ? subject.Unread(JitHarden, NotApplicable("the kernel has no such setting", "harden"))
-        : wanted is not null ? PassIf(level == wanted, wanted, level, "another program changed it after boot", "harden")
-        : subject.WantsXdp ? Pass("any level", level == "2" ? FullHardening : level, "harden")
-        : Pass("any level (XDP is not used)", level, "harden");
+        yield return CheckJitHardening(subject);
     }
 
-    /// <summary>The file systems that BPF programs and Cilium work with are where they look for them.</summary>
+    private static Verdict CheckJitHardening(NodeSubject subject)
+    {
+        if (subject.File(JitHarden).Text is not { } level)
+        {
+            return subject.Unread(JitHarden, NotApplicable("the kernel has no such setting", "harden"));
+        }
+
+        if (subject.Intent.Sysctls.FirstOrDefault(setting => setting.Path == JitHarden)?.Value is { } wanted)
+        {
+            return PassIf(level == wanted, wanted, level, "another program changed it after boot", "harden");
+        }
+
+        if (!subject.WantsXdp)
+        {
+            return Pass("any level (XDP is not used)", level, "harden");
+        }
+
+        return Pass("any level", level == "2" ? FullHardening : level, "harden");
+    }
+
+    /// <summary>Checks that bpffs and cgroup2 are mounted at their standard paths.</summary>
     private static IEnumerable<Verdict> JudgeMounts(NodeSubject subject)
     {
         if (subject.File(Mounts) is not { Text: { } text })
@@ -221,7 +255,7 @@ internal static class KernelChecks
         var mounts = text.Split('\n').Select(line => line.Split(' ')).Where(fields => fields.Length > 2).ToList();
         foreach (var (at, type) in s_wantedMounts)
         {
-            // The last mount on a place is the one that is seen.
+            // The last mount on a path hides the earlier ones.
             var found = mounts.LastOrDefault(fields => fields[1] == at)?[2];
             yield return PassIf(
                 found == type,
@@ -233,7 +267,7 @@ internal static class KernelChecks
         }
     }
 
-    /// <summary>Settings that the config makes, each against the file in which the kernel has it.</summary>
+    /// <summary>Compares each configured setting with its file in /proc or /sys.</summary>
     private static IEnumerable<Verdict> JudgeSettings(
         NodeSubject subject,
         IReadOnlyList<KernelSetting> settings,
@@ -289,7 +323,7 @@ internal static class KernelChecks
                 setting.Key
             );
 
-    /// <summary>The kernel parts numbers by tabs.</summary>
+    /// <summary>Compares values regardless of white space, because the kernel separates numbers with tabs.</summary>
     private static bool HasSameWords(string expected, string found) =>
         expected
             .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)

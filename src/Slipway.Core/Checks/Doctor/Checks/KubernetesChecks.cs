@@ -56,7 +56,7 @@ internal static class KubernetesChecks
         ),
     ];
 
-    /// <summary>Seccomp profiles lie where pods look for them, and the kernel lets validators use io_uring.</summary>
+    /// <summary>Checks that the configured seccomp profiles exist, and that the kernel allows validators to use io_uring.</summary>
     private static IEnumerable<Verdict> JudgeSeccomp(NodeSubject subject)
     {
         foreach (var profile in subject.Intent.SeccompProfiles)
@@ -151,7 +151,7 @@ internal static class KubernetesChecks
         return limits;
     }
 
-    /// <summary>kubelet divides CPUs as it was told to.</summary>
+    /// <summary>Checks that kubelet runs with the configured CPU manager policy.</summary>
     private static Verdict JudgeCpuManager(NodeSubject subject)
     {
         if (subject.Intent.CpuManagerPolicy is not { } wanted)
@@ -173,7 +173,7 @@ internal static class KubernetesChecks
 
     private static string? ReadPolicy(string text) => JsonAnswer.Read(text, state => state["policyName"].Text);
 
-    /// <summary>KubePrism leads to the Kubernetes API.</summary>
+    /// <summary>Checks that KubePrism is healthy and listens on the configured port.</summary>
     private static Verdict JudgeKubePrism(NodeSubject subject)
     {
         if (subject.Intent.KubePrismPort is not { } port)
@@ -182,17 +182,22 @@ internal static class KubernetesChecks
         }
 
         var wanted = string.Create(CultureInfo.InvariantCulture, $"healthy, on port {port}");
-        return subject.Detail.KubePrism is { } seen
-            ? PassIf(
-                seen.Healthy && seen.Host.EndsWith(string.Create(CultureInfo.InvariantCulture, $":{port}"), StringComparison.Ordinal),
-                wanted,
-                $"{(seen.Healthy ? "healthy" : "not healthy")}, on {seen.Host}",
-                "no API server answers: check kube-apiserver on the control planes, and the network to them"
-            )
-            : Fail(wanted, "not running", "search for 'KubePrism' in 'talosctl logs controller-runtime'");
+        if (subject.Detail.KubePrism is not { } seen)
+        {
+            return Fail(wanted, "not running", "search for 'KubePrism' in 'talosctl logs controller-runtime'");
+        }
+
+        var hasPort = seen.Host.EndsWith(string.Create(CultureInfo.InvariantCulture, $":{port}"), StringComparison.Ordinal);
+        var health = seen.Healthy ? "healthy" : "not healthy";
+        return PassIf(
+            seen.Healthy && hasPort,
+            wanted,
+            $"{health}, on {seen.Host}",
+            "no API server answers: check kube-apiserver on the control planes, and the network to them"
+        );
     }
 
-    /// <summary>The node bears its labels in Kubernetes.</summary>
+    /// <summary>Checks that the Kubernetes Node has the configured labels.</summary>
     private static IEnumerable<Verdict> JudgeLabels(NodeSubject subject)
     {
         if (subject.Intent.Labels.Count == 0 || subject.Detail.KubernetesLabels is not { } live)

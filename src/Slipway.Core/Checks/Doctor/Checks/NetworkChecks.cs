@@ -58,7 +58,7 @@ internal static class NetworkChecks
         : subject.Seen.Links.Count == 0 ? [Unknown("the node reports no links")]
         : subject.Node.Interfaces.Where(link => !subject.Node.SharesLink(link)).SelectMany(link => JudgeInterface(subject, link));
 
-    /// <summary>The link that the spec names is there, or the NICs that its bond is to be made of.</summary>
+    /// <summary>Checks that the spec's link exists, or all members of its bond.</summary>
     private static IEnumerable<Verdict> JudgeInterface(NodeSubject subject, InterfaceSpec wanted)
     {
         var links = subject.Seen.Links;
@@ -102,25 +102,7 @@ internal static class NetworkChecks
 
         foreach (var link in subject.Hops.Union(subject.ClusterHops))
         {
-            // The node's own network has the spec's MTU; underlying links may need a larger one.
-            var asked = subject.Intent.Links.GetValueOrDefault(link.Name)?.Mtu;
-            var isNeeded = link == subject.MainLink || link.IsPhysical;
-            var wanted = asked
-                ?? (
-                    !isNeeded ? null
-                    : subject.Hops.Contains(link) ? subject.WantedMtu
-                    : subject.Spec?.Network.Mtu
-                );
-            yield return wanted is not { } mtu
-                ? NotApplicable("no MTU is configured", link.Name)
-                : PassIf(
-                    link.Mtu == mtu || (link != subject.MainLink && link.Mtu > mtu),
-                    $"{mtu}",
-                    $"{link.Mtu}",
-                    MtuFix(subject, link.Mtu < mtu),
-                    link.Name,
-                    IsOurs(subject) && (asked is not null || subject.Hops.Contains(link)) ? Outcome.Failed : Outcome.Warning
-                );
+            yield return CheckMtu(subject, link);
         }
 
         if (subject.Spec is not null && subject.Seen.Links.FirstOrDefault(link => link.Name == CiliumLink) is { } cilium)
@@ -139,17 +121,45 @@ internal static class NetworkChecks
     }
 
     /// <summary>
-    /// Where neither spec nor config says a word about a link, nobody was asked to set it, and the spec's MTU may be its default.
+    /// False if neither the spec nor the config sets up a link. The spec's MTU may then be just a default that nothing applies.
     /// </summary>
-    private static bool IsOurs(NodeSubject subject) =>
+    private static bool HasManagedLinks(NodeSubject subject) =>
         subject.Node.Interface is not null || subject.Intent.Links.Keys.Any(name => subject.Seen.Links.Any(link => link.Name == name));
 
-    private static string MtuFix(NodeSubject subject, bool low) =>
-        subject.Node.Interface is null
-            ? low
-                ? "set the node's interface in the spec, so that Slipway sets its MTU, or lower network.mtu"
-                : "set network.mtu to the links' MTU"
-            : "check 'slipway plan'; a driver may reject the MTU while an XDP program without fragment support is attached";
+    private static Verdict CheckMtu(NodeSubject subject, LinkObservation link)
+    {
+        var isMain = link == subject.MainLink;
+        var isOnMainPath = subject.Hops.Contains(link);
+        var configured = subject.Intent.Links.GetValueOrDefault(link.Name)?.Mtu;
+        var wanted = configured;
+        if (wanted is null && (isMain || link.IsPhysical))
+        {
+            wanted = isOnMainPath ? subject.WantedMtu : subject.Spec?.Network.Mtu;
+        }
+
+        if (wanted is not { } mtu)
+        {
+            return NotApplicable("no MTU is configured", link.Name);
+        }
+
+        // The main link must have exactly this MTU; underlying links may need a larger one.
+        var fits = isMain ? link.Mtu == mtu : link.Mtu >= mtu;
+        var isRequired = HasManagedLinks(subject) && (configured is not null || isOnMainPath);
+        var fix = MtuFix(subject, isTooLow: link.Mtu < mtu);
+        return PassIf(fits, $"{mtu}", $"{link.Mtu}", fix, link.Name, isRequired ? Outcome.Failed : Outcome.Warning);
+    }
+
+    private static string MtuFix(NodeSubject subject, bool isTooLow)
+    {
+        if (subject.Node.Interface is not null)
+        {
+            return "check 'slipway plan'; a driver may reject the MTU while an XDP program without fragment support is attached";
+        }
+
+        return isTooLow
+            ? "set the node's interface in the spec, so that Slipway sets its MTU, or lower network.mtu"
+            : "set network.mtu to the links' MTU";
+    }
 
     /// <summary>The NICs are up, and fast enough for turbine.</summary>
     private static Verdict JudgeLinkSpeed(NodeSubject subject, LinkObservation nic)
@@ -268,7 +278,8 @@ internal static class NetworkChecks
             return PassIf(count == wanted, $"{wanted}", $"{count}", inactive, nic.Name);
         }
 
-        if (count == 1 && CountCpus(subject.File(RpsOf(nic)).Text ?? "") is > 1 and var cpus)
+        var cpus = CountCpus(subject.File(RpsOf(nic)).Text ?? "");
+        if (count == 1 && cpus > 1)
         {
             return Pass("2 or more, or RPS", $"1, with RPS on {cpus} CPUs", nic.Name);
         }
@@ -291,7 +302,7 @@ internal static class NetworkChecks
 
     private static string QueuesOf(LinkObservation nic) => $"/sys/class/net/{nic.Name}/queues";
 
-    /// <summary>Talos' firewall stands.</summary>
+    /// <summary>Checks that Talos' ingress firewall drops by default, if the config enables it.</summary>
     private static Verdict JudgeFirewall(NodeSubject subject)
     {
         if (!subject.Intent.BlocksIngress)

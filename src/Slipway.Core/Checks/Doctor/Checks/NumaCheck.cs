@@ -16,13 +16,13 @@ internal static class NumaCheck
             Judge,
             CheckStages.Always,
             folders: Folders,
-            files: subject => Asks(subject) ? [Online, .. subject.Nics.Select(NodeOf), .. NumbersOf(subject).Select(CpusOf)] : []
+            files: subject => IsApplicable(subject) ? [Online, .. subject.Nics.Select(NodeOf), .. NumbersOf(subject).Select(CpusOf)] : []
         );
 
     private static IEnumerable<Verdict> Judge(NodeSubject subject)
     {
         var cpus = subject.Node.Layout?.Cpus;
-        if (!Asks(subject))
+        if (!IsApplicable(subject))
         {
             yield return NotApplicable("the node's profile has no CPU layout");
             yield break;
@@ -30,7 +30,7 @@ internal static class NumaCheck
 
         if (cpus?.NumaNode is { } wanted)
         {
-            yield return OnNode(subject, wanted, cpus);
+            yield return CheckCpuLocality(subject, wanted, cpus);
         }
 
         if (subject.Stage == CheckStages.BlankMachine)
@@ -45,20 +45,20 @@ internal static class NumaCheck
         {
             foreach (var nic in subject.Nics)
             {
-                yield return Near(subject, nic, nodes, cpus);
+                yield return CheckNicLocality(subject, nic, nodes, cpus);
             }
         }
     }
 
     private static IEnumerable<string> Folders(NodeSubject subject) =>
-        !Asks(subject) ? []
+        !IsApplicable(subject) ? []
         : subject is { Stage: CheckStages.BlankMachine, Node.Layout.Cpus.NumaNode: { } wanted } ? [Nodes, $"{Nodes}/node{wanted}"]
         : [Nodes];
 
-    /// <summary>A run looks only where a profile says what there is to be judged.</summary>
-    private static bool Asks(NodeSubject subject) => subject.Runs || subject.Node.Layout?.Cpus is not null;
+    /// <summary>Before and during a run, only nodes with a CPU layout are checked.</summary>
+    private static bool IsApplicable(NodeSubject subject) => subject.Runs || subject.Node.Layout?.Cpus is not null;
 
-    private static Verdict OnNode(NodeSubject subject, int wanted, CpuLayoutSpec cpus)
+    private static Verdict CheckCpuLocality(NodeSubject subject, int wanted, CpuLayoutSpec cpus)
     {
         var all = cpus.Network.Union(cpus.Workload);
         var expected = $"CPUs {cpus.Network.Union(cpus.Workload)} on node {wanted}";
@@ -84,7 +84,7 @@ internal static class NumaCheck
             : Unknown($"{CpusOf(wanted)}: {subject.File(CpusOf(wanted)).Problem ?? "not there"}", "cpus");
     }
 
-    private static Verdict Near(NodeSubject subject, LinkObservation nic, string nodes, CpuLayoutSpec? cpus)
+    private static Verdict CheckNicLocality(NodeSubject subject, LinkObservation nic, string nodes, CpuLayoutSpec? cpus)
     {
         var at = subject.File(NodeOf(nic)).Text ?? "-1";
         if (cpus?.NumaNode is { } wanted && at != "-1")
@@ -120,20 +120,23 @@ internal static class NumaCheck
         );
     }
 
-    private static CpuSet? CpusOn(NodeSubject subject, int node) =>
-        subject.Stage == CheckStages.BlankMachine
-            ? subject.Folder($"{Nodes}/node{node}") is { } names
-                ? CpuSet.Named(names)
-                : null
-            : subject.File(CpusOf(node)).Text switch
-            {
-                // A node of memory alone.
-                "" => CpuSet.Empty,
-                { } text when CpuSet.TryParse(text, out var cpus) => cpus,
-                _ => null,
-            };
+    private static CpuSet? CpusOn(NodeSubject subject, int node)
+    {
+        if (subject.Stage == CheckStages.BlankMachine)
+        {
+            return subject.Folder($"{Nodes}/node{node}") is { } names ? CpuSet.Named(names) : null;
+        }
 
-    /// <summary>The nodes that there are.</summary>
+        return subject.File(CpusOf(node)).Text switch
+        {
+            // A memory-only NUMA node.
+            "" => CpuSet.Empty,
+            { } text when CpuSet.TryParse(text, out var cpus) => cpus,
+            _ => null,
+        };
+    }
+
+    /// <summary>Lists the numbers of the machine's NUMA nodes.</summary>
     private static IEnumerable<int> NumbersOf(NodeSubject subject) =>
         (subject.Folder(Nodes) ?? [])
             .Select(name => name.StartsWith("node", StringComparison.Ordinal) && int.TryParse(name.AsSpan(4), out var number) ? number : -1)

@@ -9,6 +9,8 @@ namespace Slipway.Core.Doctor.Checks;
 /// <summary>Checks of the machine as Talos reports it: identity, version, services, extensions and clock.</summary>
 internal static class TalosChecks
 {
+    private const string UpgradeFix = "'slipway up' upgrades it; or change talos.version";
+
     private static readonly TimeSpan s_tolerableOffset = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan s_badOffset = TimeSpan.FromSeconds(2);
@@ -52,7 +54,7 @@ internal static class TalosChecks
     ];
 
     /// <summary>
-    /// The machine bears the marks that the spec names. A run refuses others on its own account, before it asks for anything else.
+    /// Compares the machine's UUID, serial number and MAC with the spec. A run also checks this itself, before anything else.
     /// </summary>
     private static Verdict JudgeIdentity(NodeSubject subject)
     {
@@ -78,11 +80,16 @@ internal static class TalosChecks
     private static Verdict JudgeStage(NodeSubject subject)
     {
         var seen = subject.Seen;
-        var got =
-            seen.Unmet.Count > 0
-                ? $"{seen.Stage.ToString().ToLowerInvariant()}, waiting for "
-                    + $"{string.Join(", ", seen.Unmet.Select(unmet => $"{unmet.Name} ({unmet.Reason})"))}"
-                : $"{seen.Stage.ToString().ToLowerInvariant()}{(seen.Ready ? ", ready" : "")}";
+        var got = seen.Stage.ToString().ToLowerInvariant();
+        if (seen.Unmet.Count > 0)
+        {
+            got += ", waiting for " + string.Join(", ", seen.Unmet.Select(unmet => $"{unmet.Name} ({unmet.Reason})"));
+        }
+        else if (seen.Ready)
+        {
+            got += ", ready";
+        }
+
         return PassIf(
             seen is { Stage: NodeStage.Running, Ready: true },
             "running, ready",
@@ -118,30 +125,22 @@ internal static class TalosChecks
             ),
         };
 
-    /// <summary>A Talos that Slipway speaks, and of the line that configs are written for.</summary>
+    /// <summary>Checks that Slipway supports the node's Talos version, and that it matches the spec.</summary>
     private static Verdict JudgeTalosVersion(NodeSubject subject)
     {
-        var blank = subject.Stage == CheckStages.BlankMachine;
         if (subject.Seen.Talos is not { } version)
         {
             return Unknown("the node does not report its version");
         }
 
-        var known = VersionTable.Known.Talos;
-        if (known.IsOlder(version) || (known.IsNewer(version) && blank && version.Line != subject.WantedTalos?.Line))
+        if (FindUnsupportedVersion(subject, version) is { } unsupported)
         {
-            var way = blank ? BootFromImage(subject, "a supported version") : "bring it to a supported version with 'talosctl upgrade'";
-            return Fail(known.Range, version.ToString(), way);
-        }
-
-        if (known.IsNewer(version) && !(known.IsNext(version) && subject.Spec is { AllowsNewerVersions: true }))
-        {
-            return Warn(known.Range, version.ToString(), "update Slipway: this Talos is newer than it knows");
+            return unsupported;
         }
 
         if (subject.WantedTalos is not { } wanted)
         {
-            return Pass(known.Range, version.ToString());
+            return Pass(VersionTable.Known.Talos.Range, version.ToString());
         }
 
         if (subject.Stage == CheckStages.BeforeChange)
@@ -150,38 +149,66 @@ internal static class TalosChecks
             return Pass(wanted.ToString(), version.ToString());
         }
 
+        if (subject.Stage == CheckStages.BlankMachine)
+        {
+            return CheckVersionBeforeInstall(subject, version, wanted);
+        }
+
+        if (version.Line != wanted.Line)
+        {
+            return Warn(wanted.Line, version.ToString(), UpgradeFix);
+        }
+
+        return PassIf(version == wanted, wanted.ToString(), version.ToString(), UpgradeFix, otherwise: Outcome.Warning);
+    }
+
+    private static Verdict? FindUnsupportedVersion(NodeSubject subject, ReleaseVersion version)
+    {
+        var known = VersionTable.Known.Talos;
+        var isBlank = subject.Stage == CheckStages.BlankMachine;
+        var isTooNewToInstall = known.IsNewer(version) && isBlank && version.Line != subject.WantedTalos?.Line;
+        if (known.IsOlder(version) || isTooNewToInstall)
+        {
+            var fix = isBlank ? BootFromImage(subject, "a supported version") : "bring it to a supported version with 'talosctl upgrade'";
+            return Fail(known.Range, version.ToString(), fix);
+        }
+
+        if (!known.IsNewer(version))
+        {
+            return null;
+        }
+
+        var isAllowed = known.IsNext(version) && subject.Spec is { AllowsNewerVersions: true };
+        return isAllowed ? null : Warn(known.Range, version.ToString(), "update Slipway: this Talos is newer than it knows");
+    }
+
+    private static Verdict CheckVersionBeforeInstall(NodeSubject subject, ReleaseVersion version, ReleaseVersion wanted)
+    {
+        // The patch release does not matter, because the run installs the spec's version.
+        if (version.Line == wanted.Line)
+        {
+            return Pass(wanted.ToString(), version.ToString());
+        }
+
         // The booted Talos validates the first config, including the version of the kubelet.
         var booted = TalosRelease.Assume(version);
-        if (blank && version.Line != wanted.Line && subject.Spec is { } spec && !booted.Supports(spec.Kubernetes))
+        if (subject.Spec is { } spec && !booted.Supports(spec.Kubernetes))
         {
             var reboot = BootFromImage(subject, $"Talos {wanted.Line}");
             return Fail(wanted.Line, version.ToString(), $"{booted.DescribeMisfit(spec.Kubernetes)}; {reboot}");
         }
 
-        if (version.Line != wanted.Line)
+        var wasWiped = subject.Seen.Boot is not null;
+        var fix = wasWiped
+            ? $"the machine was wiped and keeps its Talos: set this node's talos.version and installer to {version} "
+                + $"until it has joined, or {BootFromImage(subject, wanted.Line)}"
+            : $"{BootFromImage(subject, "the spec's version")}, or give this node 'talos: {{version: {version}}}' under nodes";
+        if (version < wanted)
         {
-            var fix =
-                !blank ? "'slipway up' upgrades it; or change talos.version"
-                : subject.Seen.Boot is not null
-                    ? $"the machine was wiped and keeps its Talos: set this node's talos.version and installer to {version} "
-                        + $"until it has joined, or {BootFromImage(subject, wanted.Line)}"
-                : $"{BootFromImage(subject, "the spec's version")}, or give this node 'talos: {{version: {version}}}' under nodes";
-            if (blank && version < wanted)
-            {
-                return FailWithStep(wanted.Line, version.ToString(), NextStep.Do(new ManualStep.BootImage(subject.Node.Name), fix));
-            }
-
-            return Warn(wanted.Line, version.ToString(), fix);
+            return FailWithStep(wanted.Line, version.ToString(), NextStep.Do(new ManualStep.BootImage(subject.Node.Name), fix));
         }
 
-        // A run installs the version of the spec; only a node that is looked at for its own sake is late with it.
-        return PassIf(
-            version == wanted || blank,
-            wanted.ToString(),
-            version.ToString(),
-            "'slipway up' upgrades it; or change talos.version",
-            otherwise: Outcome.Warning
-        );
+        return Warn(wanted.Line, version.ToString(), fix);
     }
 
     /// <summary>
@@ -194,7 +221,7 @@ internal static class TalosChecks
             : $"erase its system disk with the entry 'Reset' in the boot menu of an ISO of {version}; "
                 + "any other entry halts while a disk has Talos";
 
-    /// <summary>Talos' services run and are well.</summary>
+    /// <summary>Checks that Talos' services are running and healthy.</summary>
     private static IEnumerable<Verdict> JudgeServices(NodeSubject subject) =>
         subject
             .Detail.Services.Select(service =>
@@ -208,14 +235,14 @@ internal static class TalosChecks
             )
             .DefaultIfEmpty(Unknown("the node reports no services"));
 
-    /// <summary>The extensions that the spec puts into the image, and whatever the config has to say to their services.</summary>
+    /// <summary>Checks that the image has the spec's extensions, and a service for each ExtensionServiceConfig.</summary>
     private static IEnumerable<Verdict> JudgeExtensions(NodeSubject subject)
     {
         // The filter has a check of its own.
         var services = subject.Intent.ExtensionServices.Where(name => name != FilterExtension.Name || !subject.WantsFilter).ToList();
         if (!subject.Runs)
         {
-            foreach (var line in Foresee(subject, services))
+            foreach (var line in PredictMissingExtensions(subject, services))
             {
                 yield return line;
             }
@@ -253,37 +280,43 @@ internal static class TalosChecks
         }
     }
 
-    /// <summary>A node that waits for the document already holds up no run, since the run makes nothing worse.</summary>
+    /// <summary>
+    /// Finds extension services that would wait forever for an ExtensionServiceConfig. A service that is already waiting is only a warning,
+    /// because the run does not make it worse.
+    /// </summary>
     private static IEnumerable<Verdict> JudgeServiceDocuments(NodeSubject subject)
     {
         if (subject.Spec is not { } spec)
         {
-            return [];
+            yield break;
         }
 
-        // The spec need not list what an installer of the operator's own has.
+        // A custom installer may contain extensions that the spec does not list.
         var running = subject.Seen.Boot?.Extensions.Select(extension => extension.Name).ToList() ?? [];
         var next = NodeImage.Select(spec, subject.Node).Extensions.Union(running.Except(spec.DropExtensions));
-        return from service in ServiceDocuments.FindWaiting(next, subject.Intent.ExtensionServices)
-            let documents = subject.Seen.Config is { } live ? NodeIntentReader.Read(live.Reveal()).ExtensionServices : []
-            // A wiped node comes back as it was.
-            let waitsAlready = (subject.Seen.Config is not null || !subject.GetsInstalled)
-                && ServiceDocuments.FindWaiting(running, documents).Contains(service)
-            select PassIf(
+        foreach (var service in ServiceDocuments.FindWaiting(next, subject.Intent.ExtensionServices))
+        {
+            var documents = subject.Seen.Config is { } live ? NodeIntentReader.Read(live.Reveal()).ExtensionServices : [];
+            // A wiped node has no config, but keeps its image and extensions.
+            var isExistingNode = subject.Seen.Config is not null || !subject.GetsInstalled;
+            var waitsAlready = isExistingNode && ServiceDocuments.FindWaiting(running, documents).Contains(service);
+            var outcome = waitsAlready ? Outcome.Warning : Outcome.Failed;
+            yield return PassIf(
                 false,
                 $"a document for {service.Name}",
                 $"none; {service.Problem}",
                 service.Fix,
                 $"ext-{service.Name}",
-                waitsAlready ? Outcome.Warning : Outcome.Failed
+                outcome
             );
+        }
     }
 
     /// <summary>
-    /// Predicts missing extensions after the run, as far as the spec describes the image. A service's name may differ from that of its
-    /// extension (iscsi-tools brings iscsid): where there are others, it is only a warning, and only for what the node has not got yet.
+    /// Predicts missing extensions from the spec's image. A service's name may differ from its extension's (iscsi-tools provides iscsid),
+    /// so an image with other extensions only causes a warning, and only for newly configured services.
     /// </summary>
-    private static IEnumerable<Verdict> Foresee(NodeSubject subject, List<string> services)
+    private static IEnumerable<Verdict> PredictMissingExtensions(NodeSubject subject, List<string> services)
     {
         if (subject.Spec is null || services.Count == 0)
         {
@@ -292,9 +325,11 @@ internal static class TalosChecks
 
         var image = NodeImage.Select(subject.Spec, subject.Node);
         var hasNone = image.IsStock || image.Schematic is { Extensions.Count: 0 };
-        var former = subject.Seen.Config is { } live ? NodeIntentReader.Read(live.Reveal()).ExtensionServices : [];
+        var configured = subject.Seen.Config is { } live ? NodeIntentReader.Read(live.Reveal()).ExtensionServices : [];
         foreach (
-            var name in services.Except(image.Extensions).Where(name => hasNone || (image.Schematic is not null && !former.Contains(name)))
+            var name in services
+                .Except(image.Extensions)
+                .Where(name => hasNone || (image.Schematic is not null && !configured.Contains(name)))
         )
         {
             yield return PassIf(
@@ -318,7 +353,7 @@ internal static class TalosChecks
             yield break;
         }
 
-        // Before a change it is only told: the run itself waits for it where it must.
+        // Before a change this is only a warning, because the run waits for time sync where it needs it.
         yield return PassIf(
             synced,
             "in sync",
@@ -344,7 +379,7 @@ internal static class TalosChecks
             : PassIf(offset <= s_tolerableOffset, "within 100 ms of its server", got, fix, "offset", Outcome.Warning);
     }
 
-    /// <summary>Which boot this is.</summary>
+    /// <summary>Reports the boot ID.</summary>
     private static Verdict JudgeBootId(NodeSubject subject) =>
         subject.Seen.BootId is { Length: > 0 } id
             ? Pass("a boot id", id)

@@ -91,7 +91,8 @@ internal static class ValidatorChecks
             yield break;
         }
 
-        var role = report.Role is null ? "" : $", {report.Role}{(report.Pair is null ? "" : $" of {report.Pair}")}";
+        var pair = report.Pair is null ? "" : $" of {report.Pair}";
+        var role = report.Role is null ? "" : $", {report.Role}{pair}";
         yield return report switch
         {
             { Conflict: { } conflict } => Fail(
@@ -122,15 +123,16 @@ internal static class ValidatorChecks
     {
         if (report.Role == ValidatorRoles.Holder)
         {
-            yield return report.VoteAccountLamports / LamportsPerSol is { } sol
-                ? PassIf(
-                    sol >= TwoTickets,
-                    $"at least {Sol(TwoTickets)} in the vote account",
-                    Sol(sol),
-                    $"transfer SOL to {report.VoteAccount}",
-                    otherwise: sol < CheapestTicket ? Outcome.Failed : Outcome.Warning
-                )
-                : Unknown($"the validator does not tell the balance of {report.VoteAccount}");
+            if (report.VoteAccountLamports / LamportsPerSol is { } sol)
+            {
+                var severity = sol < CheapestTicket ? Outcome.Failed : Outcome.Warning;
+                var expected = $"at least {Sol(TwoTickets)} in the vote account";
+                yield return PassIf(sol >= TwoTickets, expected, Sol(sol), $"transfer SOL to {report.VoteAccount}", otherwise: severity);
+            }
+            else
+            {
+                yield return Unknown($"the validator does not tell the balance of {report.VoteAccount}");
+            }
         }
 
         static string Sol(double amount) => string.Create(CultureInfo.InvariantCulture, $"{amount:0.###} SOL");

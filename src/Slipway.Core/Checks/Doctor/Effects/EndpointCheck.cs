@@ -11,24 +11,27 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
 
     public Condition Condition => new($"the endpoint {desired.Spec.Endpoint.Authority} answers", null, CheckAsync);
 
-    /// <summary>Puts the endpoint's cause in place of the advice for nodes that are not ready.</summary>
+    /// <summary>If the endpoint is unreachable, replaces the advice for nodes that are not ready with the endpoint's fix.</summary>
     public static DoctorReport NameCause(DoctorReport report)
     {
-        return report.ClusterChecks.FirstOrDefault(line => line is { Check: Id, Outcome: CheckOutcome.Fail }) is { } cause
-            ? report with
-            {
-                Nodes = [.. report.Nodes.Select(node => node with { Checks = [.. node.Checks.Select(line => Explain(line, cause))] })],
-            }
-            : report;
+        var cause = report.ClusterChecks.FirstOrDefault(line => line is { Check: Id, Outcome: CheckOutcome.Fail });
+        if (cause is null)
+        {
+            return report;
+        }
 
-        static CheckLine Explain(CheckLine line, CheckLine cause) =>
-            line is { Check: "node.ready", Outcome: CheckOutcome.Fail } && line.Got?.Contains("nodeReady", StringComparison.Ordinal) == true
-                ? line with
-                {
-                    Fix = $"the endpoint does not answer: {cause.Fix}",
-                }
-                : line;
+        return report with
+        {
+            Nodes = [.. report.Nodes.Select(node => node with { Checks = [.. node.Checks.Select(Explain)] })],
+        };
+
+        CheckLine Explain(CheckLine line) =>
+            WaitsForNodeReady(line) ? line with { Fix = $"the endpoint does not answer: {cause.Fix}" } : line;
     }
+
+    /// <summary>"nodeReady" is Talos' name for the unmet condition, which the check quotes.</summary>
+    private static bool WaitsForNodeReady(CheckLine line) =>
+        line is { Check: "node.ready", Outcome: CheckOutcome.Fail } && line.Got?.Contains("nodeReady", StringComparison.Ordinal) == true;
 
     /// <summary>The doctor's line, by the facts that were just gathered; null when the endpoint is not to blame.</summary>
     public CheckLine? Examine()
@@ -70,7 +73,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
         };
     }
 
-    /// <returns>Null when the control planes are silent too, and the endpoint may be well.</returns>
+    /// <returns>Null when the control planes are unreachable too, so the endpoint may not be the cause.</returns>
     private Verdict? Judge(EndpointSilence silence, ObservedState observed)
     {
         var expected = $"an answer at {desired.Spec.Endpoint.Authority}";

@@ -16,13 +16,13 @@ public sealed class NodeExaminer(ITalosFleet fleet)
     {
         var port = fleet.Node(node);
         var seen = await port.ObserveAsync(ObservationDepth.Full, cancellationToken);
-        return seen.Mode == NodeMode.Unreachable
-            ? Checkup(node, seen, [Silent(seen)])
-            : await ExamineAsync(
-                port,
-                desired is null ? NodeSubjects.Create(node, seen) : NodeSubjects.Create(desired, node, seen, CheckStages.LiveNode),
-                cancellationToken
-            );
+        if (seen.Mode == NodeMode.Unreachable)
+        {
+            return Checkup(node, seen, [Silent(seen)]);
+        }
+
+        var subject = desired is null ? NodeSubjects.Create(node, seen) : NodeSubjects.Create(desired, node, seen, CheckStages.LiveNode);
+        return await ExamineAsync(port, subject, cancellationToken);
     }
 
     /// <summary>Looks at a node that a run has just observed.</summary>

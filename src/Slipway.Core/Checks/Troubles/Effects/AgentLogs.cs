@@ -27,7 +27,12 @@ public static partial class AgentLogs
                 lines.AddRange(await OrUnknown(() => ExamineAsync(node, starts, cancellationToken)));
             }
 
-            return lines.Count > 0 ? lines : [agents.Count > 0 ? Healthy() : Unknown("no pod of Cilium has a log on this node")];
+            if (lines.Count > 0)
+            {
+                return lines;
+            }
+
+            return [agents.Count > 0 ? Healthy() : Unknown("no pod of Cilium has a log on this node")];
         });
 
     /// <summary>For each pod of an agent the logs of its last two starts, the newest first.</summary>

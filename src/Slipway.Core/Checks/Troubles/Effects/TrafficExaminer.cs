@@ -15,7 +15,7 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
     private const int MaxNamed = 5;
     private const string NoDrops = "no packet of the cluster was dropped in the last 10 minutes";
 
-    private static readonly TimeSpan s_back = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_lookback = TimeSpan.FromMinutes(10);
 
     /// <returns>Lines of a node have its name as subject.</returns>
     public async Task<IReadOnlyList<CheckLine>> ExamineAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
@@ -25,13 +25,13 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
             var agents = await AgentPods.FindByNodeAsync(pods, cancellationToken);
             var asked = await InParallel.SelectAsync(
                 nodes,
-                (node, token) => AgentAsync(node.Name, agents.GetValueOrDefault(node.Name), token),
+                (node, token) => ExamineAgentAsync(node.Name, agents.GetValueOrDefault(node.Name), token),
                 cancellationToken
             );
             var running = nodes.Where(node => agents.GetValueOrDefault(node.Name) is { Ready: true }).Select(node => node.Name).ToList();
-            var source = new FlowSource(pods, running, s_back) { Values = values };
+            var source = new FlowSource(pods, running, s_lookback) { Values = values };
             var flows = running.Count == 0 ? null : await source.ReadAsync(cancellationToken);
-            return [.. asked.SelectMany(lines => lines), .. flows is null ? [] : Refused(flows, nodes)];
+            return [.. asked.SelectMany(lines => lines), .. flows is null ? [] : CheckDrops(flows, nodes)];
         }
         catch (SlipwayException error)
         {
@@ -43,7 +43,7 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
         }
     }
 
-    private async Task<IReadOnlyList<CheckLine>> AgentAsync(string node, ClusterPod? agent, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<CheckLine>> ExamineAgentAsync(string node, ClusterPod? agent, CancellationToken cancellationToken)
     {
         if (agent is not { Ready: true })
         {
@@ -57,32 +57,27 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
             return [CheckLine.From("cilium.agent", why, Verdict.Fail("a ready agent", found, fix, node))];
         }
 
-        var interview = new AgentQueries(pods, agent, null);
-        var status = await interview.RunAsync(
-            AgentQuestions.Status,
-            text =>
-                CiliumAgentStatus.Read(text) is { } read
-                    ? Tuple.Create(read, JsonAnswer.Read(text, all => all["ipam"]["status"].Text))
-                    : null,
-            cancellationToken
-        );
-        var health = await interview.RunAsync(AgentQuestions.Health, HealthProbe.Read, cancellationToken);
-        return
-        [
-            .. status.Value is var (said, addresses)
-                ? AgentCondition.Judge(node, said, values, addresses)
-                : [Silent("cilium.status", node, status.Problem)],
-            health.Value is [_, ..] probes
-                ? AgentCondition.Judge(node, probes)
-                : Silent("cilium.reach", node, health.Problem ?? "the agent has not probed any node yet"),
-        ];
+        var queries = new AgentQueries(pods, agent, problem: null);
+        var status = await queries.RunAsync(AgentQuestions.Status, ParseStatus, cancellationToken);
+        var health = await queries.RunAsync(AgentQuestions.Health, HealthProbe.Read, cancellationToken);
+        var statusLines = status.Value is { } report
+            ? AgentCondition.Judge(node, report.Status, values, report.Ipam)
+            : [NoResponse("cilium.status", node, status.Problem)];
+        var healthProblem = health.Problem ?? "the agent has not probed any node yet";
+        var healthLine = health.Value is { Count: > 0 } probes
+            ? AgentCondition.Judge(node, probes)
+            : NoResponse("cilium.reach", node, healthProblem);
+        return [.. statusLines, healthLine];
     }
 
-    private static CheckLine Silent(string check, string node, string? problem) =>
+    private static StatusReport? ParseStatus(string text) =>
+        CiliumAgentStatus.Read(text) is { } status ? new(status, JsonAnswer.Read(text, json => json["ipam"]["status"].Text)) : null;
+
+    private static CheckLine NoResponse(string check, string node, string? problem) =>
         CheckLine.Unknown(check, problem, "an agent that does not answer may not work either", node);
 
-    /// <summary>Strangers who are refused are a policy at work; a pod that is refused may be why something fails.</summary>
-    private static IEnumerable<CheckLine> Refused(GatheredFlows gathered, IReadOnlyList<NodeSpec> nodes)
+    /// <summary>Reports dropped packets. Denied external traffic is expected, but denied pod traffic may explain a failure.</summary>
+    private static IEnumerable<CheckLine> CheckDrops(GatheredFlows gathered, IReadOnlyList<NodeSpec> nodes)
     {
         var gaps = gathered.Gaps.Where(gap => !gap.IsCaveat).ToList();
         foreach (var gap in gaps)
@@ -121,4 +116,6 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
 
     private static string Name(List<FlowRow> rows) =>
         ShortList.Sentences([.. rows.Select(row => $"{row.From} to {row.To} {row.Port} ({row.Reason})")], MaxNamed);
+
+    private sealed record StatusReport(CiliumAgentStatus Status, string? Ipam);
 }
