@@ -48,7 +48,7 @@ public sealed record CiliumAgentStatus
     /// <summary>Parts of this answer that are too old to go by.</summary>
     public IReadOnlyList<string> Stale { get; init; } = [];
 
-    /// <summary>Null for what is no status.</summary>
+    /// <summary>Parses the status; null if the text is not a valid status.</summary>
     public static CiliumAgentStatus? Read(string text) =>
         JsonAnswer.Read(text, status => status["cilium"]["state"].Text is null ? null : Read(status));
 
@@ -107,15 +107,18 @@ public sealed record ComponentState(string Name, string? State, string? Message)
 internal sealed partial record HubbleBuffer(TimeSpan Uptime, bool IsFull, long Seen)
 {
     /// <summary>The agent leaves out a number that is zero.</summary>
-    public static HubbleBuffer? Read(JsonAnswer observer) =>
-        GoDuration().Match(observer["uptime"].Text ?? "") is { Success: true, Length: > 0 } uptime
-        && observer["max-flows"].Number is { } most
-            ? new(
-                TimeSpan.FromSeconds((Part(uptime, "h") * 3600) + (Part(uptime, "m") * 60) + Part(uptime, "s")),
-                observer["current-flows"].Number >= most,
-                observer["seen-flows"].Number ?? 0
-            )
-            : null;
+    public static HubbleBuffer? Read(JsonAnswer observer)
+    {
+        var uptime = GoDuration().Match(observer["uptime"].Text ?? "");
+        if (uptime is not { Success: true, Length: > 0 } || observer["max-flows"].Number is not { } capacity)
+        {
+            return null;
+        }
+
+        var seconds = (Part(uptime, "h") * 3600) + (Part(uptime, "m") * 60) + Part(uptime, "s");
+        var isFull = observer["current-flows"].Number >= capacity;
+        return new(TimeSpan.FromSeconds(seconds), isFull, observer["seen-flows"].Number ?? 0);
+    }
 
     private static long Part(Match duration, string unit) =>
         duration.Groups[unit] is { Success: true } digits ? long.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : 0;

@@ -16,7 +16,11 @@ public static class FlowReader
     private const int MaxNames = 8;
 
     /// <summary>Null for an answer that holds something else than flows.</summary>
-    public static FlowLog? ReadAnswer(string text) => Read(text) is var log && log is { Flows.Count: 0, DamagedLines: > 0 } ? null : log;
+    public static FlowLog? ReadAnswer(string text)
+    {
+        var log = Read(text);
+        return log is { Flows.Count: 0, DamagedLines: > 0 } ? null : log;
+    }
 
     public static FlowLog Read(string text)
     {

@@ -10,7 +10,7 @@ namespace Slipway.Core.Evidence.Answers;
 internal readonly struct JsonAnswer
 {
     /// <summary>Enough for a sentence; longer text is malicious.</summary>
-    private const int LongestText = 400;
+    private const int MaxTextLength = 400;
 
     private readonly JsonElement _element;
 
@@ -23,16 +23,18 @@ internal readonly struct JsonAnswer
 
     public bool IsList => _element.ValueKind == JsonValueKind.Array;
 
-    /// <summary>The field is there, as Go writes an empty list.</summary>
+    /// <summary>True for an explicit null, which is how Go serializes a nil slice.</summary>
     public bool IsNull => _element.ValueKind == JsonValueKind.Null;
 
-    /// <summary>Cut to a sentence's length.</summary>
-    public string? Text =>
-        _element.ValueKind == JsonValueKind.String && _element.GetString() is { } text
-            ? text.Length <= LongestText
-                ? text
-                : text[..LongestText] + "…"
-            : null;
+    /// <summary>The string value, truncated to <see cref="MaxTextLength"/>.</summary>
+    public string? Text
+    {
+        get
+        {
+            var text = _element.ValueKind == JsonValueKind.String ? _element.GetString() : null;
+            return text is { Length: > MaxTextLength } ? text[..MaxTextLength] + "…" : text;
+        }
+    }
 
     /// <summary>The whole text, for a field that holds a document of its own.</summary>
     public string Document => _element.ValueKind == JsonValueKind.String ? _element.GetString()! : "";

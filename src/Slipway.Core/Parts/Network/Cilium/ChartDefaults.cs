@@ -59,10 +59,10 @@ internal static class ChartDefaults
     /// <summary>The value that the agents work with, as in cilium-config. An entry of extraConfig wins over the value.</summary>
     public static string InForce(JsonObject values, string path)
     {
-        return new[] { new ValueReader(values).Node(path), Knows(path) ? Default(values, path) : null }
-            .Select(value => value is JsonArray list ? string.Join(' ', list) : $"{value}".ToLowerInvariant())
-            .FirstOrDefault(text => text.Length > 0)
-            ?? "";
+        var text = Format(new ValueReader(values).Node(path));
+        return text.Length == 0 && Knows(path) ? Format(Default(values, path)) : text;
+
+        static string Format(JsonNode? value) => value is JsonArray list ? string.Join(' ', list) : $"{value}".ToLowerInvariant();
     }
 
     public static bool IsOn(JsonObject values, string path) => InForce(values, path) == "true";

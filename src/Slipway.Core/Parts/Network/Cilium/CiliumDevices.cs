@@ -8,11 +8,17 @@ internal static class CiliumDevices
         values.Flag("forceDeviceDetection") || Selects(values.Words("devices"), link);
 
     /// <summary>The first pattern that fits decides: <c>+</c> ends a prefix, <c>!</c> excludes (Cilium: pkg/datapath/tables).</summary>
-    public static bool Selects(IEnumerable<string> patterns, string name) =>
-        patterns.FirstOrDefault(pattern =>
-            pattern.TrimStart('!') is var own && (own.EndsWith('+') ? name.StartsWith(own[..^1], StringComparison.Ordinal) : own == name)
-        )
-            is { } found
-            ? !found.StartsWith('!')
-            : patterns.All(pattern => pattern.StartsWith('!'));
+    public static bool Selects(IEnumerable<string> patterns, string name)
+    {
+        if (patterns.FirstOrDefault(pattern => Matches(pattern.TrimStart('!'), name)) is { } match)
+        {
+            return !match.StartsWith('!');
+        }
+
+        // A list that only excludes links selects all others.
+        return patterns.All(pattern => pattern.StartsWith('!'));
+    }
+
+    private static bool Matches(string pattern, string name) =>
+        pattern.EndsWith('+') ? name.StartsWith(pattern[..^1], StringComparison.Ordinal) : pattern == name;
 }

@@ -25,25 +25,10 @@ public static class CiliumPlanner
             return [];
         }
 
-        var version = desired.Spec.Cilium.Version;
-        var outages = PodNetworkChange.Find(observed.Cluster, desired.CiliumValues);
+        var outages = PodNetworkChange.Find(observed.Cluster, desired.CiliumValues).Select(outage => $"outage: {outage}").ToList();
         if (observed.Cluster.Release is not { } live)
         {
-            return
-            [
-                PlannedAction
-                    .Create(Target, $"install Cilium {version} with helm{(isUnknown ? ", unless it is there when the API answers" : "")}")
-                    .On(TargetKind.Release) with
-                {
-                    Consequences =
-                    [
-                        .. outages.Select(outage => $"outage: {outage}"),
-                        .. desired.Spec.Cilium.Owner == CiliumOwner.Slipway
-                            ? (string[])[]
-                            : [$"Slipway then leaves it to its owner, for whose repository '{OwnerRules.PrintValues}' prints the values"],
-                    ],
-                },
-            ];
+            return [PlanInstall(desired.Spec.Cilium, outages, mayExist: isUnknown)];
         }
 
         if (live.Owner is { } owner)
@@ -56,36 +41,58 @@ public static class CiliumPlanner
             return PlanStalled(observed.Cluster);
         }
 
-        var changes = FindChanges(desired, live);
-        var drift = observed.Cluster.ReleaseDrift;
-        var upgrades = live.Status != "deployed" || changes.Count > 0;
-        var due = HubbleCertificates.FindDue(desired, observed.Cluster);
-        var downgrade = Downgrade.Find("Cilium", "cilium.version", live.Version, version);
-        var summary =
-            observed.Cluster.IsHelmRunning ? $"look at the release again when helm has ended: it is {live.Status}"
-            : live.Status != "deployed" ? $"repair the release, which is {live.Status}"
-            : upgrades ? $"{(downgrade is null ? "upgrade" : "downgrade")} the release with helm"
-            : drift.Deleted.Count > 0 ? "create deleted objects again with helm"
-            : HubbleCertificates.DescribeRenewal(due);
-        var update = PlannedAction
-            .Update(Target, summary)
-            .With(ReleaseRisks.Assess(changes, ListDeleted(drift), isEnforced: !IsAudit(live.Values))) with
-        {
-            TargetKind = TargetKind.Release,
-            Consequences =
-            [
-                .. outages.Select(outage => $"outage: {outage}"),
-                .. upgrades ? ConsequencesOf(live.Values, desired, keepsConnections: outages.Count == 0) : [],
-                .. upgrades && ListDown(observed.Cluster) is { Length: > 0 } down
-                    ? [$"the change does not wait for nodes that are down ({down}): each gets its new agent when it is back"]
-                    : (string[])[],
-                .. DescribeLostEdits(live, drift),
-            ],
-        };
-        return [update.As(downgrade)];
+        return [PlanUpdate(desired, observed.Cluster, live, outages)];
     }
 
-    /// <summary>Says that a cluster whose API answers has no agents of Cilium; null when it has them, or that is not known.</summary>
+    private static PlannedAction PlanInstall(CiliumSpec cilium, List<string> outages, bool mayExist)
+    {
+        List<string> consequences = [.. outages];
+        if (cilium.Owner != CiliumOwner.Slipway)
+        {
+            consequences.Add($"Slipway then leaves it to its owner, for whose repository '{OwnerRules.PrintValues}' prints the values");
+        }
+
+        var condition = mayExist ? ", unless it is there when the API answers" : "";
+        var install = PlannedAction.Create(Target, $"install Cilium {cilium.Version} with helm{condition}").On(TargetKind.Release);
+        return install with { Consequences = consequences };
+    }
+
+    private static PlannedAction PlanUpdate(DesiredState desired, ClusterObservation cluster, ReleaseObservation live, List<string> outages)
+    {
+        var changes = FindChanges(desired, live);
+        var drift = cluster.ReleaseDrift;
+        var upgrades = live.Status != "deployed" || changes.Count > 0;
+        var due = HubbleCertificates.FindDue(desired, cluster);
+        var downgrade = Downgrade.Find("Cilium", "cilium.version", live.Version, desired.Spec.Cilium.Version);
+        var verb = downgrade is null ? "upgrade" : "downgrade";
+        var summary =
+            cluster.IsHelmRunning ? $"look at the release again when helm has ended: it is {live.Status}"
+            : live.Status != "deployed" ? $"repair the release, which is {live.Status}"
+            : upgrades ? $"{verb} the release with helm"
+            : drift.Deleted.Count > 0 ? "create deleted objects again with helm"
+            : HubbleCertificates.DescribeRenewal(due);
+
+        List<string> consequences = [.. outages];
+        if (upgrades)
+        {
+            consequences.AddRange(ConsequencesOf(live.Values, desired, keepsConnections: outages.Count == 0));
+            if (ListDown(cluster) is { Length: > 0 } down)
+            {
+                consequences.Add($"the change does not wait for nodes that are down ({down}): each gets its new agent when it is back");
+            }
+        }
+
+        consequences.AddRange(DescribeLostEdits(live, drift));
+        var risks = ReleaseRisks.Assess(changes, ListDeleted(drift), isEnforced: !IsAudit(live.Values));
+        var update = PlannedAction.Update(Target, summary).With(risks) with
+        {
+            TargetKind = TargetKind.Release,
+            Consequences = consequences,
+        };
+        return update.As(downgrade);
+    }
+
+    /// <summary>Returns advice if the cluster has no Cilium agents; null if it has them or that is unknown.</summary>
     internal static Advice? FindMissing(ClusterObservation cluster)
     {
         const string Cause = "the cluster has no network plugin";
@@ -103,7 +110,9 @@ public static class CiliumPlanner
         };
     }
 
-    /// <summary>Edits alone are no reason: one may be a controller's, or the way out of a lockout.</summary>
+    /// <summary>
+    /// True if helm must run. Manual edits alone are not reverted: one may come from a controller, or may have ended a lockout.
+    /// </summary>
     internal static bool NeedsHelm(DesiredState desired, ClusterObservation cluster) =>
         cluster.Release switch
         {
@@ -187,7 +196,7 @@ public static class CiliumPlanner
         return deferred.Any(path => user.Node(path) is not null && release.Node(path) is null);
     }
 
-    /// <summary>To write out a default of the chart changes nothing.</summary>
+    /// <summary>Compares values, treating an explicit chart default as equal to an unset value.</summary>
     private static IEnumerable<ConfigChange> Compare(JsonObject running, JsonObject wanted) =>
         ValueDiff.Between(ChartDefaults.Complete(running, wanted), ChartDefaults.Complete(wanted, running));
 
@@ -228,7 +237,7 @@ public static class CiliumPlanner
                 + (keepsConnections ? ": connections go on, but Jupiter's pods there cannot look up names for up to 20 s" : "");
         }
 
-        // One value among many, and the one that can cut a validator off.
+        // Call out this value, because it can block a validator's traffic.
         if (EndsAudit(before, desired.CiliumValues))
         {
             yield return "policies.audit: true -> false: packets that no policy allows are now dropped, not only reported; each node tries "

@@ -42,9 +42,9 @@ internal static class EventValues
     }
 
     /// <summary>True for a release from before Slipway turned traces off beside the limit.</summary>
-    public static bool StillTraces(JsonObject running, JsonObject wanted) =>
-        new ValueReader(running) is var values
-        && values.Node(RateLimit) is not null
-        && values.Node(Traces) is null
-        && !new ValueReader(wanted).Flag(Traces, true);
+    public static bool StillTraces(JsonObject running, JsonObject wanted)
+    {
+        var values = new ValueReader(running);
+        return values.Node(RateLimit) is not null && values.Node(Traces) is null && !new ValueReader(wanted).Flag(Traces, true);
+    }
 }

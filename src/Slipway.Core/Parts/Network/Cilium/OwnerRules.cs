@@ -9,7 +9,7 @@ internal static class OwnerRules
 {
     public const string PrintValues = "slipway cilium values --show-secrets";
 
-    private const int Named = 5;
+    private const int MaxListed = 5;
 
     /// <summary>The trial of policies and the last checks of a run read its flows.</summary>
     private const string Hubble = "hubble/enabled";
@@ -76,7 +76,9 @@ internal static class OwnerRules
         if (desired.Spec.Cilium.Owner == CiliumOwner.Slipway)
         {
             var paths = CiliumPlanner.FindChanges(desired, live).Select(change => change.Path).ToList();
-            return paths.Count == 0 ? null : $"Cilium differs from the spec in {ShortList.Names(paths, Named)}, but {DescribeMark(owner)}";
+            return paths.Count == 0
+                ? null
+                : $"Cilium differs from the spec in {ShortList.Names(paths, MaxListed)}, but {DescribeMark(owner)}";
         }
 
         return FindUnmet(desired.Spec, desired.CiliumValues, live) is { Count: > 0 } unmet
@@ -85,13 +87,18 @@ internal static class OwnerRules
     }
 
     /// <summary>Policies must pass their trial, behind Talos' firewall, before the owner enforces them.</summary>
-    public static string DescribeOrder(DesiredState desired, ReleaseObservation live, ReleaseOwner owner, bool isPrepared) =>
-        (desired.Spec.Policies.Enabled && CiliumPlanner.EndsAudit(live.Values, desired.CiliumValues), isPrepared) switch
+    public static string DescribeOrder(DesiredState desired, ReleaseObservation live, ReleaseOwner owner, bool isPrepared)
+    {
+        var startsEnforcing = desired.Spec.Policies.Enabled && CiliumPlanner.EndsAudit(live.Values, desired.CiliumValues);
+        if (!startsEnforcing)
         {
-            (true, true) => $"now that the policies are tested, set these values in {owner.Name}",
-            (true, false) => $"run 'slipway up' first, which tests the policies, and only then set these values in {owner.Name}",
-            _ => $"set these values in {owner.Name}, then run 'slipway up'",
-        };
+            return $"set these values in {owner.Name}, then run 'slipway up'";
+        }
+
+        return isPrepared
+            ? $"now that the policies are tested, set these values in {owner.Name}"
+            : $"run 'slipway up' first, which tests the policies, and only then set these values in {owner.Name}";
+    }
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {
@@ -111,22 +118,30 @@ internal static class OwnerRules
         }
     }
 
-    public static IEnumerable<ChangeRefusal> FindRefusals(DesiredState desired, ClusterObservation cluster) =>
-        cluster.Release is { Owner: { } owner } live
-        && desired.Concerns(CiliumPlanner.Target)
-        && !desired.AllowsPodNetworkOutage
-        && Compare(TunnelPaths(desired.CiliumValues), live.Values, desired.CiliumValues) is [var first, ..] differences
-            ?
-            [
-                new ChangeRefusal(
-                    [],
-                    $"{Describe(owner, differences)}: the nodes' firewalls follow the spec, so pods on different nodes may lose contact",
-                    $"{first.Path} {first.Before}",
-                    $"{first.Path} {first.After}",
-                    "keep the running routing with network.tunnel and cilium.values, or accept the outage with --allow-pod-network-outage"
-                ),
-            ]
-            : [];
+    public static IEnumerable<ChangeRefusal> FindRefusals(DesiredState desired, ClusterObservation cluster)
+    {
+        if (cluster.Release is not { Owner: { } owner } live || !desired.Concerns(CiliumPlanner.Target) || desired.AllowsPodNetworkOutage)
+        {
+            return [];
+        }
+
+        var differences = Compare(TunnelPaths(desired.CiliumValues), live.Values, desired.CiliumValues);
+        if (differences is not [var first, ..])
+        {
+            return [];
+        }
+
+        return
+        [
+            new ChangeRefusal(
+                [],
+                $"{Describe(owner, differences)}: the nodes' firewalls follow the spec, so pods on different nodes may lose contact",
+                $"{first.Path} {first.Before}",
+                $"{first.Path} {first.After}",
+                "keep the running routing with network.tunnel and cilium.values, or accept the outage with --allow-pod-network-outage"
+            ),
+        ];
+    }
 
     private static string DescribeMark(ReleaseOwner owner) =>
         $"{owner.Name} manages Cilium, so Slipway leaves it alone: set cilium.owner: {owner.Key}. If {owner.Name} no longer does, run "

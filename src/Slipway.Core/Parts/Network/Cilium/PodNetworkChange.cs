@@ -78,12 +78,27 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
         return running;
     }
 
-    private static string Routing(JsonObject values) =>
-        ChartDefaults.InForce(values, "routingMode") == "tunnel"
-            ? $"a {ChartDefaults.InForce(values, "tunnelProtocol")} tunnel"
-                + (ChartDefaults.InForce(values, "tunnelPort") is var port and not "0" ? $" on port {port}" : "")
-                + (ChartDefaults.InForce(values, "underlayProtocol") == "ipv6" && Families(values).Contains(4) ? " over IPv6" : "")
-            : $"native routing{(ChartDefaults.IsOn(values, "autoDirectNodeRoutes") ? "" : " without direct routes")}";
+    private static string Routing(JsonObject values)
+    {
+        if (ChartDefaults.InForce(values, "routingMode") != "tunnel")
+        {
+            return ChartDefaults.IsOn(values, "autoDirectNodeRoutes") ? "native routing" : "native routing without direct routes";
+        }
+
+        var text = $"a {ChartDefaults.InForce(values, "tunnelProtocol")} tunnel";
+        var port = ChartDefaults.InForce(values, "tunnelPort");
+        if (port != "0")
+        {
+            text += $" on port {port}";
+        }
+
+        if (ChartDefaults.InForce(values, "underlayProtocol") == "ipv6" && Families(values).Contains(4))
+        {
+            text += " over IPv6";
+        }
+
+        return text;
+    }
 
     private static string Nat(JsonObject values)
     {

@@ -40,7 +40,7 @@ internal sealed record PodRouting
 
     public required bool UsesWireGuard { get; init; }
 
-    /// <summary>Cilium's value <c>MTU</c>: that of the network between the nodes, and of Cilium's own links. Not less any header.</summary>
+    /// <summary>Cilium's value <c>MTU</c>: that of the network between the nodes, and of Cilium's own links, with headers.</summary>
     public required int Mtu { get; init; }
 
     public bool UsesDsr => LoadBalancerMode is "dsr" or "hybrid";
@@ -49,12 +49,26 @@ internal sealed record PodRouting
     public int PodMtu => Mtu - TunnelOverhead - EncryptionOverhead;
 
     /// <summary>The UDP ports that every node must reach on every other, with their names for messages.</summary>
-    public IEnumerable<(string Service, int Port)> Ports =>
-        [
-            .. TunnelPort is { } port ? [("Cilium's tunnel", port)] : ((string, int)[])[],
-            .. UsesWireGuard ? [("Cilium's WireGuard", WireGuardPort)] : ((string, int)[])[],
-            .. HasKubeSpan ? [("KubeSpan", KubeSpanPort)] : ((string, int)[])[],
-        ];
+    public IEnumerable<(string Service, int Port)> Ports
+    {
+        get
+        {
+            if (TunnelPort is { } port)
+            {
+                yield return ("Cilium's tunnel", port);
+            }
+
+            if (UsesWireGuard)
+            {
+                yield return ("Cilium's WireGuard", WireGuardPort);
+            }
+
+            if (HasKubeSpan)
+            {
+                yield return ("KubeSpan", KubeSpanPort);
+            }
+        }
+    }
 
     /// <summary>The ports that Slipway opens between nodes: the usual ones too, so that no firewall changes with the routing.</summary>
     public IEnumerable<int> OpenedPorts => ((int[])[GenevePort, VxlanPort, WireGuardPort]).Union(Ports.Select(need => need.Port));
@@ -80,23 +94,29 @@ internal sealed record PodRouting
     public static PodRouting For(ClusterSpec spec, JsonObject chartValues)
     {
         var values = new ValueReader(chartValues);
-        var hasKey = spec.Network.Tunnel != TunnelProtocol.None;
-        var isTunnel = Setting("routingMode") is { } routing ? routing == "tunnel" : hasKey;
+        var specHasTunnel = spec.Network.Tunnel != TunnelProtocol.None;
+        var isTunnel = Setting("routingMode") is { } routing ? routing == "tunnel" : specHasTunnel;
         var isGeneve = Setting("tunnelProtocol") is { } protocol ? protocol == "geneve" : spec.Network.Tunnel == TunnelProtocol.Geneve;
-        var mode = Setting("loadBalancer/mode") ?? (hasKey ? "snat" : "dsr");
+        var defaultMode = specHasTunnel ? "snat" : "dsr";
+        var mode = Setting("loadBalancer/mode") ?? defaultMode;
         var hasGateway = values.Flag("egressGateway/enabled");
         var dispatchesByTunnel = mode != "snat" && values.Text("loadBalancer/dsrDispatch") == "geneve";
+
+        var needsTunnelPort = isTunnel || hasGateway || dispatchesByTunnel;
+        var defaultPort = isGeneve ? GenevePort : VxlanPort;
+        var port = Number("tunnelPort") ?? defaultPort;
+        var requestsIpv6 = Setting("underlayProtocol") == "ipv6" && spec.Cilium.Version.IsAtLeast(1, 18);
+        var directRoutesByDefault = spec.Cilium.AutoDirectNodeRoutes && !specHasTunnel;
+        var masqueradeKey = HasIpv4Pods(spec) ? "enableIPv4Masquerade" : "enableIPv6Masquerade";
         var isEncrypted = values.Flag("encryption/enabled");
-        var nat = spec.Cilium.Masquerade != MasqueradeProfile.None;
         return new PodRouting
         {
             IsTunnel = isTunnel,
-            TunnelPort = isTunnel || hasGateway || dispatchesByTunnel ? Number("tunnelPort") ?? (isGeneve ? GenevePort : VxlanPort) : null,
-            IsOverIpv6 =
-                isTunnel && ((Setting("underlayProtocol") == "ipv6" && spec.Cilium.Version.IsAtLeast(1, 18)) || !HasIpv4Pods(spec)),
-            HasDirectRoutes = !isTunnel && values.Flag("autoDirectNodeRoutes", spec.Cilium.AutoDirectNodeRoutes && !hasKey),
+            TunnelPort = needsTunnelPort ? port : null,
+            IsOverIpv6 = isTunnel && (requestsIpv6 || !HasIpv4Pods(spec)),
+            HasDirectRoutes = !isTunnel && values.Flag("autoDirectNodeRoutes", directRoutesByDefault),
             LoadBalancerMode = mode,
-            Masquerades = values.Flag(HasIpv4Pods(spec) ? "enableIPv4Masquerade" : "enableIPv6Masquerade", nat),
+            Masquerades = values.Flag(masqueradeKey, spec.Cilium.Masquerade != MasqueradeProfile.None),
             IsEncrypted = isEncrypted,
             UsesWireGuard = isEncrypted && !values.HasIpsec,
             Mtu = Number("MTU") ?? NetworkMtu(spec),
@@ -104,11 +124,15 @@ internal sealed record PodRouting
             HasKubeSpan = spec.Nodes.Any(node => spec.NetworkOf(node).HasKubeSpan),
         };
 
-        // An empty text takes Slipway's value away, and leaves the chart's default.
+        // An empty string overrides Slipway's value with the chart's default.
         string? Setting(string path) => values.Text(path) is null ? null : ChartDefaults.InForce(chartValues, path);
 
-        // The agent takes 0 as "choose yourself".
-        int? Number(string path) => values.Integer(path) is > 0 and <= ushort.MaxValue and var number ? (int)number : null;
+        // For the agent, 0 means automatic.
+        int? Number(string path)
+        {
+            var number = values.Integer(path);
+            return number is > 0 and <= ushort.MaxValue ? (int)number : null;
+        }
     }
 
     /// <summary>The MTU between the nodes: <c>network.mtu</c>, or less where the link of a node has less.</summary>
@@ -124,7 +148,7 @@ internal sealed record PodRouting
             .Value;
     }
 
-    /// <summary>For ports that are open to everybody: whoever reaches the tunnel can put packets into the pods' network.</summary>
+    /// <summary>Removes the tunnel's port from a public range: anyone who reaches it can inject packets into the pod network.</summary>
     public IEnumerable<PortRange> WithoutTunnel(PortRange udp) => TunnelPort is { } port ? udp.Without(new PortRange(port, port)) : [udp];
 
     /// <summary>The packet filter knows the usual ports of tunnels. On any other it would limit what nodes send each other.</summary>

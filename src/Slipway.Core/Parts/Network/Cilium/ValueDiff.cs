@@ -34,24 +34,37 @@ public static class ValueDiff
             {
                 var left = had ? Node(old) : null;
                 var right = has ? Node(now) : null;
-                var (shownLeft, shownRight) = left is not null && right is not null ? OneLine.Write(left, right, child) : (null, null);
+                var (kind, shownBefore, shownAfter) = Describe(left, right, child);
                 yield return new ConfigChange
                 {
-                    Kind =
-                        !had ? ChangeKind.Added
-                        : !has ? ChangeKind.Removed
-                        : ChangeKind.Changed,
+                    Kind = kind,
                     Document = "values",
                     Path = below,
-                    Before = shownLeft ?? (left is null ? null : OneLine.Write(left, child)),
-                    After = shownRight ?? (right is null ? null : OneLine.Write(right, child)),
+                    Before = shownBefore,
+                    After = shownAfter,
                     Text = now is JsonValue value ? new Sensitive(value.ToString()) : null,
                 };
             }
         }
     }
 
-    /// <summary>JSON is YAML.</summary>
+    private static (ChangeKind Kind, string? Before, string? After) Describe(YamlNode? before, YamlNode? after, ShownField field)
+    {
+        if (before is null)
+        {
+            return (ChangeKind.Added, null, OneLine.Write(after!, field));
+        }
+
+        if (after is null)
+        {
+            return (ChangeKind.Removed, OneLine.Write(before, field), null);
+        }
+
+        var (shownBefore, shownAfter) = OneLine.Write(before, after, field);
+        return (ChangeKind.Changed, shownBefore, shownAfter);
+    }
+
+    /// <summary>Converts a value by parsing its JSON as YAML. A value that cannot be parsed is masked.</summary>
     private static YamlNode Node(JsonNode? value) =>
         YamlText.Load("values", value?.ToJsonString() ?? "null", new List<Diagnostic>()) is [var node]
             ? node

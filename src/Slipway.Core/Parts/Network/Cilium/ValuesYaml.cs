@@ -12,16 +12,23 @@ namespace Slipway.Core.Cilium;
 internal static partial class ValuesYaml
 {
     public static string Write(JsonObject values) =>
-        ConfigWriter.WriteIndented((YamlMappingNode)YamlOutput.FromJson(values, Quotes, Quotes), 2);
+        ConfigWriter.WriteIndented((YamlMappingNode)YamlOutput.FromJson(values, ChooseStyle, ChooseStyle), 2);
 
-    private static ScalarStyle Quotes(string text) =>
-        Plain().IsMatch(text) && !YamlScalars.IsKeyword(text) ? ScalarStyle.Plain
-        : text.EndsWith('\n')
-        && text.All(letter => letter is '\n' or (>= ' ' and <= '~'))
-        && (char.IsAsciiLetter(text[0]) || text[0] == '#')
-            ? ScalarStyle.Literal
-        : text.AsSpan().ContainsAny('"', '\\') ? ScalarStyle.SingleQuoted
-        : ScalarStyle.DoubleQuoted;
+    private static ScalarStyle ChooseStyle(string text)
+    {
+        if (Plain().IsMatch(text) && !YamlScalars.IsKeyword(text))
+        {
+            return ScalarStyle.Plain;
+        }
+
+        var isAsciiBlock = text.EndsWith('\n') && text.All(letter => letter is '\n' or (>= ' ' and <= '~'));
+        if (isAsciiBlock && (char.IsAsciiLetter(text[0]) || text[0] == '#'))
+        {
+            return ScalarStyle.Literal;
+        }
+
+        return text.AsSpan().ContainsAny('"', '\\') ? ScalarStyle.SingleQuoted : ScalarStyle.DoubleQuoted;
+    }
 
     [GeneratedRegex(@"\A[A-Za-z/][A-Za-z0-9_./-]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex Plain();

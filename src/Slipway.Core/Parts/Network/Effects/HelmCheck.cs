@@ -12,13 +12,26 @@ internal sealed class HelmCheck(IHelm helm, IJournal journal, DesiredState desir
 
     public static HelmCheck For(RunContext run) => new(run.Ports.Helm, run.Journal, run.Wanted, run.Facts, run.Log);
 
-    /// <summary>A run that leaves the release alone needs no network for the chart. With a kubeconfig, a former run has asked it.</summary>
-    private bool NeedsChart =>
-        latest.Cluster.ApiReady
-            ? desired.Concerns(CiliumPlanner.Target)
-                && latest.Cluster.Release?.Owner is null
-                && (latest.Cluster.Release is not { Status: "deployed" } live || CiliumPlanner.FindChanges(desired, live).Count > 0)
-            : !latest.Local.HasKubeconfig;
+    /// <summary>False if the run does not change the release, so that it needs no network access for the chart.</summary>
+    private bool NeedsChart
+    {
+        get
+        {
+            if (!latest.Cluster.ApiReady)
+            {
+                // A kubeconfig shows that a previous run has already checked the chart.
+                return !latest.Local.HasKubeconfig;
+            }
+
+            var release = latest.Cluster.Release;
+            if (!desired.Concerns(CiliumPlanner.Target) || release?.Owner is not null)
+            {
+                return false;
+            }
+
+            return release is not { Status: "deployed" } || CiliumPlanner.FindChanges(desired, release).Count > 0;
+        }
+    }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {

@@ -4,17 +4,17 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Filter;
 
-/// <summary>Whether a node's filter is what the spec wants, by what Talos and the agent say. Everything that is wrong, in words.</summary>
+/// <summary>Compares a node's filter, as Talos and the agent report it, with the spec.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilterJudge
 {
-    /// <summary>Missed this often, it is no coincidence.</summary>
-    private const int Missed = 3;
+    /// <summary>A status is stale after this many write intervals.</summary>
+    private const int MaxMissedWrites = 3;
 
-    /// <summary>A status may be younger than the clock that it is judged by: both are read one after the other.</summary>
-    private static readonly TimeSpan s_ahead = TimeSpan.FromMinutes(1);
+    /// <summary>A status may be slightly newer than the clock reading, because the two are read separately.</summary>
+    private static readonly TimeSpan s_maxTimeAhead = TimeSpan.FromMinutes(1);
 
-    /// <summary>Image, service and agent, in this order; of the later ones nothing is said while an earlier one is missing.</summary>
+    /// <summary>Checks the image, the service and the agent, and returns the problems of the first that has any.</summary>
     /// <param name="node">Whose NICs are to be guarded.</param>
     /// <param name="version">Required extension version; null for any.</param>
     /// <param name="status">The agent's status file.</param>
@@ -35,9 +35,9 @@ public static class FilterJudge
             return [missing];
         }
 
-        if (services.FirstOrDefault(service => service.Id == FilterExtension.Service) is not { State: "Running", Healthy: not false })
+        var found = services.FirstOrDefault(service => service.Id == FilterExtension.Service);
+        if (found is not { State: "Running", Healthy: not false })
         {
-            var found = services.FirstOrDefault(service => service.Id == FilterExtension.Service);
             return
             [
                 found switch
@@ -49,9 +49,9 @@ public static class FilterJudge
             ];
         }
 
-        return DescribeProblem(status, now, out var word) is { } unread
+        return DescribeProblem(status, now, out var parsed) is { } unread
             ? [unread]
-            : Agent(node, mode, extensions.First(extension => extension.Name == FilterExtension.Name), word!);
+            : Agent(node, mode, extensions.First(extension => extension.Name == FilterExtension.Name), parsed!);
     }
 
     /// <summary>
@@ -62,13 +62,21 @@ public static class FilterJudge
         service is { Id: FilterExtension.Service, State: "Finished" or "Failed" };
 
     /// <summary>Describes a defect of the booted image, which waiting cannot fix; null when the image is right.</summary>
-    public static string? ImageProblem(ReleaseVersion? version, IReadOnlyList<ExtensionObservation> extensions) =>
-        extensions.FirstOrDefault(extension => extension.Name == FilterExtension.Name) is not { } extension
-            ? $"its image has no extension {FilterExtension.Name} "
-                + $"(found: {(extensions.Count == 0 ? "none" : string.Join(", ", extensions.Select(other => other.Name)))})"
-        : version is { } wanted && !FilterExtension.HasVersion(extension.Version, wanted)
-            ? $"its image has {FilterExtension.Name} {extension.Version}, not {wanted}"
-        : null;
+    public static string? ImageProblem(ReleaseVersion? version, IReadOnlyList<ExtensionObservation> extensions)
+    {
+        if (extensions.FirstOrDefault(extension => extension.Name == FilterExtension.Name) is not { } filter)
+        {
+            var found = extensions.Select(extension => extension.Name).DefaultIfEmpty("none");
+            return $"its image has no extension {FilterExtension.Name} (found: {string.Join(", ", found)})";
+        }
+
+        if (version is { } wanted && !FilterExtension.HasVersion(filter.Version, wanted))
+        {
+            return $"its image has {FilterExtension.Name} {filter.Version}, not {wanted}";
+        }
+
+        return null;
+    }
 
     /// <summary>Describes an agent from before mode guard, which waiting cannot fix; null for any other.</summary>
     /// <remarks>Such agents carry the same version number, so only their refusal shows them.</remarks>
@@ -78,32 +86,49 @@ public static class FilterJudge
                 + $"{FilterExtension.Name} anew and name an installer with it, or set xdp.mode to observe or enforce"
             : null;
 
-    /// <summary>Why the status file does not count; null when it does.</summary>
+    /// <summary>Returns why the status file is missing, invalid or stale; null if it is usable.</summary>
     /// <param name="now">Null for a node that does not tell its time: then nobody knows whether the file is fresh.</param>
     public static string? DescribeProblem(FileContent file, DateTimeOffset? now, out FilterStatus? status)
     {
-        status = file.Text is { } text ? FilterStatus.Read(text) : null;
-        return file.Text is null ? file.Problem ?? $"its agent has not written {FilterExtension.StatusFile}"
-            : status is null ? $"cannot read {FilterExtension.StatusFile}: the agent may have another version than slipway"
-            : now is { } time ? Silence(status.WrittenAt, status.EverySeconds, time)
-            : null;
+        if (file.Text is null)
+        {
+            status = null;
+            return file.Problem ?? $"its agent has not written {FilterExtension.StatusFile}";
+        }
+
+        status = FilterStatus.Read(file.Text);
+        if (status is null)
+        {
+            return $"cannot read {FilterExtension.StatusFile}: the agent may have another version than slipway";
+        }
+
+        return now is { } time ? Silence(status.WrittenAt, status.EverySeconds, time) : null;
     }
 
-    /// <summary>Null while the agent writes as often as it means to. A date to come would keep a dead agent's last status fresh.</summary>
+    /// <summary>Returns why a status is stale, or null. Future dates are rejected, because they would hide a dead agent.</summary>
     public static string? Silence(DateTimeOffset writtenAt, int everySeconds, DateTimeOffset now)
     {
         var age = now - writtenAt;
-        return age < -s_ahead
-                ? string.Create(CultureInfo.InvariantCulture, $"the last status of the agent is dated {writtenAt:u}, which is yet to come")
-            : age > TimeSpan.FromSeconds(Missed * Math.Max((long)everySeconds, 1))
-                ? string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"the last status of the agent is {age.TotalSeconds:N0} s old (expected every {everySeconds} s)"
-                )
-            : null;
+        if (age < -s_maxTimeAhead)
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"the last status of the agent is dated {writtenAt:u}, which is yet to come"
+            );
+        }
+
+        if (age > TimeSpan.FromSeconds(MaxMissedWrites * Math.Max((long)everySeconds, 1)))
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"the last status of the agent is {age.TotalSeconds:N0} s old (expected every {everySeconds} s)"
+            );
+        }
+
+        return null;
     }
 
-    /// <summary>Says why the agent does not work by its file, in this mode; null when it does.</summary>
+    /// <summary>Returns why the agent is not running with its config file or in this mode, or null.</summary>
     /// <param name="mode">Null for any.</param>
     internal static string? FindOtherSettings(FilterStatus status, FilterMode? mode) =>
         status switch
@@ -148,7 +173,7 @@ public static class FilterJudge
             problems.Add($"the running agent has version {status.Version}, but the image has {extension.Version}");
         }
 
-        // In front of the mode: they may say why it is another one.
+        // List the agent's own problems first, because they may explain a wrong mode.
         problems.AddRange((status.Problems ?? []).Where(problem => problem != status.FindAffinityProblem()));
         if (FindOtherSettings(status, mode) is { } other)
         {

@@ -37,8 +37,27 @@ public static partial class FilterSettings
     }
 
     /// <summary>Like <see cref="PutInto"/>, but also for a live config that has no such settings yet.</summary>
-    internal static Sensitive? PutOrAdd(Sensitive live, Sensitive desired) =>
-        PutInto(live, desired) ?? (AreIn(desired) ? Replace(live, Parse(desired).FindAll(document => document.Label == Document)) : null);
+    internal static Sensitive? PutOrAdd(Sensitive live, Sensitive desired)
+    {
+        var settings = Parse(desired).FindAll(document => document.Label == Document);
+        if (settings.Count == 0)
+        {
+            return null;
+        }
+
+        var documents = Parse(live);
+        var place = documents.FindIndex(document => document.Label == Document);
+        if (place < 0)
+        {
+            documents.AddRange(settings);
+        }
+        else
+        {
+            documents[place] = settings[0];
+        }
+
+        return new Sensitive(MachineConfigText.Write(documents));
+    }
 
     /// <summary>The live config with a filter that observes, and nothing else changed; null when it has none, or that is off.</summary>
     internal static Sensitive? Observing(Sensitive live)

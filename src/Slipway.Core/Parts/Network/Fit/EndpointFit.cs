@@ -15,15 +15,27 @@ internal static class EndpointFit
             from address in link.VirtualIps
             select (Address: address, Holder: new Holder(entry.Node, entry.Network, link))
         ).ToLookup(found => found.Address, found => found.Holder);
-        NetworkProblem?[] problems =
-        [
-            .. holders.Select(vip => Announcement(vip.Key, [.. vip.Where(holder => !holder.Link.MovesVipByApi)], paths, endpoint)),
-            spec.Network.VirtualIp is { } wanted && !holders.Contains(wanted) ? Replaced(wanted, endpoint) : null,
-            endpoint is not null && endpoint.Equals(spec.Network.VirtualIp) ? OtherPort(spec, "a virtual IP") : null,
-            endpoint is not null && spec.ControlPlanes.Any(node => node.Address == $"{endpoint}")
-                ? OtherPort(spec, "a control plane")
-                : null,
-        ];
+        var problems = new List<NetworkProblem?>();
+        foreach (var vip in holders)
+        {
+            problems.Add(Announcement(vip.Key, [.. vip.Where(holder => !holder.Link.MovesVipByApi)], paths, endpoint));
+        }
+
+        if (spec.Network.VirtualIp is { } wanted && !holders.Contains(wanted))
+        {
+            problems.Add(Replaced(wanted, endpoint));
+        }
+
+        if (endpoint is not null && endpoint.Equals(spec.Network.VirtualIp))
+        {
+            problems.Add(OtherPort(spec, "a virtual IP"));
+        }
+
+        if (endpoint is not null && spec.ControlPlanes.Any(node => node.Address == $"{endpoint}"))
+        {
+            problems.Add(OtherPort(spec, "a control plane"));
+        }
+
         return problems.OfType<NetworkProblem>();
     }
 
@@ -67,29 +79,31 @@ internal static class EndpointFit
             };
         }
 
-        return
-            holders.FirstOrDefault(holder => holder.Link is { UsesDhcp: false, Addresses.Count: > 0 } link && !link.IsNeighbor(vip))
-                is { } outside
-            ? new(
-                "endpoint",
-                $"the virtual IP {vip} is outside the networks of {outside.Link.Name} on {outside.Node.Name}: nobody looks for it there",
-                $"an address in {outside.Link.Addresses[0].Network}",
-                "choose another address or link, unless your router sends this address to that link"
-            )
-            : null;
+        var outside = holders.FirstOrDefault(holder =>
+            holder.Link is { UsesDhcp: false, Addresses.Count: > 0 } link && !link.IsNeighbor(vip)
+        );
+        if (outside is null)
+        {
+            return null;
+        }
+
+        return new(
+            "endpoint",
+            $"the virtual IP {vip} is outside the networks of {outside.Link.Name} on {outside.Node.Name}: nobody looks for it there",
+            $"an address in {outside.Link.Addresses[0].Network}",
+            "choose another address or link, unless your router sends this address to that link"
+        );
     }
 
     private sealed record Holder(NodeSpec Node, NodeNetwork Network, NetworkLink Link)
     {
         /// <summary>The node's own address beside the virtual one; null when it is not known.</summary>
-        public PathEnd? End(IPAddress vip) =>
-            Link
-                .Addresses.OrderByDescending(own => own.Contains(vip))
-                .Select(own => own.Address)
-                .Concat(Link == Network.ClusterLink ? Network.KubeletAddresses : [])
-                .FirstOrDefault(own => own.AddressFamily == vip.AddressFamily)
-                is { } address
-                ? new PathEnd(Node, Network, address)
-                : null;
+        public PathEnd? End(IPAddress vip)
+        {
+            var linkAddresses = Link.Addresses.OrderByDescending(own => own.Contains(vip)).Select(own => own.Address);
+            var kubeletAddresses = Link == Network.ClusterLink ? Network.KubeletAddresses : [];
+            var address = linkAddresses.Concat(kubeletAddresses).FirstOrDefault(own => own.AddressFamily == vip.AddressFamily);
+            return address is null ? null : new PathEnd(Node, Network, address);
+        }
     }
 }

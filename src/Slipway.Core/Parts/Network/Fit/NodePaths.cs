@@ -76,9 +76,21 @@ internal sealed class NodePaths(ClusterSpec spec, IReadOnlyDictionary<string, No
         return own.Exists(cidr => cidr.Address.Equals(path.From.Address)) ? !own.Exists(cidr => cidr.Contains(path.To.Address)) : null;
     }
 
-    private static IPAddress? Uplink(NodeSpec node, NodeNetwork network) =>
-        network.Links.FirstOrDefault(link => link.Routes.Any(route => route is { IsDefault: true, Destination.IsIpv6: false })) is { } up
-            ? up.Addresses.FirstOrDefault(own => !own.IsIpv6)?.Address
-        : network.UsesDhcp && NetworkSettings.ParseRange(node.Address) is { IsGlobal: true, IsIpv6: false } reached ? reached.Address
-        : null;
+    private static IPAddress? Uplink(NodeSpec node, NodeNetwork network)
+    {
+        var uplink = network.Links.FirstOrDefault(link =>
+            link.Routes.Any(route => route is { IsDefault: true, Destination.IsIpv6: false })
+        );
+        if (uplink is not null)
+        {
+            return uplink.Addresses.FirstOrDefault(own => !own.IsIpv6)?.Address;
+        }
+
+        if (network.UsesDhcp && NetworkSettings.ParseRange(node.Address) is { IsGlobal: true, IsIpv6: false } leased)
+        {
+            return leased.Address;
+        }
+
+        return null;
+    }
 }

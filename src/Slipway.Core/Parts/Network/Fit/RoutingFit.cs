@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;
 
-/// <summary>Rules that compare Cilium's routing with the paths between the nodes. Each names its first case, not all 500.</summary>
+/// <summary>Rules that compare Cilium's routing with the paths between the nodes. Each reports only its first match.</summary>
 /// <param name="values">The user's own chart values.</param>
 internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting routing, ValueReader values)
 {
@@ -26,12 +26,14 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
 
     private IEnumerable<NodePath> Routed => Paths.Where(path => paths.IsRouted(path) == true);
 
-    /// <summary>KubeSpan puts all traffic between nodes into WireGuard, and finds its own ways.</summary>
+    /// <summary>KubeSpan puts all traffic between nodes into WireGuard, and does its own routing.</summary>
     private bool HasKubeSpan => paths.Nodes.All(entry => entry.Network.HasKubeSpan);
+
+    private bool NeedsSharedL2 => routing.HasDirectRoutes && !values.Flag("directRoutingSkipUnreachable");
 
     public IEnumerable<NetworkProblem> Find()
     {
-        // The tunnel that mends the routes also brings NAT and ends DSR.
+        // The fix for a routing problem is a tunnel, which also enables masquerading and disables DSR.
         var routes = DirectRoutes() ?? LikelyRouters() ?? PodsOnPublicRouters();
         NetworkProblem?[] problems =
         [
@@ -47,134 +49,194 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
     }
 
     /// <summary>The tunnel ends at the nodes' addresses in Kubernetes, and those have the cluster's families.</summary>
-    private NetworkProblem? NoUnderlay() =>
-        routing.IsOverIpv6
-        && !_pods.Any(range => range.IsIpv6)
-        && !paths.Nodes.Any(entry => entry.Network.KubeletAddresses.Any(address => address.AddressFamily == AddressFamily.InterNetworkV6))
-            ? new(
-                "cilium.values",
-                "the tunnel runs over IPv6, but in a cluster without IPv6 ranges the nodes have no IPv6 address for its ends",
-                "a tunnel over IPv4, or a cluster with IPv6",
-                "remove underlayProtocol from cilium.values"
-            )
-            {
-                IsFatal = true,
-            }
-            : null;
+    private NetworkProblem? NoUnderlay()
+    {
+        var addresses = paths.Nodes.SelectMany(entry => entry.Network.KubeletAddresses);
+        var hasIpv6 = _pods.Any(range => range.IsIpv6) || addresses.Any(address => address.AddressFamily == AddressFamily.InterNetworkV6);
+        if (!routing.IsOverIpv6 || hasIpv6)
+        {
+            return null;
+        }
+
+        return new(
+            "cilium.values",
+            "the tunnel runs over IPv6, but in a cluster without IPv6 ranges the nodes have no IPv6 address for its ends",
+            "a tunnel over IPv4, or a cluster with IPv6",
+            "remove underlayProtocol from cilium.values"
+        )
+        {
+            IsFatal = true,
+        };
+    }
 
     /// <summary>Not fatal: a switch may translate the ids.</summary>
-    private NetworkProblem? OtherVlan() =>
-        Paths.FirstOrDefault(path => path.From.Link?.VlanId - path.To.Link?.VlanId is not (null or 0) && paths.IsRouted(path) == false)
-            is { } path
-            ? new(
-                "nodes",
-                $"{path.From} is on VLAN {path.From.Link!.VlanId} and {path.To} on VLAN {path.To.Link!.VlanId}, in one subnet: they do "
-                    + "not reach each other unless a switch joins the two",
-                "one VLAN for one subnet",
-                "correct the id"
-            )
-            : null;
+    private NetworkProblem? OtherVlan()
+    {
+        var path = Paths.FirstOrDefault(path => CrossesVlans(path) && paths.IsRouted(path) == false);
+        if (path is null)
+        {
+            return null;
+        }
+
+        return new(
+            "nodes",
+            $"{path.From} is on VLAN {path.From.Link!.VlanId} and {path.To} on VLAN {path.To.Link!.VlanId}, in one subnet: they do "
+                + "not reach each other unless a switch joins the two",
+            "one VLAN for one subnet",
+            "correct the id"
+        );
+    }
 
     /// <summary>Cilium gives out parts of its pool without regard to the nodes' networks (Cilium: ipam/cluster-pool.rst).</summary>
-    private NetworkProblem? NodeInPool() =>
-        PodRanges.IsPool(values)
-            ? (
-                from entry in paths.Nodes
-                from own in entry.Network.Links.SelectMany(link => link.Addresses).Append(NetworkSettings.ParseRange(entry.Node.Address))
-                from pool in _pods
-                where own is not null && pool.Overlaps(own.Network)
-                select new NetworkProblem(
-                    "cilium.values",
-                    $"Cilium's pool {pool} overlaps {own.Network} of {entry.Node.Name}: nodes lose contact when pods get that part",
-                    "a pool outside the nodes' networks",
-                    $"set {PodRanges.PoolPath(pool.IsIpv6 ? 6 : 4).Replace('/', '.')} in cilium.values, or move the nodes' network"
-                )
-            ).FirstOrDefault()
-            : null;
+    private NetworkProblem? NodeInPool()
+    {
+        if (!PodRanges.IsPool(values))
+        {
+            return null;
+        }
+
+        var overlaps =
+            from entry in paths.Nodes
+            from own in entry.Network.Links.SelectMany(link => link.Addresses).Append(NetworkSettings.ParseRange(entry.Node.Address))
+            from pool in _pods
+            where own is not null && pool.Overlaps(own.Network)
+            select new NetworkProblem(
+                "cilium.values",
+                $"Cilium's pool {pool} overlaps {own.Network} of {entry.Node.Name}: nodes lose contact when pods get that part",
+                "a pool outside the nodes' networks",
+                $"set {PodRanges.PoolPath(pool.IsIpv6 ? 6 : 4).Replace('/', '.')} in cilium.values, or move the nodes' network"
+            );
+        return overlaps.FirstOrDefault();
+    }
 
     /// <summary>Not fatal by itself: BGP, or the advertisements of an IPv6 router, may bring a route.</summary>
-    private NetworkProblem? NoRoute() =>
-        !HasKubeSpan
-        && Paths.FirstOrDefault(path => !path.From.Network.UsesDhcp && path.From.Network.RouteTo(path.To.Address) is null) is { } path
-            ? new(
-                "nodes",
-                $"{path.From} has no route to {path.To}",
-                "a network that both share, or a route",
-                $"set a gateway or routes in the interface of {path.From.Node.Name}"
-            )
-            : null;
+    private NetworkProblem? NoRoute()
+    {
+        if (HasKubeSpan)
+        {
+            return null;
+        }
 
-    /// <summary>The kernel takes no route whose next hop is behind a gateway (cilium/cilium#24618).</summary>
-    private NetworkProblem? DirectRoutes() =>
-        routing.HasDirectRoutes && !values.Flag("directRoutingSkipUnreachable") && Routed.FirstOrDefault() is { } path
-            ? new(
-                TunnelKey,
-                $"{path.ThroughRouter}: Cilium cannot set direct routes, so pods on different nodes cannot reach each other",
-                "a tunnel, or all nodes on one L2 network",
-                $"{SetTunnel}, or cilium.autoDirectNodeRoutes: false if your routers know each node's pod range"
-            )
-            {
-                IsFatal = true,
-                Nodes = path.Names,
-            }
-            : null;
+        var path = Paths.FirstOrDefault(path => !path.From.Network.UsesDhcp && path.From.Network.RouteTo(path.To.Address) is null);
+        if (path is null)
+        {
+            return null;
+        }
 
-    /// <summary>Only a lease tells the size of its network. Few are wider than a /16, or a /22 of public addresses.</summary>
-    private NetworkProblem? LikelyRouters() =>
-        routing.HasDirectRoutes
-        && !values.Flag("directRoutingSkipUnreachable")
-        && Paths.FirstOrDefault(path => paths.IsRouted(path) is null && !WidestLease(path).Contains(path.To.Address)) is { } path
-            ? new(
-                TunnelKey,
-                $"{path.From} and {path.To} are probably not on one L2 network, which Cilium's direct routes need",
-                "a tunnel, or all nodes on one L2 network",
-                $"{SetTunnel} if a router is between them; 'slipway plan' asks the machines for their networks"
-            )
-            : null;
+        return new(
+            "nodes",
+            $"{path.From} has no route to {path.To}",
+            "a network that both share, or a route",
+            $"set a gateway or routes in the interface of {path.From.Node.Name}"
+        );
+    }
 
-    private NetworkProblem? PodsOnPublicRouters() =>
-        !routing.IsTunnel
-        && !HasKubeSpan
-        && !values.Flag("bgpControlPlane/enabled")
-        && Routed.FirstOrDefault(path => path.IsPublic && PrivatePods(path.To.Address.AddressFamily) is not null) is { } path
-            ? new(
-                TunnelKey,
-                $"{path.ThroughRouter}, and routers of a hoster do not carry the pod range {PrivatePods(path.To.Address.AddressFamily)}",
-                "a tunnel, or routers that know each node's pod range",
-                SetTunnel
-            )
-            : null;
+    /// <summary>The kernel rejects a route whose next hop is behind a gateway (cilium/cilium#24618).</summary>
+    private NetworkProblem? DirectRoutes()
+    {
+        if (!NeedsSharedL2 || Routed.FirstOrDefault() is not { } path)
+        {
+            return null;
+        }
 
-    /// <summary>A node was forgotten on the private network, or a prefix or a route of that network is wrong.</summary>
-    private NetworkProblem? PrivateAddressOutside() =>
-        !HasKubeSpan && Paths.FirstOrDefault(IsToPrivateByUplink) is { } path
-            ? new(
-                "nodes",
-                $"{path.ThroughRouter}, and routers of a hoster do not know that private address",
-                path.From.IsPublic ? "all nodes on the private network, or none" : "one private subnet, or routes between the subnets",
-                path.From.IsPublic
-                    ? $"give {path.From.Node.Name} a privateInterface, or a route to {path.To.Address}"
-                    : $"correct the private addresses and their prefixes, or give {path.From.Node.Name} a route to {path.To.Address}"
-            )
-            : null;
+        return new(
+            TunnelKey,
+            $"{path.ThroughRouter}: Cilium cannot set direct routes, so pods on different nodes cannot reach each other",
+            "a tunnel, or all nodes on one L2 network",
+            $"{SetTunnel}, or cilium.autoDirectNodeRoutes: false if your routers know each node's pod range"
+        )
+        {
+            IsFatal = true,
+            Nodes = path.Names,
+        };
+    }
+
+    /// <summary>
+    /// Guesses for DHCP nodes, whose subnet size is unknown. Few subnets are wider than a /16, or a /22 of public addresses.
+    /// </summary>
+    private NetworkProblem? LikelyRouters()
+    {
+        if (!NeedsSharedL2)
+        {
+            return null;
+        }
+
+        var path = Paths.FirstOrDefault(path => paths.IsRouted(path) is null && !WidestLease(path).Contains(path.To.Address));
+        if (path is null)
+        {
+            return null;
+        }
+
+        return new(
+            TunnelKey,
+            $"{path.From} and {path.To} are probably not on one L2 network, which Cilium's direct routes need",
+            "a tunnel, or all nodes on one L2 network",
+            $"{SetTunnel} if a router is between them; 'slipway plan' asks the machines for their networks"
+        );
+    }
+
+    private NetworkProblem? PodsOnPublicRouters()
+    {
+        if (routing.IsTunnel || HasKubeSpan || values.Flag("bgpControlPlane/enabled"))
+        {
+            return null;
+        }
+
+        var path = Routed.FirstOrDefault(path => path.IsPublic && PrivatePods(path.To.Address.AddressFamily) is not null);
+        if (path is null)
+        {
+            return null;
+        }
+
+        return new(
+            TunnelKey,
+            $"{path.ThroughRouter}, and routers of a hoster do not carry the pod range {PrivatePods(path.To.Address.AddressFamily)}",
+            "a tunnel, or routers that know each node's pod range",
+            SetTunnel
+        );
+    }
+
+    /// <summary>Finds a node that is missing from the private network, or a wrong prefix or route in that network.</summary>
+    private NetworkProblem? PrivateAddressOutside()
+    {
+        if (HasKubeSpan || Paths.FirstOrDefault(IsToPrivateByUplink) is not { } path)
+        {
+            return null;
+        }
+
+        return new(
+            "nodes",
+            $"{path.ThroughRouter}, and routers of a hoster do not know that private address",
+            path.From.IsPublic ? "all nodes on the private network, or none" : "one private subnet, or routes between the subnets",
+            path.From.IsPublic
+                ? $"give {path.From.Node.Name} a privateInterface, or a route to {path.To.Address}"
+                : $"correct the private addresses and their prefixes, or give {path.From.Node.Name} a route to {path.To.Address}"
+        );
+    }
 
     /// <summary>Clients come in by the uplinks, whichever network the nodes use among themselves (cilium/cilium#21876).</summary>
-    private NetworkProblem? DirectReplies() =>
-        routing.UsesDsr
-        && NodePaths
-            .Between(paths.Uplinks)
-            .Where(path => path.IsPublic && paths.IsRouted(path) == true)
-            .Concat(routing.TunnelPort is null ? Routed : [])
-            .FirstOrDefault()
-            is { } path
-            ? new(
-                "cilium.values",
-                $"{path.ThroughRouter}: routers often drop the IP options of DSR, and replies with another node's address, so "
-                    + "NodePorts and load balancers may not answer",
-                "load balancing by SNAT",
-                routing.IsTunnel ? "remove loadBalancer.mode" : "set 'loadBalancer: {mode: snat}' in cilium.values"
-            )
-            : null;
+    private NetworkProblem? DirectReplies()
+    {
+        if (!routing.UsesDsr)
+        {
+            return null;
+        }
+
+        var publicPaths = NodePaths.Between(paths.Uplinks).Where(path => path.IsPublic && paths.IsRouted(path) == true);
+        var nativePaths = routing.TunnelPort is null ? Routed : [];
+        if (publicPaths.Concat(nativePaths).FirstOrDefault() is not { } path)
+        {
+            return null;
+        }
+
+        return new(
+            "cilium.values",
+            $"{path.ThroughRouter}: routers often drop the IP options of DSR, and replies with another node's address, so "
+                + "NodePorts and load balancers may not answer",
+            "load balancing by SNAT",
+            routing.IsTunnel ? "remove loadBalancer.mode" : "set 'loadBalancer: {mode: snat}' in cilium.values"
+        );
+    }
 
     private NetworkProblem? NoNat()
     {
@@ -225,22 +287,21 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             : null;
 
     /// <summary><c>network.mtu</c> is meant for the private network, and the public link takes it too.</summary>
-    private NetworkProblem? MtuOfUplink() =>
-        paths.Uplinks.FirstOrDefault(end =>
-            end is { IsPublic: true, Node.Interface.Mtu: null, Link: { Mtu: > InternetMtu } up, Network.ClusterLink: { } inner }
-            && up.Mtu == spec.Network.Mtu
-            && inner != up
-            && !inner.Lower.Contains(up.Name)
-        )
-            is { Link: { } link } uplink
-            ? new(
-                "network.mtu",
-                $"the public link {link.Name} of {uplink.Node.Name} gets the MTU {link.Mtu} of the private network, and public routers "
-                    + $"seldom carry more than {InternetMtu} bytes",
-                $"at most {InternetMtu} there",
-                $"set 'mtu: {InternetMtu}' in the node's interface"
-            )
-            : null;
+    private NetworkProblem? MtuOfUplink()
+    {
+        if (paths.Uplinks.FirstOrDefault(InheritsPrivateMtu) is not { Link: { } link } uplink)
+        {
+            return null;
+        }
+
+        return new(
+            "network.mtu",
+            $"the public link {link.Name} of {uplink.Node.Name} gets the MTU {link.Mtu} of the private network, and public routers "
+                + $"seldom carry more than {InternetMtu} bytes",
+            $"at most {InternetMtu} there",
+            $"set 'mtu: {InternetMtu}' in the node's interface"
+        );
+    }
 
     private NetworkProblem? MtuAboveInternet() =>
         routing.Mtu > InternetMtu && Routed.FirstOrDefault(path => path.IsPublic) is { } path
@@ -265,7 +326,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
     /// <summary>A rehearsed node has a loopback address on its link.</summary>
     private static bool IsUsable(Cidr own) => own.IsGlobal || IPAddress.IsLoopback(own.Address);
 
-    /// <summary>Router advertisements give IPv6 addresses and routes that no config shows, so only IPv4 can be known to lack.</summary>
+    /// <summary>Router advertisements give IPv6 addresses and routes that no config shows, so only IPv4 can be proven missing.</summary>
     private NetworkProblem? MissingFamily(Cidr pods)
     {
         var (family, gateway) = pods.IsIpv6 ? ("IPv6", "gateway6") : ("IPv4", "gateway");
@@ -326,16 +387,39 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             return paths.IsRouted(path) == true;
         }
 
-        // A lease on the private link may bring a route, and a router in the node's private subnet may know the others.
-        return from.Link is { UsesDhcp: false } own
-            && !own.Addresses.Any(cidr => cidr.IsPrivate && path.Gateway is { } gateway && cidr.Contains(gateway))
-            && (
-                network.RouteTo(path.To.Address) is var (up, _)
-                    ? up.Addresses.Any(cidr =>
-                        cidr is { IsGlobal: true, IsPrivate: false } && cidr.Address.AddressFamily == from.Address.AddressFamily
-                    )
-                    : NetworkSettings.ParseRange(from.Node.Address) is { IsGlobal: true, IsPrivate: false }
-            );
+        // DHCP on the private link may provide a route.
+        if (from.Link is not { UsesDhcp: false } link)
+        {
+            return false;
+        }
+
+        // A router in the node's private subnet may know the other subnets.
+        if (path.Gateway is { } gateway && link.Addresses.Any(cidr => cidr.IsPrivate && cidr.Contains(gateway)))
+        {
+            return false;
+        }
+
+        if (network.RouteTo(path.To.Address) is not { } route)
+        {
+            return IsPublic(NetworkSettings.ParseRange(from.Node.Address));
+        }
+
+        return route.Link.Addresses.Any(cidr => IsPublic(cidr) && cidr.Address.AddressFamily == from.Address.AddressFamily);
+    }
+
+    private static bool IsPublic(Cidr? cidr) => cidr is { IsGlobal: true, IsPrivate: false };
+
+    private static bool CrossesVlans(NodePath path) => path.From.Link?.VlanId is { } from && path.To.Link?.VlanId is { } to && from != to;
+
+    private bool InheritsPrivateMtu(PathEnd end)
+    {
+        if (end is not { IsPublic: true, Node.Interface.Mtu: null, Link: { } uplink, Network.ClusterLink: { } clusterLink })
+        {
+            return false;
+        }
+
+        var carriesClusterTraffic = clusterLink == uplink || clusterLink.Lower.Contains(uplink.Name);
+        return uplink.Mtu > InternetMtu && uplink.Mtu == spec.Network.Mtu && !carriesClusterTraffic;
     }
 
     private static Cidr WidestLease(NodePath path) =>

@@ -100,12 +100,15 @@ public static class PolicyPlanner
         var paths = ManifestComparison.FindDifferences(manifest.Content, live).ToList();
         // Inside a list, items that only moved look added too.
         var added = ManifestComparison.FindAddedRules(manifest.Content, live).Where(path => !path.Contains('[')).ToList();
-        return paths.Count == 0
-            ? null
-            : PlannedAction.Update($"{manifest.Id}", $"update: {ShortList.Names(paths, MaxPaths)}") with
-            {
-                TargetKind = TargetKind.KubernetesObject,
-                Consequences = added.Count == 0 ? [] : [$"removes {ShortList.Names(added, MaxPaths)}; manual rules need their own policy"],
-            };
+        if (paths.Count == 0)
+        {
+            return null;
+        }
+
+        return PlannedAction.Update($"{manifest.Id}", $"update: {ShortList.Names(paths, MaxPaths)}") with
+        {
+            TargetKind = TargetKind.KubernetesObject,
+            Consequences = added.Count == 0 ? [] : [$"removes {ShortList.Names(added, MaxPaths)}; manual rules need their own policy"],
+        };
     }
 }

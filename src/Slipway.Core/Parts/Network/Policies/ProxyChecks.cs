@@ -61,9 +61,9 @@ internal static class ProxyChecks
             Name($"{at}.dns[{index}]", name, findings);
         }
 
-        if (FindMisfit(rules, [.. PolicyRules.Items(entry["ports"]).Select(port => port.Item)], section, host) is var (problem, expected))
+        if (FindMisuse(rules, [.. PolicyRules.Items(entry["ports"]).Select(port => port.Item)], section, host) is { } misuse)
         {
-            findings.Error(at, $"{layer7} rules are not allowed {problem}", expected);
+            findings.Error(at, $"{layer7} rules are not allowed {misuse.Problem}", misuse.Expected);
         }
     }
 
@@ -86,17 +86,45 @@ internal static class ProxyChecks
         }
     }
 
-    private static (string Problem, string Expected)? FindMisfit(JsonObject rules, List<JsonObject> ports, string section, bool host)
+    private static (string Problem, string Expected)? FindMisuse(JsonObject rules, List<JsonObject> ports, string section, bool host)
     {
-        var dns = rules.ContainsKey("dns");
-        return host ? ("in policies for nodes", "no rules here")
-            : ports.Exists(port => port.ContainsKey("endPort")) ? ("for port ranges", "single ports")
-            // l7 holds the rules of l7proto.
-            : s_kinds.Count(kind => kind != "l7" && rules.ContainsKey(kind)) > 1 ? ("together", "one entry of toPorts for each")
-            : dns && section == "ingress" ? ("on ingress", "them in the egress of the pods that look names up")
-            : dns && ports.Count == 0 ? ("without a port", "port \"53\"")
-            : ports.Exists(port => $"{port["port"]}" == "0") ? ("for port 0", "a port from 1 to 65535")
-            : !dns && ports.Exists(port => $"{port["protocol"]}" != "TCP") ? ("for other protocols than TCP", "protocol: TCP for each port")
-            : null;
+        if (host)
+        {
+            return ("in policies for nodes", "no rules here");
+        }
+
+        if (ports.Exists(port => port.ContainsKey("endPort")))
+        {
+            return ("for port ranges", "single ports");
+        }
+
+        // l7 holds the rules of l7proto, so the two count as one kind.
+        if (s_kinds.Count(kind => kind != "l7" && rules.ContainsKey(kind)) > 1)
+        {
+            return ("together", "one entry of toPorts for each");
+        }
+
+        var isDns = rules.ContainsKey("dns");
+        if (isDns && section == "ingress")
+        {
+            return ("on ingress", "them in the egress of the pods that look names up");
+        }
+
+        if (isDns && ports.Count == 0)
+        {
+            return ("without a port", "port \"53\"");
+        }
+
+        if (ports.Exists(port => $"{port["port"]}" == "0"))
+        {
+            return ("for port 0", "a port from 1 to 65535");
+        }
+
+        if (!isDns && ports.Exists(port => $"{port["protocol"]}" != "TCP"))
+        {
+            return ("for other protocols than TCP", "protocol: TCP for each port");
+        }
+
+        return null;
     }
 }

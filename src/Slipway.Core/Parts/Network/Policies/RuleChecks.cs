@@ -120,21 +120,16 @@ internal static class RuleChecks
 
     private static void Entities(string path, JsonObject rule, string field, PolicyFindings findings)
     {
-        foreach (var item in rule[field] as JsonArray ?? [])
+        var items = rule[field] as JsonArray ?? [];
+        var entities = items.Where(item => item?.GetValueKind() == JsonValueKind.String).Select(item => item!.GetValue<string>());
+        foreach (var entity in entities.Where(entity => !PolicyFields.Entities.Contains(entity, StringComparer.Ordinal)))
         {
-            if (
-                item?.GetValueKind() == JsonValueKind.String
-                && item.GetValue<string>() is var entity
-                && !PolicyFields.Entities.Contains(entity, StringComparer.Ordinal)
-            )
-            {
-                findings.Error(
-                    $"{path}.{field}",
-                    $"'{entity}' is not an entity",
-                    $"one of {string.Join(", ", PolicyFields.Entities)}",
-                    DidYouMean.Hint(entity, PolicyFields.Entities)
-                );
-            }
+            findings.Error(
+                $"{path}.{field}",
+                $"'{entity}' is not an entity",
+                $"one of {string.Join(", ", PolicyFields.Entities)}",
+                DidYouMean.Hint(entity, PolicyFields.Entities)
+            );
         }
     }
 

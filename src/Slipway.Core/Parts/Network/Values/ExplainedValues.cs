@@ -29,10 +29,13 @@ public sealed class ExplainedValues
         foreach (var (path, value) in Leaves("", values))
         {
             var slipways = own.GetValueOrDefault(path);
-            var reason = places.TryGetValue(path, out var place)
-                ? $"cilium.values in the spec, line {place.Line}"
-                    + (slipways is null ? "" : $"; Slipway's own would be {slipways.Value.ToJsonString()}: {slipways.Reason}")
-                : slipways?.Reason ?? "cilium.values in the spec";
+            var reason = slipways?.Reason ?? "cilium.values in the spec";
+            if (places.TryGetValue(path, out var place))
+            {
+                var overridden = slipways is null ? "" : $"; Slipway's own would be {slipways.Value.ToJsonString()}: {slipways.Reason}";
+                reason = $"cilium.values in the spec, line {place.Line}{overridden}";
+            }
+
             _byPath[path] = new ExplainedValue(path.Replace('/', '.'), value, reason, slipways is null || places.ContainsKey(path));
         }
     }

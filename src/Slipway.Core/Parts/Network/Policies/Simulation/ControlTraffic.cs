@@ -3,17 +3,17 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>Connections without which a cluster is lost, out of its operators' reach, or its validators fall silent.</summary>
+/// <summary>The connections that the cluster, its operators and its validators cannot work without.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ControlTraffic
 {
-    /// <summary>Asks the agents of all nodes for their flows.</summary>
+    /// <summary>Hubble Relay, which collects flows from the agents on all nodes.</summary>
     private static readonly NetworkEnd s_relay = NetworkEnd.Pod(
         CiliumPlanner.ReleaseNamespace,
         new Dictionary<string, string> { ["k8s-app"] = "hubble-relay" }
     );
 
-    /// <summary>Learns the cluster's names from the Kubernetes API. Whether other pods need the API is for their owners to say.</summary>
+    /// <summary>CoreDNS, which needs the Kubernetes API. Slipway cannot know whether other pods need it.</summary>
     private static readonly NetworkEnd s_clusterDns = NetworkEnd.Pod(
         "kube-system",
         new Dictionary<string, string> { ["k8s-app"] = "kube-dns" }
@@ -23,8 +23,8 @@ public static class ControlTraffic
     /// <returns>Such as <c>the Talos API (50000/tcp) of val-1 from operators 192.0.2.0/24: ingress denied by mine</c>.</returns>
     public static IReadOnlyList<string> FindCut(ClusterSpec spec, PolicySimulation policies) =>
         [
-            .. Needed(spec, policies)
-                .Concat(Sent(spec, policies))
+            .. Ingress(spec, policies)
+                .Concat(Egress(spec, policies))
                 .Concat(Lookups(spec, policies))
                 .Select(need =>
                     (need.Port, need.From, need.To, Verdict: policies.Judge(need.From, need.To, need.Port.Ports.First, need.Port.Transport))
@@ -42,7 +42,7 @@ public static class ControlTraffic
     /// Traffic that nodes send out of the cluster. Validators in pods are left out: nobody knows whether there are any, and a policy that
     /// closes all pods would always cut them off.
     /// </summary>
-    private static IEnumerable<(TrafficPort Port, NetworkEnd From, NetworkEnd To)> Sent(ClusterSpec spec, PolicySimulation policies)
+    private static IEnumerable<(TrafficPort Port, NetworkEnd From, NetworkEnd To)> Egress(ClusterSpec spec, PolicySimulation policies)
     {
         foreach (var node in ClusterEnds.KindsOfNodes(spec, policies))
         {
@@ -55,43 +55,52 @@ public static class ControlTraffic
         }
     }
 
-    private static IEnumerable<(TrafficPort Port, NetworkEnd From, NetworkEnd To)> Needed(ClusterSpec spec, PolicySimulation policies)
+    private static IEnumerable<(TrafficPort Port, NetworkEnd From, NetworkEnd To)> Ingress(ClusterSpec spec, PolicySimulation policies)
     {
         var nodes = ClusterEnds.KindsOfNodes(spec, policies);
         var operators = ClusterEnds.Operators(spec);
         var tunnels = PodRouting.For(spec).Ports.Select(need => TrafficPort.Single(need.Service, need.Port, Transport.Udp)).ToList();
         foreach (var to in nodes)
         {
-            // A node of the same kind is another node, too.
+            // Each entry represents a group of similar nodes, which must also reach each other.
             var others = nodes
                 .Select(node => node == to ? NetworkEnd.Node($"a node like {node.On}", node.Labels, node.HasKubernetesApi) : node)
                 .ToList();
-            var controlPlanes = others.Where(node => node.HasKubernetesApi).ToList();
-            foreach (
-                var (service, port, sources) in new (string, int, IEnumerable<NetworkEnd>)[]
-                {
-                    ("the Talos API", 50000, [.. operators, .. controlPlanes]),
-                    ("kubelet", 10250, controlPlanes),
-                    ("Cilium's health", 4240, others),
-                    ("Hubble", 4244, [s_relay]),
-                    ("the Kubernetes API", 6443, to.HasKubernetesApi ? [.. operators, .. others, s_clusterDns] : []),
-                    ("trustd", 50001, to.HasKubernetesApi ? others : []),
-                    ("etcd", 2379, to.HasKubernetesApi ? controlPlanes : []),
-                    ("etcd", 2380, to.HasKubernetesApi ? controlPlanes : []),
-                }
-            )
+            foreach (var (port, clients) in ListServices(to, others, operators))
             {
-                foreach (var from in sources)
+                foreach (var from in clients)
                 {
-                    yield return (TrafficPort.Single(service, port, Transport.Tcp), from, to);
+                    yield return (port, from, to);
                 }
             }
 
-            // All traffic of pods between nodes is inside, that of the cluster's DNS too.
+            // Tunnels carry all pod traffic between nodes, including cluster DNS.
             foreach (var need in tunnels.SelectMany(tunnel => others.Select(from => (tunnel, from, to))))
             {
                 yield return need;
             }
         }
+    }
+
+    private static IEnumerable<(TrafficPort Port, IReadOnlyList<NetworkEnd> Clients)> ListServices(
+        NetworkEnd node,
+        List<NetworkEnd> otherNodes,
+        IReadOnlyList<NetworkEnd> operators
+    )
+    {
+        var controlPlanes = otherNodes.FindAll(other => other.HasKubernetesApi);
+        yield return (Tcp("the Talos API", 50000), [.. operators, .. controlPlanes]);
+        yield return (Tcp("kubelet", 10250), controlPlanes);
+        yield return (Tcp("Cilium's health", 4240), otherNodes);
+        yield return (Tcp("Hubble", 4244), [s_relay]);
+        if (node.HasKubernetesApi)
+        {
+            yield return (Tcp("the Kubernetes API", 6443), [.. operators, .. otherNodes, s_clusterDns]);
+            yield return (Tcp("trustd", 50001), otherNodes);
+            yield return (Tcp("etcd", 2379), controlPlanes);
+            yield return (Tcp("etcd", 2380), controlPlanes);
+        }
+
+        static TrafficPort Tcp(string service, int port) => TrafficPort.Single(service, port, Transport.Tcp);
     }
 }

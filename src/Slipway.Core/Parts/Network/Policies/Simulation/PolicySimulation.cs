@@ -6,8 +6,8 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>
-/// Answers who can reach what under a set of Cilium policies, Slipway's and anybody's, before they are applied. It judges new connections
-/// by their addresses, labels and ports, as Cilium does with the host firewall on. Rules on HTTP are not looked into.
+/// Predicts reachability under any set of Cilium policies before they are applied. It evaluates new connections by address, labels and
+/// port, as Cilium does with the host firewall enabled. HTTP rules are ignored.
 /// </summary>
 /// <remarks>
 /// Sources: pkg/policy (rule.go, distillery.go) and pkg/k8s/apis/cilium.io/utils of Cilium, and traffic measured on real agents.
@@ -39,18 +39,21 @@ public sealed class PolicySimulation
         ];
     }
 
-    /// <summary>Talos' firewall on the nodes; null when Cilium's policies are judged alone.</summary>
+    /// <summary>Talos' firewall on the nodes; null when Cilium's policies are evaluated alone.</summary>
     internal FirewallSimulation? Firewalls { get; init; }
 
-    /// <summary>Null when only connections to an end's own sockets are judged.</summary>
+    /// <summary>Null when only connections to an end's own sockets are evaluated.</summary>
     internal ForwardedPorts? Forwarded { get; init; }
 
-    /// <summary>The address family that the host firewall drops before any policy; null when policies are judged alone.</summary>
+    /// <summary>The address family that the host firewall drops before any policy; null when policies are evaluated alone.</summary>
     internal AddressFamily? DroppedFamily { get; init; }
 
     public PolicyVerdict Judge(NetworkEnd source, NetworkEnd destination, int port, Transport transport = Transport.Tcp)
     {
-        if (DroppedFamily is { } family && (IsCut(source, destination, family) || IsCut(destination, source, family)))
+        if (
+            DroppedFamily is { } family
+            && (IsHostTrafficOfFamily(source, destination, family) || IsHostTrafficOfFamily(destination, source, family))
+        )
         {
             return new PolicyVerdict(PolicyOutcome.Dropped, "the host firewall drops a family that the pods lack, in audit mode too");
         }
@@ -69,11 +72,11 @@ public sealed class PolicySimulation
         return rules.Count == 0 || rules.Exists(names => names.Any(rule => PeerMatch.MatchesName(rule as JsonObject, name) == true));
     }
 
-    /// <summary>The same text for ends that the same policies select.</summary>
+    /// <summary>Returns a key that is equal for endpoints that the same policies select.</summary>
     internal string SelectionOf(NetworkEnd end) =>
         string.Join(',', _policies.Index().Where(policy => Selects(policy.Item.Id, policy.Item.Spec, end)).Select(policy => policy.Index));
 
-    private static bool IsCut(NetworkEnd node, NetworkEnd peer, AddressFamily family) =>
+    private static bool IsHostTrafficOfFamily(NetworkEnd node, NetworkEnd peer, AddressFamily family) =>
         node.Kind == EndKind.Node && node.On != peer.On && (peer.Address ?? node.UnlistedAddress)?.AddressFamily == family;
 
     private PolicyVerdict JudgeSocket(NetworkEnd source, NetworkEnd destination, int port, Transport transport)
@@ -85,8 +88,8 @@ public sealed class PolicySimulation
 
         var sides = new[]
         {
-            Judge(source, destination, ingress: false, port, transport),
-            Judge(destination, source, ingress: true, port, transport),
+            EvaluateSide(new(source, destination, IsIngress: false, port, transport)),
+            EvaluateSide(new(destination, source, IsIngress: true, port, transport)),
         };
         var verdict = sides.FirstOrDefault(side => side.Outcome == PolicyOutcome.Dropped)
             ?? sides.FirstOrDefault(side => side.Outcome == PolicyOutcome.Unknown)
@@ -108,65 +111,90 @@ public sealed class PolicySimulation
         };
     }
 
-    /// <summary>One direction: what the policies that select <paramref name="subject"/> say about the other end.</summary>
-    private PolicyVerdict Judge(NetworkEnd subject, NetworkEnd peer, bool ingress, int port, Transport transport)
+    /// <summary>Evaluates the policies that select one end of a connection: deny rules, then allow rules, then default deny.</summary>
+    private PolicyVerdict EvaluateSide(Side side)
     {
-        var (allow, deny) = ingress ? ("ingress", "ingressDeny") : ("egress", "egressDeny");
         if (_mode.ClosesNothing)
         {
             return new PolicyVerdict(PolicyOutcome.Allowed, "policyEnforcementMode is never: no policy is enforced");
         }
 
-        peer = _mode.See(peer, subject);
-        var selecting = _policies.Where(policy => Selects(policy.Id, policy.Spec, subject)).ToList();
-        if (Decide(deny) is { } denied)
+        side = side with { Peer = _mode.See(side.Peer, side.Subject) };
+        var selecting = _policies.FindAll(policy => Selects(policy.Id, policy.Spec, side.Subject));
+        if (FindMatch(selecting, side.DenySection, side) is { } denied)
         {
-            return denied.Certain
-                ? new PolicyVerdict(PolicyOutcome.Dropped, $"{allow} denied by {denied.Name}", denied.Name)
-                : new PolicyVerdict(PolicyOutcome.Unknown, $"{allow} may be denied by {denied.Name}", denied.Name);
+            return denied.IsCertain
+                ? new PolicyVerdict(PolicyOutcome.Dropped, $"{side.Direction} denied by {denied.Policy}", denied.Policy)
+                : new PolicyVerdict(PolicyOutcome.Unknown, $"{side.Direction} may be denied by {denied.Policy}", denied.Policy);
         }
 
-        var allowed = Decide(allow);
-        if (allowed is (var name, true))
+        var allowed = FindMatch(selecting, side.Direction, side);
+        if (allowed is { IsCertain: true })
         {
-            return new PolicyVerdict(PolicyOutcome.Allowed, $"{allow} allowed by {name}", name);
+            return new PolicyVerdict(PolicyOutcome.Allowed, $"{side.Direction} allowed by {allowed.Policy}", allowed.Policy);
         }
 
+        if (FindDefaultDeny(selecting, side) is not { } defaultDeny)
+        {
+            return new PolicyVerdict(PolicyOutcome.Allowed, $"no policy restricts {side.Direction}");
+        }
+
+        if (allowed is not null)
+        {
+            return new PolicyVerdict(PolicyOutcome.Unknown, $"{side.Direction} may be allowed by {allowed.Policy}", allowed.Policy);
+        }
+
+        return defaultDeny;
+    }
+
+    /// <summary>Returns the verdict that drops a connection which no rule matches, or null if it passes.</summary>
+    private PolicyVerdict? FindDefaultDeny(List<(ManifestId Id, JsonObject Spec)> selecting, Side side)
+    {
         // Kubelet must reach the pods of its node: Cilium allows that without a rule.
-        var isOwnNode = ingress && peer.Kind == EndKind.Node && peer.On == subject.On;
-        var closing = selecting.Where(policy => ClosesByDefault(policy.Spec, allow, deny)).Select(policy => policy.Id.Name).ToList();
-        var closesAll = _mode.ClosesAll && subject.Kind != EndKind.Outside;
-        return isOwnNode || (closing.Count == 0 && !closesAll) ? new PolicyVerdict(PolicyOutcome.Allowed, $"no policy restricts {allow}")
-            : allowed is { } perhaps ? new PolicyVerdict(PolicyOutcome.Unknown, $"{allow} may be allowed by {perhaps.Name}", perhaps.Name)
-            : closing.Count == 0
-                ? new PolicyVerdict(PolicyOutcome.Dropped, $"{allow} allowed by no policy, and policyEnforcementMode is always")
-            : new PolicyVerdict(
-                PolicyOutcome.Dropped,
-                $"{allow} not allowed by {string.Join(", ", closing.Distinct().Take(3))}",
-                closing.Distinct().Count() == 1 ? closing[0] : null
-            );
-
-        // The first policy with a rule that means this connection, else the first with one that may.
-        (string Name, bool Certain)? Decide(string section)
+        if (side.IsIngress && side.Peer.Kind == EndKind.Node && side.Peer.On == side.Subject.On)
         {
-            (string, bool)? perhaps = null;
-            foreach (var (id, spec) in selecting)
-            {
-                foreach (var (rule, _) in PolicyRules.Items(spec[section]))
-                {
-                    var peers = PeerMatch.Matches(rule, id.Namespace, ingress, subject, peer);
-                    var ports = PortMatch.Matches(rule, port, transport, areNamesKnown: !ingress || subject.Kind != EndKind.Node);
-                    if (peers == true && ports == true)
-                    {
-                        return (id.Name, true);
-                    }
+            return null;
+        }
 
-                    perhaps ??= peers != false && ports != false ? (id.Name, false) : null;
+        var names = selecting.Where(policy => EnablesDefaultDeny(policy.Spec, side)).Select(policy => policy.Id.Name).Distinct().ToList();
+        if (names.Count > 0)
+        {
+            var reason = $"{side.Direction} not allowed by {string.Join(", ", names.Take(3))}";
+            return new PolicyVerdict(PolicyOutcome.Dropped, reason, names.Count == 1 ? names[0] : null);
+        }
+
+        if (_mode.ClosesAll && side.Subject.Kind != EndKind.Outside)
+        {
+            return new PolicyVerdict(PolicyOutcome.Dropped, $"{side.Direction} allowed by no policy, and policyEnforcementMode is always");
+        }
+
+        return null;
+    }
+
+    /// <summary>Finds the first policy with a rule that matches the connection, or else the first with a rule that might.</summary>
+    private static RuleMatch? FindMatch(List<(ManifestId Id, JsonObject Spec)> selecting, string section, Side side)
+    {
+        var areNamesKnown = !side.IsIngress || side.Subject.Kind != EndKind.Node;
+        RuleMatch? possible = null;
+        foreach (var (id, spec) in selecting)
+        {
+            foreach (var (rule, _) in PolicyRules.Items(spec[section]))
+            {
+                var peers = PeerMatch.Matches(rule, id.Namespace, side.IsIngress, side.Subject, side.Peer);
+                var ports = PortMatch.Matches(rule, side.Port, side.Transport, areNamesKnown);
+                if (peers == true && ports == true)
+                {
+                    return new RuleMatch(id.Name, IsCertain: true);
+                }
+
+                if (peers != false && ports != false)
+                {
+                    possible ??= new RuleMatch(id.Name, IsCertain: false);
                 }
             }
-
-            return perhaps;
         }
+
+        return possible;
     }
 
     private static bool Selects(ManifestId id, JsonObject spec, NetworkEnd end) =>
@@ -177,8 +205,19 @@ public sealed class PolicySimulation
             _ => spec["endpointSelector"] is JsonObject pods && LabelMatch.SelectsSubject(pods, id.Namespace, end),
         };
 
-    /// <summary>A policy with rules for a direction closes it for all that the rules do not name, unless it says otherwise.</summary>
-    private static bool ClosesByDefault(JsonObject spec, string allow, string deny) =>
-        (spec[allow] is JsonArray { Count: > 0 } || spec[deny] is JsonArray { Count: > 0 })
-        && (spec["enableDefaultDeny"] as JsonObject)?[allow]?.GetValueKind() != JsonValueKind.False;
+    /// <summary>A policy with rules for a direction enables default deny for that direction, unless it opts out.</summary>
+    private static bool EnablesDefaultDeny(JsonObject spec, Side side) =>
+        (spec[side.Direction] is JsonArray { Count: > 0 } || spec[side.DenySection] is JsonArray { Count: > 0 })
+        && (spec["enableDefaultDeny"] as JsonObject)?[side.Direction]?.GetValueKind() != JsonValueKind.False;
+
+    /// <summary>A connection as seen from <paramref name="Subject"/>: the source's egress, or the destination's ingress.</summary>
+    private readonly record struct Side(NetworkEnd Subject, NetworkEnd Peer, bool IsIngress, int Port, Transport Transport)
+    {
+        /// <summary>Also the name of the policy section with the allow rules.</summary>
+        public string Direction => IsIngress ? "ingress" : "egress";
+
+        public string DenySection => IsIngress ? "ingressDeny" : "egressDeny";
+    }
+
+    private sealed record RuleMatch(string Policy, bool IsCertain);
 }

@@ -55,22 +55,40 @@ public static class TrafficTable
         IReadOnlyList<NetworkEnd> from,
         IReadOnlyList<NetworkEnd> to,
         IReadOnlyList<TrafficPort> ports
-    ) =>
-        [
-            .. (to.Count > 0 ? to : [.. Protected(spec, policies), Internet]).SelectMany(target =>
-                (
-                    from.Count > 0 ? from.Where(source => target != Internet || source.Kind != EndKind.Outside)
-                    : target == Internet ? Senders(spec, policies)
-                    : Everybody(spec, policies.Firewalls, target)
-                ).SelectMany(source =>
-                    (ports.Count > 0 ? ports : [.. Known(spec, target), .. policies.Forwarded?.List(target) ?? []]).Select(
-                        port => new TrafficRow(target.Name, source.Name, port, Judge(policies, source, target, port))
-                    )
-                )
-            ),
-        ];
+    )
+    {
+        var rows = new List<TrafficRow>();
+        var targets = to.Count > 0 ? to : [.. Protected(spec, policies), Internet];
+        foreach (var target in targets)
+        {
+            var targetPorts = ports.Count > 0 ? ports : ListDefaultPorts(target);
+            foreach (var source in ListSources(target))
+            {
+                rows.AddRange(
+                    targetPorts.Select(port => new TrafficRow(target.Name, source.Name, port, Judge(policies, source, target, port)))
+                );
+            }
+        }
 
-    /// <summary>A range is as open as the most closed of its ends and of the ports that Talos' firewall restricts.</summary>
+        return rows;
+
+        IReadOnlyList<TrafficPort> ListDefaultPorts(NetworkEnd target) =>
+            [.. KnownPorts(spec, target), .. policies.Forwarded?.List(target) ?? []];
+
+        IEnumerable<NetworkEnd> ListSources(NetworkEnd target)
+        {
+            if (from.Count > 0)
+            {
+                return from.Where(source => target != Internet || source.Kind != EndKind.Outside);
+            }
+
+            return target == Internet ? EgressSources(spec, policies) : IngressSources(spec, policies.Firewalls, target);
+        }
+    }
+
+    /// <summary>
+    /// Returns the most restrictive verdict among the range's first port, last port, and ports that Talos' firewall restricts.
+    /// </summary>
     private static PolicyVerdict Judge(PolicySimulation policies, NetworkEnd source, NetworkEnd target, TrafficPort port)
     {
         int[] tried = [port.Ports.First, port.Ports.Last, .. policies.Firewalls?.FindRestricted(target, port.Ports) ?? []];
@@ -85,11 +103,11 @@ public static class TrafficTable
             .. ClusterEnds.ValidatorPod(spec) is { } pod ? [pod] : (NetworkEnd[])[],
         ];
 
-    /// <summary>Without Jupiter's pods: what they reach goes by names.</summary>
-    private static IEnumerable<NetworkEnd> Senders(ClusterSpec spec, PolicySimulation policies) =>
+    /// <summary>Omits Jupiter's pods, whose egress is restricted by DNS name.</summary>
+    private static IEnumerable<NetworkEnd> EgressSources(ClusterSpec spec, PolicySimulation policies) =>
         Protected(spec, policies).Where(end => end.Name != ClusterEnds.JupiterPod(spec).Name);
 
-    private static IReadOnlyList<NetworkEnd> Everybody(ClusterSpec spec, FirewallSimulation? firewalls, NetworkEnd target) =>
+    private static IReadOnlyList<NetworkEnd> IngressSources(ClusterSpec spec, FirewallSimulation? firewalls, NetworkEnd target) =>
         [
             ClusterEnds.Stranger(spec, firewalls),
             .. ClusterEnds.Operators(spec),
@@ -105,7 +123,7 @@ public static class TrafficTable
             ClusterEnds.OtherPod(),
         ];
 
-    private static IReadOnlyList<TrafficPort> Known(ClusterSpec spec, NetworkEnd target)
+    private static IReadOnlyList<TrafficPort> KnownPorts(ClusterSpec spec, NetworkEnd target)
     {
         TrafficPort[] validator =
         [
@@ -118,21 +136,28 @@ public static class TrafficTable
             where opening.Ports is not null
             select new TrafficPort(opening.Name, opening.Ports!, opening.Protocol == "tcp" ? Transport.Tcp : Transport.Udp);
         TrafficPort[] control = [Tcp("Kubernetes API", 6443), Tcp("trustd", 50001), Tcp("etcd", 2379)];
-        return target == Internet ? [Gossip, Dns, Time, Tcp("HTTPS", 443)]
-            : target.Kind == EndKind.Node
-                ?
-                [
-                    .. target.HasKubernetesApi ? control : [.. validator, .. opened],
-                    Tcp("Talos API", 50000),
-                    Tcp("kubelet", 10250),
-                    Tcp("Cilium's health", 4240),
-                    .. PodRouting.For(spec).Ports.Select(need => TrafficPort.Single(need.Service, need.Port, Transport.Udp)),
-                    Tcp("Hubble", 4244),
-                    Tcp("metrics", 9962),
-                    Tcp(TrafficPort.Other, 9100),
-                ]
-            : target.Name == ClusterEnds.ValidatorPod(spec)?.Name ? [.. validator, Tcp(TrafficPort.Other, 9100)]
-            : [Tcp(TrafficPort.Any, 8080)];
+        if (target == Internet)
+        {
+            return [Gossip, Dns, Time, Tcp("HTTPS", 443)];
+        }
+
+        if (target.Kind == EndKind.Node)
+        {
+            return
+            [
+                .. target.HasKubernetesApi ? control : [.. validator, .. opened],
+                Tcp("Talos API", 50000),
+                Tcp("kubelet", 10250),
+                Tcp("Cilium's health", 4240),
+                .. PodRouting.For(spec).Ports.Select(need => TrafficPort.Single(need.Service, need.Port, Transport.Udp)),
+                Tcp("Hubble", 4244),
+                Tcp("metrics", 9962),
+                Tcp(TrafficPort.Other, 9100),
+            ];
+        }
+
+        var isValidatorPod = target.Name == ClusterEnds.ValidatorPod(spec)?.Name;
+        return isValidatorPod ? [.. validator, Tcp(TrafficPort.Other, 9100)] : [Tcp(TrafficPort.Any, 8080)];
 
         static TrafficPort Tcp(string name, int port) => TrafficPort.Single(name, port, Transport.Tcp);
     }
