@@ -1,4 +1,5 @@
 using Slipway.Core.Doctor;
+using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Versions;
@@ -37,6 +38,32 @@ public sealed class InstallChecksTests
                 },
             }
         ),
+        ["boot.secure: found unsigned.tar"] = subject =>
+            subject with
+            {
+                Node = subject.Node with
+                {
+                    InstallerImage = $"factory.talos.dev/metal-installer-secureboot/{Schematic.Empty.Id}:v1.13.9",
+                    InstallerArchive = "unsigned.tar",
+                },
+                Seen = subject.Seen with { SecureBoot = true },
+            },
+        ["boot.nic-names: without net.ifnames=0"] = subject =>
+            subject with
+            {
+                Spec = subject.Spec! with { Talos = ReleaseVersion.Parse("1.11.5") },
+                Seen = subject.Seen with
+                {
+                    BootMedium = new() { Cmdline = "net.ifnames=0", Uki = true },
+                },
+            },
+        ["link.firmware: no XDP"] = subject =>
+            subject with
+            {
+                Spec = subject.Spec! with { Cilium = subject.Spec.Cilium with { Acceleration = AccelerationProfile.Native } },
+                Node = subject.Node with { Profile = null },
+                Seen = subject.Seen with { Links = [Subjects.Nic("eth0", address: null, mtu: 1500, driver: "ice")] },
+            },
         ["hardware.cpu: not supported by old"] = subject =>
             subject with
             {

@@ -36,4 +36,17 @@ public sealed class ControlTrafficTests
         Assert.Matches($@"\({port}\) of {to}.* from {from}", string.Join('\n', blocked));
         Assert.Equal(blocked, ControlTraffic.FindCut(spec, new PolicySimulation([policy], audit: true)));
     }
+
+    [Theory]
+    [InlineData("192.0.2.0/24")] // Operators
+    [InlineData("10.244.0.0/16")] // Pods
+    [InlineData("10.96.0.0/12")] // Services
+    [InlineData("10.0.0.21/32")] // A node
+    [InlineData("10.0.0.10/32")] // The endpoint
+    public void Denied_networks_never_include_the_cluster_or_its_operators(string range)
+    {
+        var spec = Clusters.Usual.WithPolicies(policies => policies with { DenyCidrs = ["0.0.0.0/0", range] });
+
+        Assert.Contains(range, Assert.Single(DenyPolicies.Denied(spec)).Except);
+    }
 }

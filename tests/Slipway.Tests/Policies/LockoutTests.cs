@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
+using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Ports;
@@ -158,6 +160,50 @@ public sealed class LockoutTests : RunTests
             var error = await Assert.ThrowsAsync<SlipwayException>(() => EnforcePhases.CreateAsync(run, edit: null, Cancel));
             Assert.Contains(found, error.Found, StringComparison.Ordinal);
         }
+    }
+
+    [Theory]
+    [InlineData("data.enable-policy")]
+    [InlineData("data.policy-audit-mode")]
+    [InlineData("data.enable-host-firewall")]
+    public async Task Corrected_policies_are_applied_before_helm_reverts_an_edit_that_ended_a_lockout(string editedPath)
+    {
+        var cluster = (await StartInAuditAsync()).Facts.Cluster;
+        var corrected = PolicyJson.ClusterPolicy("slipway-corrected", new JsonObject { ["nodeSelector"] = new JsonObject() });
+        Fake.Desired = Fake.Desired with { CiliumValues = [], Policies = [corrected] };
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var run = Fake.Context(journal);
+        run.Facts.Cluster = cluster with
+        {
+            Release = cluster.Release! with { Values = [] },
+            ReleaseDrift = new(
+                [
+                    new()
+                    {
+                        Kind = default,
+                        Document = "ConfigMap/cilium-config",
+                        Path = editedPath,
+                    },
+                ],
+                Deleted: [],
+                Gap: null
+            ),
+        };
+
+        await PolicyModeChange.For(run).PrepareUpgradeAsync(Cancel);
+
+        Assert.NotNull(await Fake.GetAsync(corrected.Id, Cancel));
+    }
+
+    [Fact]
+    public async Task The_Cilium_phase_repeats_the_check_for_harmful_changes_before_it_acts()
+    {
+        var refusal = new SlipwayException(FailureReason.Unsafe, "harmful");
+        var run = await StartInAuditAsync();
+        var phase = CiliumPhase.For(run, throwIfHarmful: () => throw refusal);
+
+        Assert.Same(refusal, await Record.ExceptionAsync(() => phase.ApplyAsync([PlannedAction.Update("cilium", "upgrade")], Cancel)));
+        Assert.Empty(run.Effects.Done);
     }
 
     private async Task AssertTrialFailsAsync(string found, ITalosFleet fleet)
