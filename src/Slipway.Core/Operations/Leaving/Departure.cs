@@ -3,27 +3,43 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Leaving;
 
-/// <summary>A node that leaves its cluster: for good, or to join it again as a blank machine.</summary>
+/// <summary>A node that leaves its cluster, either permanently or to rejoin as a blank machine.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Departure(NodeSpec Node)
 {
-    /// <summary>The machine that was the node is gone for good. Others clean up after it.</summary>
+    /// <summary>True if the node's machine is permanently gone. The other nodes then clean up after it.</summary>
     public bool IsDead { get; init; }
 
     /// <summary>
-    /// A machine joins by this name again: the same one, or another in the place of a dead one. It is <see cref="Node"/>.
+    /// True if a machine rejoins under this name: the same machine, or the replacement of a dead one. <see cref="Node"/> describes the
+    /// machine that rejoins.
     /// </summary>
     public bool Returns { get; init; }
 
-    /// <summary>The node leaves the spec too, and its validator is deleted with it.</summary>
+    /// <summary>True if the node is also removed from the spec. Its validator is then deleted.</summary>
     public bool IsRemoved { get; init; }
 
     /// <summary>The targets of an unfinished earlier run of this replacement. Their pending changes belong to this run.</summary>
     internal IReadOnlyList<string> ResumedTargets { get; init; } = [];
 
-    /// <summary>The machine is wiped with whatever runs on it.</summary>
+    /// <summary>True if the machine is wiped without evicting its pods first.</summary>
     public bool SkipsDrain { get; init; }
 
-    /// <summary>The validators that Kubernetes holds for the node; null when it did not answer.</summary>
+    /// <summary>The validators that are deployed for the node; null if Kubernetes did not respond.</summary>
     public IReadOnlyList<DeployedValidator>? Validators { get; init; } = [];
+
+    /// <summary>The machine is wiped and stays in the spec.</summary>
+    internal static Departure ForReset(NodeSpec node) => new(node);
+
+    /// <summary>The machine is wiped and installed again.</summary>
+    internal static Departure ForReinstall(NodeSpec node) => new(node) { Returns = true };
+
+    /// <summary>The machine is wiped, and the node is removed from the spec.</summary>
+    internal static Departure ForRemoval(NodeSpec node) => new(node) { IsRemoved = true };
+
+    /// <summary>The node is removed from the cluster and the spec without any change to its machine.</summary>
+    internal static Departure ForDeadRemoval(NodeSpec node) => new(node) { IsDead = true, IsRemoved = true };
+
+    /// <summary>Another machine takes the name of a dead one.</summary>
+    internal static Departure ForReplacement(NodeSpec successor) => new(successor) { IsDead = true, Returns = true };
 }

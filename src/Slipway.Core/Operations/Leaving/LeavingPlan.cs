@@ -1,16 +1,15 @@
 using System.ComponentModel;
 using Slipway.Core.Access;
-using Slipway.Core.Doctor;
-using Slipway.Core.Guard;
 using Slipway.Core.Refusals;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Leaving;
 
 /// <summary>
-/// All that a command does with nodes that leave, and what follows from it for others: policies and filters list every node.
+/// The plan of a command that takes nodes out of the cluster. It includes the resulting changes to other nodes, because network policies
+/// and packet filters list every node.
 /// </summary>
-/// <param name="Refusal">Why nothing of it is done; null when it can be done.</param>
+/// <param name="Refusal">Why the plan cannot be carried out; null if it can.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 {
@@ -25,235 +24,121 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         bool goesOn
     )
     {
-        var returning = departures.Where(departure => departure.Returns).Select(departure => departure.Node.Name).ToHashSet();
-        var mustBeOff = departures
-            .Where(departure => DeparturePlanner.MustBeOff(departure, observed))
-            .Select(departure => departure.Node.Name)
-            .ToList();
-        var pending = Planner.Plan(before, observed).Actions.Select(action => action.TargetKey).ToHashSet();
-        pending.ExceptWith(departures.SelectMany(departure => departure.ResumedTargets));
-        // An unreachable machine cannot be planned for. The run waits for it before it does anything.
-        var silent = departures
-            .Where(departure =>
-                !departure.IsDead && observed.Nodes.GetValueOrDefault(departure.Node.Name) is { Mode: NodeMode.Unreachable }
-            )
-            .Select(departure => departure.Node.Name)
-            .Where(name => !DeparturePlanner.IsBlank(observed.Nodes[name]))
-            .ToList();
-        var judged = returning.Except(silent).ToHashSet();
-        var predicted = Predict(departures, observed);
-        // A run for some nodes changes no validator.
-        var after = goesOn ? Planner.Plan(desired, predicted).Actions.Where(action => action.Phase != PhaseIds.ValidatorRestart) : [];
-        // One config has all settings of a node: a node with other pending changes gets this one with them. Firewalls only gain addresses.
-        var follows = after.ToLookup(action =>
-            returning.Contains(action.TargetKey)
-            || !pending.Contains(action.TargetKey)
-            || action.Phase == PhaseIds.Firewalls
-            // The file was compared with the control planes that are wanted afterwards, so it only seems to have been pending.
-            || (action is { Phase: PhaseIds.Access, Target: AccessPlanner.Talosconfig } && observed.Local.TalosconfigProblem is not null)
-            || (action.Phase == PhaseIds.Access && desired.Spec.Endpoint != before.Spec.Endpoint)
-        );
-        var late = follows[false].Select(action => action.Target).Distinct().ToList();
-        return new LeavingPlan(
-            new Plan(
-                [
-                    // Each finds the cluster as those before have left it.
-                    .. departures.SelectMany((departure, index) => Leave(departure, Predict([.. departures.Take(index)], observed))),
-                    .. follows[true].Select(action => ReinstallRules.AddChanges(action, desired, observed)),
-                ],
-                [
-                    .. departures.SelectMany(departure => ContinuationWarnings(departure, observed)),
-                    .. departures.SelectMany(departure => ConsoleWarnings(departure, observed)),
-                    .. departures.SelectMany(departure => WipedNetwork.Warnings(departure, observed)),
-                    .. departures.SelectMany(departure => EndpointWarnings(departure, desired.Spec, observed)),
-                    .. mustBeOff.Select(SwitchOff),
-                    .. departures.SelectMany(ValidatorWarnings),
-                    .. EmptyDisks.Warnings(desired with { Scope = returning }, predicted),
-                    .. departures
-                        .Where(departure => !departure.IsRemoved && DeparturePlanner.HasForeignCordon(departure, observed))
-                        .Select(departure => CordonWarning(departure.Node.Name, DeparturePlanner.KeepsNode(departure, observed))),
-                    .. departures.SelectMany(departure => LostLabelWarnings(departure, before, observed)),
-                    .. departures.SelectMany(departure => MachineWarnings(departure, desired.Spec, observed)),
-                    .. silent.Select(name => $"{name} does not answer: nothing is done before it does, and it is not wiped by this plan"),
-                    .. late.Count == 0
-                        ? (string[])[]
-                        : [$"other changes are pending for {string.Join(", ", late)}; they learn of this one with the next 'slipway up'"],
-                ]
-            ),
-            departures
-                .Select(departure => DepartureRefusals.Find(departure, before.Spec, desired.Spec, observed))
-                .FirstOrDefault(refusal => refusal is not null)
-                ?? (goesOn && judged.Count > 0 ? ReinstallRules.FindRefusal(desired, judged, follows[true], observed, predicted) : null)
-        )
+        var planner = new LeavingPlanner(departures, desired, before, observed);
+        var followUp = goesOn ? planner.PlanFollowUp() : FollowUp.None;
+        var plan = new Plan(planner.PlanActions(followUp), planner.FindWarnings(followUp));
+        var refusal = planner.FindDepartureRefusal();
+        if (goesOn)
         {
-            MustBeOff = mustBeOff,
-        };
+            refusal ??= planner.FindReinstallRefusal(followUp);
+        }
+
+        return new LeavingPlan(plan, refusal) { MustBeOff = planner.MustBeOff };
     }
 
-    /// <summary>Validators whose old machine an operator must have switched off; the plan warns of them.</summary>
+    /// <summary>The validator nodes whose old machine an operator must have powered off. The plan warns about each.</summary>
     public IReadOnlyList<string> MustBeOff { get; init; } = [];
 
-    private static IEnumerable<string> ContinuationWarnings(Departure departure, ObservedState observed)
+    /// <summary>The changes that 'up' would make once the nodes have left.</summary>
+    /// <param name="Actions">The changes that this run makes.</param>
+    /// <param name="DeferredTargets">The targets that are left to the next 'up'.</param>
+    private sealed record FollowUp(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<string> DeferredTargets)
     {
-        var name = departure.Node.Name;
-        if (!departure.IsDead && DeparturePlanner.IsBack(departure, observed))
-        {
-            yield return $"an earlier run has wiped {name} and has not finished; this run continues it, and wipes nothing. To wipe "
-                + $"{name} again, repeat the command when it has succeeded, or run 'slipway node reset {name}' and 'slipway up'";
-        }
+        public static FollowUp None { get; } = new([], []);
     }
 
-    /// <summary>Names the labels and taints of a deleted Node that neither the spec nor Kubernetes and Talos will set again.</summary>
-    private static IEnumerable<string> LostLabelWarnings(Departure departure, DesiredState before, ObservedState observed)
+    private sealed class LeavingPlanner(
+        IReadOnlyList<Departure> departures,
+        DesiredState desired,
+        DesiredState before,
+        ObservedState observed
+    )
     {
-        if (departure.IsRemoved || DeparturePlanner.DeleteNode(departure, observed).Count == 0)
+        private readonly ObservedState _predicted = DeparturePrediction.Predict(departures, observed);
+
+        private readonly HashSet<string> _returning = [.. departures.Where(one => one.Returns).Select(one => one.Node.Name)];
+
+        public List<string> MustBeOff => [.. States.Where(state => state.MustBeOff).Select(state => state.Node.Name)];
+
+        private IEnumerable<DepartureState> States => departures.Select(departure => new DepartureState(departure, observed));
+
+        public FollowUp PlanFollowUp()
         {
-            yield break;
+            var pending = Planner.Plan(before, observed).Actions.Select(action => action.TargetKey).ToHashSet();
+            pending.ExceptWith(departures.SelectMany(departure => departure.ResumedTargets));
+
+            // A run that is limited to some nodes changes no validator.
+            var actions = Planner.Plan(desired, _predicted).Actions.Where(action => action.Phase != PhaseIds.ValidatorRestart).ToList();
+            var included = actions.Where(action => BelongsToThisRun(action, pending));
+            var deferred = actions.Where(action => !BelongsToThisRun(action, pending));
+            return new([.. included], [.. deferred.Select(action => action.Target).Distinct()]);
         }
 
-        var node = DeparturePlanner.FindNode(departure, observed)!;
-        var wanted = before.Configs.GetValueOrDefault(departure.Node.Name) is { } config ? NodeIntentReader.Read(config.Reveal()) : null;
-        var labels = node.Labels.Where(label => !IsOfSystem(label.Key) && wanted?.Labels.ContainsKey(label.Key) != true);
-        var taints = node.Taints.Where(taint => !taint.IsTransient && !IsOfSystem(taint.Key)).Except(wanted?.Taints ?? []);
-        List<string> lost =
-        [
-            .. labels.Select(label => $"the label {label.Key}={label.Value}"),
-            .. taints.Select(taint => $"the taint {taint}"),
-        ];
-        if (lost.Count > 0)
+        public List<PlannedAction> PlanActions(FollowUp followUp)
         {
-            yield return $"{departure.Node.Name} loses {string.Join(", ", lost)} with its Node; to keep them, write them into its "
-                + "labels and taints in the spec";
-        }
-
-        static bool IsOfSystem(string key) =>
-            key is "node-role.kubernetes.io/control-plane" or "node.kubernetes.io/exclude-from-external-load-balancers"
-            || key.Split('/') is ["kubernetes.io" or "beta.kubernetes.io" or "extensions.talos.dev", _];
-    }
-
-    /// <summary>The run would say it only after the wipe, when etcd has lost a member.</summary>
-    private static IEnumerable<string> ConsoleWarnings(Departure departure, ObservedState observed)
-    {
-        if (departure is not { Node.Role: NodeRole.ControlPlane, IsRemoved: false } || !DeparturePlanner.Runs(departure, observed))
-        {
-            yield break;
-        }
-
-        var name = departure.Node.Name;
-        var member = DeparturePlanner.FindMember(departure, observed);
-        var etcd = observed.Cluster.Etcd?.Count(other => other != member) switch
-        {
-            null => "etcd has one member less",
-            1 => "etcd has 1 member, which must not fail",
-            2 => "etcd has 2 members, and loses its quorum if one of them fails",
-            var left => $"etcd has {left} members, of which {(left - 1) / 2} may fail",
-        };
-        yield return $"you will need the console of {name}: the wiped machine has a new fingerprint, and is not installed before you "
-            + $"confirm it with --trust-fingerprint {name}=FINGERPRINT. Until then {etcd}";
-    }
-
-    private static IEnumerable<string> EndpointWarnings(Departure departure, ClusterSpec spec, ObservedState observed)
-    {
-        if (
-            DeparturePlanner.Runs(departure, observed)
-            && NodeEndpoints.IsAddressOf(departure.Node, spec.Endpoint)
-            && NodeEndpoints.FindAlternative(spec, observed) is { } other
-        )
-        {
-            yield return $"{departure.Node.Name} is the endpoint: until it is installed again, kubectl needs "
-                + $"--server {NodeEndpoints.Format(other)}";
-        }
-    }
-
-    private static string SwitchOff(string node) =>
-        $"first switch the old machine of {node} off: if its validator still runs, a second one would vote with the same identity";
-
-    private static string CordonWarning(string node, bool stays) =>
-        stays
-            ? $"{node} stays cordoned: its Node is kept, with its labels and taints"
-            : $"{node} is cordoned, and will not be when it joins again: its Node is deleted";
-
-    /// <summary>Names every other node that has the machine or the address of the one that leaves.</summary>
-    private static IEnumerable<string> MachineWarnings(Departure departure, ClusterSpec spec, ObservedState observed)
-    {
-        var node = departure.Node;
-        var seen = observed.Nodes.GetValueOrDefault(departure.Node.Name);
-        if (DeparturePlanner.HasLostAddress(departure, observed))
-        {
-            yield return $"the machine at {node.Address} is {seen!.Hostname}, not {node.Name}: it is left as it is";
-        }
-        else if (seen is { Mode: NodeMode.Configured } && DeparturePlanner.Runs(departure, observed))
-        {
-            var renamed = spec.Nodes.FirstOrDefault(other =>
-                other.Name != node.Name && other.Address == node.Address && other.Port == node.Port
-            );
-            if ((renamed ?? DataLossRules.FindOwner(spec, node, seen)) is { } owner)
+            var actions = new List<PlannedAction>();
+            foreach (var (index, departure) in departures.Index())
             {
-                yield return $"the machine that runs as {node.Name} is {owner.Name} in the spec: it is wiped, and 'slipway up' "
-                    + "installs it again";
-            }
-        }
-    }
-
-    private static IEnumerable<string> ValidatorWarnings(Departure departure) =>
-        departure.Validators is null ? [$"Kubernetes did not say whether {departure.Node.Name} has a validator"]
-        : departure.IsRemoved ? []
-        : departure.Validators.Select(validator => validator.WarnOfStart(departure.Node));
-
-    private static IEnumerable<PlannedAction> Leave(Departure departure, ObservedState observed) =>
-        DeparturePlanner.Steps.SelectMany(step => step.Plan(departure, observed).Select(action => action with { Phase = step.Id }));
-
-    /// <summary>The cluster once the nodes have left it, with those that return as blank machines.</summary>
-    private static ObservedState Predict(IReadOnlyList<Departure> departures, ObservedState observed)
-    {
-        var nodes = observed.Nodes.ToDictionary();
-        var cluster = observed.Cluster;
-        var wiped = observed.Local.Wiped.ToHashSet();
-        foreach (var departure in departures)
-        {
-            var member = DeparturePlanner.FindMember(departure, observed);
-            var node = DeparturePlanner.FindNode(departure, observed);
-            cluster = cluster with
-            {
-                Etcd = cluster.Etcd?.Where(other => other != member).ToList(),
-                StaleMembers = [.. cluster.StaleMembers.Where(name => name != departure.Node.Name)],
-                Nodes = cluster.Nodes?.Where(other => other != node).ToList(),
-            };
-            if (DeparturePlanner.KeepsNode(departure, observed))
-            {
-                var isDrained = DeparturePlanner.Drain(departure, observed).Count > 0 && !node!.HasForeignCordon;
-                cluster = cluster with
+                var afterEarlierDepartures = DeparturePrediction.Predict(departures.Take(index), observed);
+                foreach (var step in DeparturePlanner.Steps)
                 {
-                    Nodes = [.. cluster.Nodes!, node! with { Ready = false, IsCordonedByUs = node.IsCordonedByUs || isDrained }],
-                };
-                wiped.Add(departure.Node.Name);
+                    actions.AddRange(step.Plan(departure, afterEarlierDepartures).Select(action => action with { Phase = step.Id }));
+                }
             }
 
-            if (DeparturePlanner.Reset(departure, observed).Count > 0 && nodes.TryGetValue(departure.Node.Name, out var seen))
-            {
-                nodes[departure.Node.Name] = Wiped(seen) with { NetworkKey = WipedNetwork.PredictKey(departure, seen) };
-            }
+            actions.AddRange(followUp.Actions.Select(action => ReinstallRules.AddChanges(action, desired, observed)));
+            return actions;
         }
 
-        return observed with
-        {
-            Nodes = nodes,
-            Cluster = cluster,
-            Local = observed.Local with { Wiped = wiped },
-        };
-    }
+        public List<string> FindWarnings(FollowUp followUp) =>
+            [
+                .. States.SelectMany(DepartureWarnings.ResumedRun),
+                .. States.SelectMany(DepartureWarnings.ConsoleNeeded),
+                .. States.SelectMany(WipedNetwork.Warnings),
+                .. States.SelectMany(state => DepartureWarnings.EndpointDown(state, desired.Spec)),
+                .. MustBeOff.Select(DepartureWarnings.SwitchOff),
+                .. departures.SelectMany(DepartureWarnings.RemainingValidators),
+                .. EmptyDisks.Warnings(desired with { Scope = _returning }, _predicted),
+                .. States.SelectMany(DepartureWarnings.ForeignCordon),
+                .. States.SelectMany(state => DepartureWarnings.LostLabels(state, before)),
+                .. States.SelectMany(state => DepartureWarnings.SharedMachine(state, desired.Spec)),
+                .. States.SelectMany(DepartureWarnings.Unreachable),
+                .. DepartureWarnings.DeferredChanges(followUp.DeferredTargets),
+            ];
 
-    private static NodeObservation Wiped(NodeObservation seen) =>
-        seen with
+        public ChangeRefusal? FindDepartureRefusal() =>
+            departures
+                .Select(departure => DepartureRefusals.Find(departure, before.Spec, desired.Spec, observed))
+                .FirstOrDefault(refusal => refusal is not null);
+
+        public ChangeRefusal? FindReinstallRefusal(FollowUp followUp)
         {
-            Mode = NodeMode.Maintenance,
-            Failure = null,
-            Stage = NodeStage.Maintenance,
-            MachineType = null,
-            Hostname = null,
-            Config = null,
-            ActiveConfig = null,
-            EtcdMemberId = null,
-            Fingerprint = null,
-        };
+            // An unreachable machine cannot be checked. The run waits for it before it changes anything.
+            var unreachable = States.Where(state => state.IsUnexpectedlyUnreachable).Select(state => state.Node.Name);
+            var reachable = _returning.Except(unreachable).ToHashSet();
+            return reachable.Count == 0 ? null : ReinstallRules.FindRefusal(desired, reachable, followUp.Actions, observed, _predicted);
+        }
+
+        /// <summary>
+        /// A machine config holds all settings of a node, so updating a target with unrelated pending changes would apply those too.
+        /// Such targets are deferred, with the exceptions below.
+        /// </summary>
+        private bool BelongsToThisRun(PlannedAction action, HashSet<string> pendingTargets)
+        {
+            if (_returning.Contains(action.TargetKey) || !pendingTargets.Contains(action.TargetKey))
+            {
+                return true;
+            }
+
+            if (action.Phase == PhaseIds.Access)
+            {
+                // The talosconfig was compared with the control planes that remain, so it only appears to have been pending.
+                var isOutdatedTalosconfig = action.Target == AccessPlanner.Talosconfig && observed.Local.TalosconfigProblem is not null;
+                return isOutdatedTalosconfig || desired.Spec.Endpoint != before.Spec.Endpoint;
+            }
+
+            // This phase only adds addresses to a node's firewall.
+            return action.Phase == PhaseIds.Firewalls;
+        }
+    }
 }

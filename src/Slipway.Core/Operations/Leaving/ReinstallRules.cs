@@ -7,12 +7,12 @@ using Slipway.Core.Upgrades;
 namespace Slipway.Core.Leaving;
 
 /// <summary>
-/// Judges the config that a machine gets after its wipe by the rules of 'up', before the wipe: as a change of the running node, and as the
-/// install of a blank one.
+/// Applies the rules of 'up' before a wipe to the config that the machine gets afterwards. The config is checked both as an install on the
+/// blank machine and as a change of the running node.
 /// </summary>
 internal static class ReinstallRules
 {
-    /// <summary>Adds to the install of a node that still runs how its config changes.</summary>
+    /// <summary>Adds the config diff to the install action of a node that still runs.</summary>
     public static PlannedAction AddChanges(PlannedAction action, DesiredState desired, ObservedState observed)
     {
         if (action.Cost != ActionCost.Install || observed.Nodes.GetValueOrDefault(action.Target) is not { Mode: NodeMode.Configured } seen)
@@ -42,7 +42,7 @@ internal static class ReinstallRules
     }
 
     /// <param name="returning">The nodes that are installed again.</param>
-    /// <param name="actions">All that the run does after the wipe.</param>
+    /// <param name="actions">The actions that follow the wipe.</param>
     /// <param name="predicted">The cluster after the wipe.</param>
     public static ChangeRefusal? FindRefusal(
         DesiredState desired,
@@ -54,22 +54,22 @@ internal static class ReinstallRules
     {
         var steps = actions.Select(action => (action.Phase, action.TargetKey)).ToHashSet();
         var afterWipe = desired with { Scope = steps.Select(step => step.TargetKey).Concat(returning).ToHashSet(), Steps = steps };
-        var running = returning
-            .Where(name => observed.Nodes.GetValueOrDefault(name)?.Mode != predicted.Nodes.GetValueOrDefault(name)?.Mode)
-            .ToHashSet();
-        return ChangeRefusals
-            .Find(afterWipe, predicted)
-            .Concat(
-                desired
-                    .ActiveNodes.Where(node => returning.Contains(node.Name))
-                    .SelectMany(node => FailedChecks(desired, node, observed, predicted))
-            )
-            .Concat(ChangeRefusals.Find(desired with { Scope = running }, observed).Where(refusal => !refusal.EndsWithWipe))
-            .Concat(FindUpgradeRefusals(desired with { Scope = running }, observed))
-            .FirstOrDefault();
+        var returningNodes = desired.ActiveNodes.Where(node => returning.Contains(node.Name));
+        var stillRunning = desired with { Scope = returning.Where(IsYetToBeWiped).ToHashSet() };
+
+        var asInstall = ChangeRefusals.Find(afterWipe, predicted);
+        var inPreflight = returningNodes.SelectMany(node => FindPreflightFailures(desired, node, observed, predicted));
+        var asChange = ChangeRefusals.Find(stillRunning, observed).Where(refusal => !refusal.EndsWithWipe);
+        var inUpgrade = FindUpgradeRefusals(stillRunning, observed);
+        return asInstall.Concat(inPreflight).Concat(asChange).Concat(inUpgrade).FirstOrDefault();
+
+        bool IsYetToBeWiped(string name) => observed.Nodes.GetValueOrDefault(name)?.Mode != predicted.Nodes.GetValueOrDefault(name)?.Mode;
     }
 
-    /// <summary>The image survives the wipe, and some upgrades, such as for GRUB's arguments, are planned only after the install.</summary>
+    /// <summary>
+    /// Checks the upgrades that follow the install. The image survives the wipe, and some upgrades, such as those for GRUB's kernel
+    /// arguments, are planned only once the node has its config.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> FindUpgradeRefusals(DesiredState desired, ObservedState observed)
     {
         var nodes = observed.Nodes.ToDictionary();
@@ -83,8 +83,8 @@ internal static class ReinstallRules
         return UpgradeRefusals.Find(upgrades, desired, installed);
     }
 
-    /// <summary>Those of the preflight that would end the run once the machine is blank.</summary>
-    private static IEnumerable<ChangeRefusal> FailedChecks(
+    /// <summary>Finds the preflight checks that would stop the run once the machine is blank.</summary>
+    private static IEnumerable<ChangeRefusal> FindPreflightFailures(
         DesiredState desired,
         NodeSpec node,
         ObservedState observed,
@@ -96,19 +96,20 @@ internal static class ReinstallRules
             return [];
         }
 
-        var subject = NodeSubjects.Create(desired, node, blank, CheckStages.BlankMachine);
-        // A node that still runs may have another way out: it can be upgraded.
-        var now = NodeSubjects.Create(desired, node, observed.Nodes[node.Name], CheckStages.LiveNode);
+        var afterWipe = NodeSubjects.Create(desired, node, blank, CheckStages.BlankMachine);
+        // The advice for the running node is preferred, because that node can still be upgraded.
+        var beforeWipe = NodeSubjects.Create(desired, node, observed.Nodes[node.Name], CheckStages.LiveNode);
         return from check in NodeChecks.At(CheckStages.BlankMachine)
             where check.EndsRun
-            from line in check.Evaluate(subject)
+            from line in check.Evaluate(afterWipe)
             where line.Outcome == CheckOutcome.Fail
+            let stepBeforeWipe = check.Evaluate(beforeWipe).FirstOrDefault(other => other.Name == line.Name)?.Step
             select new ChangeRefusal(
                 [node.Name],
                 $"once wiped, the machine could not be installed: {line.Name}: expected {line.Expected}, found {line.Got}",
                 line.Expected ?? "",
                 line.Got ?? "",
-                check.Evaluate(now).FirstOrDefault(other => other.Name == line.Name)?.Step ?? line.Step ?? ""
+                stepBeforeWipe ?? line.Step ?? ""
             );
     }
 }

@@ -5,10 +5,11 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Leaving;
 
-/// <summary>A machine that gets the static addresses of the dead one installs, and never answers again.</summary>
+/// <summary>Refuses a replacement machine whose addresses do not fit the spec.</summary>
 internal static class ReplacementRefusals
 {
-    /// <param name="network">Of the config that the new machine would get.</param>
+    /// <summary>Refuses to give a machine the static addresses of the dead one: it would be unreachable after its install.</summary>
+    /// <param name="network">The network of the config that the new machine would get.</param>
     /// <param name="address">Where the new machine answers.</param>
     public static ChangeRefusal? Find(NodeSpec dead, NodeNetwork network, string address, NodeObservation seen)
     {
@@ -17,31 +18,21 @@ internal static class ReplacementRefusals
             return null;
         }
 
-        var main = MainLink.Choose(seen.Links, address);
-        var reached = NetworkSettings.ParseRange(address);
-        // Behind a NAT or a name, the link has another address than the one that is called.
-        var own = reached is not null && main is null ? [reached] : Ranges(main);
-        var carrier = NetworkSettings.ParseRange(dead.Address) is { } old ? network.LinkWith(old.Address) : null;
-        var isKept = reached is not null && network.LinkWith(reached.Address) is not null;
-        return (isKept ? null : Compare(carrier ?? network.Links.FirstOrDefault(link => link.Name == main?.Name), own))
-            // A machine that is reached on its private network has a public address of its own too.
-            ?? network
-                .Links.Where(link => link.Name != main?.Name && link.Routes.Any(route => route.IsDefault))
-                .Select(link => Compare(link, Ranges(seen.Links.FirstOrDefault(live => live.Name == link.Name)).FindAll(IsPublic)))
-                .FirstOrDefault(refusal => refusal is not null);
+        var mainLink = MainLink.Choose(seen.Links, address);
+        var loss = FindLossOnMainLink(dead, network, address, mainLink) ?? FindLossOfPublicAddress(network, seen, mainLink);
+        if (loss is null)
+        {
+            return null;
+        }
 
-        ChangeRefusal? Compare(NetworkLink? link, List<Cidr> has) =>
-            link is { Addresses.Count: > 0, Dhcp4: false }
-            && has.Count > 0
-            && has.TrueForAll(live => network.LinkWith(live.Address) is null)
-                ? new(
-                    [dead.Name],
-                    $"the machine at {address} would get {string.Join(", ", link.Addresses)} on {link.Name} in place of its own address",
-                    string.Join(", ", has),
-                    string.Join(", ", link.Addresses),
-                    SuggestFix(dead, address, seen)
-                )
-                : null;
+        var configured = string.Join(", ", loss.Link.Addresses);
+        return new(
+            [dead.Name],
+            $"the machine at {address} would get {configured} on {loss.Link.Name} in place of its own address",
+            string.Join(", ", loss.LiveAddresses),
+            configured,
+            SuggestFix(dead, address, seen)
+        );
     }
 
     /// <summary>Refuses an address that another node has in the spec, which would make the spec invalid.</summary>
@@ -66,6 +57,47 @@ internal static class ReplacementRefusals
         );
     }
 
+    private static AddressLoss? FindLossOnMainLink(NodeSpec dead, NodeNetwork network, string address, LinkObservation? mainLink)
+    {
+        var dialed = NetworkSettings.ParseRange(address);
+        if (dialed is not null && network.LinkWith(dialed.Address) is not null)
+        {
+            return null;
+        }
+
+        // Behind a NAT or a DNS name, the link's addresses differ from the dialed one.
+        var liveAddresses = dialed is not null && mainLink is null ? [dialed] : ListAddresses(mainLink);
+        var linkWithOldAddress = NetworkSettings.ParseRange(dead.Address) is { } old ? network.LinkWith(old.Address) : null;
+        var configuredLink = linkWithOldAddress ?? network.Links.FirstOrDefault(link => link.Name == mainLink?.Name);
+        return FindLoss(network, configuredLink, liveAddresses);
+    }
+
+    /// <summary>A machine that is reached on its private network has a public address of its own too.</summary>
+    private static AddressLoss? FindLossOfPublicAddress(NodeNetwork network, NodeObservation seen, LinkObservation? mainLink)
+    {
+        foreach (var link in network.Links.Where(link => link.Name != mainLink?.Name && link.Routes.Any(route => route.IsDefault)))
+        {
+            var liveLink = seen.Links.FirstOrDefault(live => live.Name == link.Name);
+            if (FindLoss(network, link, ListAddresses(liveLink).FindAll(IsPublic)) is { } loss)
+            {
+                return loss;
+            }
+        }
+
+        return null;
+    }
+
+    private static AddressLoss? FindLoss(NodeNetwork network, NetworkLink? link, List<Cidr> liveAddresses)
+    {
+        if (link is not { Addresses.Count: > 0, Dhcp4: false } || liveAddresses.Count == 0)
+        {
+            return null;
+        }
+
+        var keepsAny = liveAddresses.Exists(live => network.LinkWith(live.Address) is not null);
+        return keepsAny ? null : new(link, liveAddresses);
+    }
+
     private static NextStep SuggestFix(NodeSpec node, string address, NodeObservation seen)
     {
         if (seen.Mode == NodeMode.Configured)
@@ -83,6 +115,9 @@ internal static class ReplacementRefusals
 
     private static bool IsPublic(Cidr own) => own is { IsGlobal: true, IsIpv6: false } && !Cidr.Host(own.Address).IsPrivate;
 
-    private static List<Cidr> Ranges(LinkObservation? link) =>
+    private static List<Cidr> ListAddresses(LinkObservation? link) =>
         [.. (link?.Addresses ?? []).Select(NetworkSettings.ParseRange).OfType<Cidr>().Where(own => !own.Address.IsIPv6LinkLocal)];
+
+    /// <summary>A link whose static addresses would replace all addresses that the machine has on it now.</summary>
+    private sealed record AddressLoss(NetworkLink Link, List<Cidr> LiveAddresses);
 }

@@ -2,41 +2,38 @@ using Slipway.Core.Configs;
 
 namespace Slipway.Core.Leaving;
 
-/// <summary>What the plan of a wipe says about the machine's <see cref="KeptNetwork"/>.</summary>
+/// <summary>Describes in the plan of a wipe whether the machine keeps its network; see <see cref="KeptNetwork"/>.</summary>
 internal static class WipedNetwork
 {
-    public static IEnumerable<string> Consequences(Departure departure, ObservedState observed)
+    public static IEnumerable<string> Consequences(DepartureState state)
     {
-        var kept = KeptNetwork.Find(departure.Node, observed.Nodes.GetValueOrDefault(departure.Node.Name));
+        var kept = KeptNetwork.Find(state.Node, state.Machine);
         if (kept.Summary is { } summary)
         {
             yield return summary;
         }
 
-        if (kept.Key is not null && !departure.Returns)
+        if (kept.Key is not null && !state.Departure.Returns)
         {
             yield return "before another machine gets its address, switch this one off or erase its system disk";
         }
     }
 
-    public static IEnumerable<string> Warnings(Departure departure, ObservedState observed)
+    public static IEnumerable<string> Warnings(DepartureState state)
     {
-        var node = departure.Node;
-        if (
-            KeptNetwork.Find(node, observed.Nodes.GetValueOrDefault(node.Name)).Gap is { } gap
-            && DeparturePlanner.Runs(departure, observed)
-        )
+        var node = state.Node;
+        if (KeptNetwork.Find(node, state.Machine).Gap is { } gap && state.NeedsWipe)
         {
-            yield return $"{node.Name} may not answer after the wipe, which deletes its network with its config: {gap}. {WayOn(node)}";
+            yield return $"{node.Name} may not answer after the wipe, which deletes its network with its config: {gap}. "
+                + DescribeRecovery(node);
         }
     }
 
-    /// <summary>The key that the machine has once it is wiped.</summary>
-    public static string? PredictKey(Departure departure, NodeObservation seen) =>
-        KeptNetwork.Find(departure.Node, seen).Key ?? seen.NetworkKey;
-
-    /// <summary>A medium that finds META on a disk runs no installer, so the disk is erased first.</summary>
-    public static string WayOn(NodeSpec node) =>
+    /// <summary>
+    /// Explains how to recover a machine that stays unreachable. Its disk must be erased first, because boot media that find a META
+    /// partition do not run the installer.
+    /// </summary>
+    public static string DescribeRecovery(NodeSpec node) =>
         $"If it stays silent, boot it by 'slipway boot-script {node.Name}': once with talos.experimental.wipe=system added to the kernel "
         + "line, and once without. Then run the same command again";
 }

@@ -3,12 +3,12 @@ using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Leaving.Effects;
 
-/// <summary>Decides before the first change whether a command has the machine that it is meant for.</summary>
+/// <summary>Checks before the first change that a command has found the right machine.</summary>
 internal static class DepartingMachines
 {
     /// <summary>
-    /// Returns a wiped worker with the fingerprint that its machine has now, so that the run reaches no other. Such a worker is known by
-    /// its marks. Any other node is returned as it is.
+    /// Pins a wiped worker to its machine's current fingerprint, so that the run reaches no other machine. The worker is recognised by its
+    /// hardware identity. Any other node is returned unchanged.
     /// </summary>
     public static async Task<NodeSpec> RecogniseAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
     {
@@ -25,24 +25,23 @@ internal static class DepartingMachines
 
         LocalFacts.For(readOnly).Observe();
         await KubernetesFacts.For(readOnly).ObserveAsync(cancellationToken);
-        var hasMarks = !node.Identity.IsEmpty || NodeCondition.FindFormerUuid(node, readOnly.Facts.Cluster) is not null;
+        var hasIdentity = !node.Identity.IsEmpty || NodeCondition.FindFormerUuid(node, readOnly.Facts.Cluster) is not null;
         var isWiped = NodeCondition.Decide(readOnly.Desired, node, readOnly.Facts.Snapshot()).State == NodeState.Wiped;
-        return isWiped && (hasMarks || node.MaintenanceFingerprint is null)
-            ? node with
-            {
-                MaintenanceFingerprint = machine.Fingerprint,
-            }
-            : node;
+        var mayPin = hasIdentity || node.MaintenanceFingerprint is null;
+        return isWiped && mayPin ? node with { MaintenanceFingerprint = machine.Fingerprint } : node;
     }
 
     /// <summary>Returns the node with its maintenanceAddress as address if it still runs there, and otherwise unchanged.</summary>
     public static async Task<NodeSpec> LocateAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
     {
+        if (node.MaintenanceAddress is not { } lease)
+        {
+            return node;
+        }
+
         var fleet = readOnly.Ports.Fleet;
-        if (
-            node.MaintenanceAddress is not { } lease
-            || !(await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken)).IsSilent
-        )
+        var atAddress = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
+        if (!atAddress.IsSilent)
         {
             return node;
         }
@@ -53,31 +52,25 @@ internal static class DepartingMachines
     }
 
     /// <summary>
-    /// Refuses at once what the run would only find by waiting, or after its first change: a machine that is dead or elsewhere, and a blank
-    /// one that may not be installed.
+    /// Refuses early what the run would find only after a timeout or after its first change: a machine that is dead, has moved or is
+    /// unrecognized, and a blank machine whose fingerprint is not confirmed.
     /// </summary>
     /// <param name="planned">The context whose facts made the plan.</param>
-    /// <param name="spec">With all nodes that leave.</param>
-    /// <param name="ofPlan">The plan's own refusal, if it has one.</param>
+    /// <param name="spec">The spec that still contains all leaving nodes.</param>
+    /// <param name="planRefusal">The plan's own refusal, if it has one.</param>
     public static SlipwayException? FindRefusal(
         RunContext planned,
         ClusterSpec spec,
         IReadOnlyList<Departure> departures,
-        ChangeRefusal? ofPlan
+        ChangeRefusal? planRefusal
     )
     {
-        var needed = departures.Where(one => !one.IsDead && spec.Nodes.Any(known => known.Name == one.Node.Name)).ToList();
-        var absent = NodeCondition
-            .DecideAll(spec, needed.Select(one => one.Node), planned.Facts.Snapshot())
-            .FirstOrDefault(condition =>
-                condition.State is NodeState.Dead or NodeState.Moved or NodeState.Stranger || HasTakenQuorum(condition)
-            );
-        if (absent is not null)
+        var live = departures.Where(departure => !departure.IsDead && spec.Nodes.Any(known => known.Name == departure.Node.Name)).ToList();
+        var conditions = NodeCondition.DecideAll(spec, live.Select(departure => departure.Node), planned.Facts.Snapshot());
+        if (conditions.FirstOrDefault(condition => IsAbsent(condition, planned.Facts.Cluster)) is { } absent)
         {
-            return new SlipwayException(
-                absent.IsSilent && ofPlan is null ? FailureReason.Unreachable : FailureReason.Unsafe,
-                absent.Problem!
-            )
+            var reason = absent.IsSilent && planRefusal is null ? FailureReason.Unreachable : FailureReason.Unsafe;
+            return new SlipwayException(reason, absent.Problem!)
             {
                 Node = absent.Node.Name,
                 Expected = $"the machine of {absent.Node.Name} at {absent.Node.Address}",
@@ -86,11 +79,22 @@ internal static class DepartingMachines
             };
         }
 
-        return ofPlan is null
-            ? FingerprintGate.For(planned).FindRefusal([.. needed.Where(one => one.Returns).Select(one => one.Node)])
-            : LeavingRun.Refuse(ofPlan);
+        if (planRefusal is not null)
+        {
+            return LeavingRun.Refuse(planRefusal);
+        }
 
-        bool HasTakenQuorum(NodeCondition condition) =>
-            condition is { State: NodeState.Wiped, Node.Role: NodeRole.ControlPlane } && planned.Facts.Cluster.Etcd is not { Count: > 0 };
+        var returning = live.Where(departure => departure.Returns).Select(departure => departure.Node);
+        return FingerprintGate.For(planned).FindRefusal([.. returning]);
     }
+
+    private static bool IsAbsent(NodeCondition condition, ClusterObservation cluster) =>
+        condition.State switch
+        {
+            NodeState.Dead or NodeState.Moved or NodeState.Stranger => true,
+
+            // Without a quorum, a wiped control plane can return only through an etcd restore.
+            NodeState.Wiped => condition.Node.Role == NodeRole.ControlPlane && cluster.Etcd is not { Count: > 0 },
+            _ => false,
+        };
 }

@@ -33,6 +33,7 @@ internal static class DepartureRecord
         };
     }
 
+    /// <summary>Proposes the recorded steps that are still pending.</summary>
     /// <param name="command">The name of the command, for the daemon.</param>
     /// <returns>Null unless the last run removed these nodes, and the spec is as that run left it.</returns>
     public static async Task<Proposal?> ProposeRestAsync(
@@ -54,12 +55,15 @@ internal static class DepartureRecord
     }
 
     /// <summary>Lists the targets of the last run if it replaced this node in the spec, and then failed or was interrupted.</summary>
-    public static List<string> ListUnfinishedTargets(RunContext readOnly, string name) =>
-        FindLastRun(readOnly) is { } folder
-        && ReadSteps(folder, Heading(readOnly.Desired, [name])) is { } steps
-        && !JournalReader.Read(folder).Succeeded
-            ? [.. steps.Select(step => step.Target)]
-            : [];
+    public static List<string> ListUnfinishedTargets(RunContext readOnly, string name)
+    {
+        if (FindLastRun(readOnly) is not { } folder || ReadSteps(folder, Heading(readOnly.Desired, [name])) is not { } steps)
+        {
+            return [];
+        }
+
+        return JournalReader.Read(folder).Succeeded ? [] : [.. steps.Select(step => step.Target)];
+    }
 
     private static string? FindLastRun(RunContext readOnly) =>
         JournalReader.LockedRuns(readOnly.Folder, readOnly.Ports.Time.GetUtcNow()).TakeLast(1).FirstOrDefault();
@@ -67,12 +71,18 @@ internal static class DepartureRecord
     private static HashSet<(string Phase, string Target)>? ReadSteps(string folder, string heading)
     {
         var path = Path.Combine(folder, FileName);
-        if (!File.Exists(path) || RegularFile.ReadText(path).Split('\n') is not [var first, .. var lines] || first != heading)
+        if (!File.Exists(path))
         {
             return null;
         }
 
-        return [.. lines.Select(line => line.Split(' ', 2)).Select(words => (words[0], words[^1]))];
+        var lines = RegularFile.ReadText(path).Split('\n');
+        if (lines[0] != heading)
+        {
+            return null;
+        }
+
+        return [.. lines.Skip(1).Select(line => line.Split(' ', 2)).Select(words => (words[0], words[^1]))];
     }
 
     private static string Heading(DesiredState wanted, IReadOnlyList<string> names) =>

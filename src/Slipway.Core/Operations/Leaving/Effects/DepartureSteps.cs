@@ -10,7 +10,7 @@ namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>Carries out the steps of one node that leaves its cluster, in the order of this file.</summary>
 /// <param name="before">The spec with all nodes that leave.</param>
-/// <param name="wanted">The spec without the nodes that leave for good.</param>
+/// <param name="wanted">The spec without the nodes that leave permanently.</param>
 internal sealed class DepartureSteps(
     Departure departure,
     ClusterSpec before,
@@ -24,7 +24,7 @@ internal sealed class DepartureSteps(
     EtcdBackup backup,
     DataGuard guard,
     DownRequest request,
-    WipeWayBack wayBack,
+    WipeRecovery recovery,
     ResetFile resets,
     ITalosFleet fleet,
     ICluster kubernetes,
@@ -34,13 +34,17 @@ internal sealed class DepartureSteps(
     RunClock clock
 )
 {
-    private const string Blank = "the machine is blank, in maintenance mode";
+    private const string ExpectedAfterWipe = "the machine is blank, in maintenance mode";
 
     private readonly NodeSpec _node = departure.Node;
 
-    private IEnumerable<NodeSpec> Others => before.ControlPlanes.Where(other => other.Name != _node.Name);
+    private IEnumerable<NodeSpec> OtherControlPlanes => before.ControlPlanes.Where(other => other.Name != _node.Name);
 
-    private ObservedState Seen => latest.Snapshot();
+    private ObservedState Observed => latest.Snapshot();
+
+    private DepartureState State => new(departure, Observed);
+
+    private bool HasStepsLeft => DeparturePlanner.Steps.Any(step => step.Plan(departure, Observed).Count > 0);
 
     public static DepartureSteps For(RunContext run, Departure departure, ClusterSpec before, ClusterSpec wanted) =>
         new(
@@ -56,7 +60,7 @@ internal sealed class DepartureSteps(
             EtcdBackup.For(run),
             DataGuard.For(run, before),
             DownRequest.For(run),
-            WipeWayBack.For(run),
+            WipeRecovery.For(run),
             new ResetFile(run.Folder),
             run.Ports.Fleet,
             run.Kubernetes,
@@ -66,20 +70,21 @@ internal sealed class DepartureSteps(
             run.Clock
         );
 
-    /// <summary>Observes the node and all that must do without it, and ends the run before it makes a change that harms.</summary>
-    public async Task FindAsync(CancellationToken cancellationToken)
+    /// <summary>Observes the node and the cluster, and stops the run before its first change if the departure is unsafe.</summary>
+    public async Task CheckAsync(CancellationToken cancellationToken)
     {
         local.Observe();
-        await nodes.ObserveAsync(Others.Prepend(_node), ObservationDepth.Full, cancellationToken);
+        await nodes.ObserveAsync(OtherControlPlanes.Prepend(_node), ObservationDepth.Full, cancellationToken);
         if (departure.Returns || !departure.IsDead)
         {
-            await AwaitAnswerAsync(cancellationToken);
+            await AwaitTalosApiAsync(cancellationToken);
         }
 
         await nodes.ObserveEtcdAsync(before.ControlPlanes, cancellationToken);
         await ObserveKubernetesAsync(cancellationToken);
-        DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Seen), "nothing was changed");
-        if (departure.Returns && DeparturePlanner.Steps.Any(step => step.Plan(departure, Seen).Count > 0))
+        ThrowIfRefused("nothing was changed");
+
+        if (departure.Returns && HasStepsLeft)
         {
             await reinstall.RunAsync(_node, cancellationToken);
         }
@@ -94,85 +99,73 @@ internal sealed class DepartureSteps(
         }
     }
 
-    /// <summary>Stands in the place of a drain that was turned off: a validator is still not stopped before it is idle.</summary>
+    /// <summary>Waits until the node's validator may stop. This replaces a skipped drain, which includes that wait.</summary>
     public Task AwaitValidatorAsync(CancellationToken cancellationToken) =>
-        DeparturePlanner.HasPods(departure, Seen) ? drain.AwaitValidatorAsync(_node, cancellationToken) : Task.CompletedTask;
+        State.MayHavePods ? drain.AwaitValidatorAsync(_node, cancellationToken) : Task.CompletedTask;
 
-    /// <summary>As the others list them: the node that leaves may know less than they do.</summary>
-    public Task ObserveMembersAsync(CancellationToken cancellationToken) => nodes.ObserveEtcdAsync(Others, cancellationToken);
+    /// <summary>Lists the etcd members on the other control planes, because the leaving node's list may be out of date.</summary>
+    public Task ObserveMembersAsync(CancellationToken cancellationToken) => nodes.ObserveEtcdAsync(OtherControlPlanes, cancellationToken);
 
-    /// <summary>Takes a member out of etcd, which is saved first: by its own node while that runs, else by another control plane.</summary>
+    /// <summary>
+    /// Saves an etcd snapshot and removes the member. A running node leaves by itself; otherwise another control plane removes it.
+    /// </summary>
     public async Task LeaveEtcdAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         foreach (var action in actions)
         {
             await ObserveOthersAsync(cancellationToken);
-            DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Seen), Untouched);
+            ThrowIfRefused(OutcomeAfterDrain);
             await backup.SaveAsync(cancellationToken);
-            await effects.EffectAsync(action, () => clock.WaitUntilAsync(
-                    $"{_node.Name} has left etcd",
-                    clock.Options.EtcdTimeout,
-                    token => TryToLeaveAsync(action, token),
-                    reason => new SlipwayException(FailureReason.TimedOut, $"{_node.Name} ({_node.Address}) could not be taken out of etcd")
-                    {
-                        Node = _node.Name,
-                        Expected = "etcd without this member",
-                        Found = reason,
-                        Step = NextStep.Do(
-                            new ManualStep.Wait(),
-                            "the machine was not wiped; check the other control planes with 'slipway status', then run the same "
-                                + "command to continue"
-                        ),
-                    },
-                    cancellationToken
-                ));
+            await effects.EffectAsync(action, () => LeaveWithRetriesAsync(action, cancellationToken));
         }
     }
 
-    /// <summary>Wipes the machine, and waits until it is in maintenance mode: only then is it certain that it forgot the cluster.</summary>
+    /// <summary>Wipes the machine and waits for maintenance mode, which proves that its config is gone.</summary>
     public async Task ResetAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        if (DeparturePlanner.HasLostAddress(departure, Seen))
+        if (State.HasLostAddress)
         {
             // No wipe is planned then. If the address changed hands during the run, the node may still run elsewhere.
-            DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Seen), Untouched);
+            ThrowIfRefused(OutcomeAfterDrain);
         }
 
-        wayBack.KeepUpgradeMark(_node);
+        recovery.KeepUpgradeMark(_node);
         foreach (var action in actions)
         {
             await ObserveOthersAsync(cancellationToken);
-            DataGuard.ThrowIfRefused(DepartureRefusals.FindBeforeWipe(departure, before, wanted, Seen), Untouched);
-            await guard.CheckWipeAsync(_node, action, Untouched, cancellationToken);
+            DataGuard.ThrowIfRefused(DepartureRefusals.FindBeforeWipe(departure, before, wanted, Observed), OutcomeAfterDrain);
+            await guard.CheckWipeAsync(_node, action, OutcomeAfterDrain, cancellationToken);
             await effects.EffectAsync(action, () => WipeAsync(cancellationToken));
         }
 
-        if (departure.Returns && DeparturePlanner.IsBlank(latest.Nodes.GetValueOrDefault(_node.Name)))
+        if (departure.Returns && State.IsBlank)
         {
+            // With this record, a resumed run does not wipe the reinstalled machine again.
             resets.Note(_node.Name, clock.Time.GetUtcNow());
             local.Observe();
         }
     }
 
     /// <summary>
-    /// Deletes the validators that the plan has named and that are still the node's: an operator may have moved one while the node was
-    /// drained and wiped. Ends the run when the node has another.
+    /// Deletes the planned validators that still belong to the node: an operator may have moved one during the drain or the wipe. Stops the
+    /// run if the node has a validator that the plan did not show.
     /// </summary>
     public async Task DeleteValidatorsAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        List<DeployedValidator> found = [];
-        await api.AwaitAsync(async token => found = [.. await ValidatorFacts.FindAsync(kubernetes, _node, token)], cancellationToken);
+        var found = await ListValidatorsAsync(cancellationToken);
         foreach (var (action, planned) in actions.Zip(departure.Validators ?? []))
         {
-            if (found.Find(validator => validator.StatefulSet == planned.StatefulSet) is not { } now)
+            if (found.Find(validator => validator.StatefulSet == planned.StatefulSet) is not { } current)
             {
                 log.Notice($"{planned.StatefulSet} is not the validator of {_node.Name} any more; nothing of it is deleted");
                 continue;
             }
 
-            found.Remove(now);
-            var agreed = now.Secret == planned.Secret ? now : now with { Secret = null };
-            await effects.EffectAsync(action, () => api.AwaitAsync(token => DeleteAsync(agreed, token), cancellationToken));
+            found.Remove(current);
+
+            // The Secret is deleted only if the approved plan named it.
+            var approved = current.Secret == planned.Secret ? current : current with { Secret = null };
+            await effects.EffectAsync(action, () => api.AwaitAsync(token => DeleteAsync(approved, token), cancellationToken));
         }
 
         if (found is [var other, ..])
@@ -187,56 +180,61 @@ internal sealed class DepartureSteps(
         }
     }
 
+    /// <summary>Waits until the Kubernetes API responds, and observes its Nodes.</summary>
     public Task ObserveKubernetesAsync(CancellationToken cancellationToken) => api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
 
-    /// <summary>Kubernetes then deletes what is left of the node's pods.</summary>
+    /// <summary>Deletes the Node object. Kubernetes then deletes the node's remaining pods.</summary>
     public async Task DeleteNodeAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         foreach (var action in actions)
         {
-            var id = new ManifestId("v1", "Node", "", DeparturePlanner.FindNode(departure, Seen)!.Name);
+            var id = new ManifestId("v1", "Node", "", State.RegisteredNode!.Name);
             await effects.EffectAsync(action, () => api.AwaitAsync(token => kubernetes.DeleteAsync(id, token), cancellationToken));
         }
     }
 
-    /// <summary>The state in which a refusal after the drain leaves the node.</summary>
-    private string Untouched =>
+    /// <summary>Tells the operator in which state a refusal after the drain leaves the node.</summary>
+    private string OutcomeAfterDrain =>
         departure.IsDead ? "etcd was not changed"
         : departure.SkipsDrain ? "the machine was not wiped"
         : "the machine was not wiped, and stays cordoned until 'slipway up' uncordons it";
 
-    /// <summary>A drain takes minutes, and a run may have been stopped for hours, in which control planes may have come or gone.</summary>
+    private void ThrowIfRefused(string outcome) =>
+        DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Observed), outcome);
+
+    /// <summary>
+    /// Observes the other control planes and etcd again. A drain takes minutes and a run may be suspended for hours, so control planes may
+    /// have joined or left.
+    /// </summary>
     private async Task ObserveOthersAsync(CancellationToken cancellationToken)
     {
-        await nodes.ObserveAsync(Others, ObservationDepth.Full, cancellationToken);
-        await nodes.ObserveEtcdAsync(Others, cancellationToken);
+        await nodes.ObserveAsync(OtherControlPlanes, ObservationDepth.Full, cancellationToken);
+        await nodes.ObserveEtcdAsync(OtherControlPlanes, cancellationToken);
     }
 
-    /// <summary>A machine that an earlier run has wiped may be on its way back, and must not be drained meanwhile.</summary>
-    private async Task AwaitAnswerAsync(CancellationToken cancellationToken)
+    /// <summary>
+    /// Waits until the machine responds and is not going down. An earlier run may have started a wipe, and the node must not be drained
+    /// during it.
+    /// </summary>
+    private async Task AwaitTalosApiAsync(CancellationToken cancellationToken)
     {
         var isLate = false;
         try
         {
-            await waiter.WaitAsync(_node, "the machine answers on its Talos API", clock.Options.InstallTimeout, Answers, cancellationToken);
+            await waiter.WaitAsync(_node, "the machine answers on its Talos API", clock.Options.InstallTimeout, IsUp, cancellationToken);
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut)
         {
-            var fixes = new NodeFixes(before, _node, Seen);
-            var wayOut = departure.IsRemoved
-                ? NextStep.Do(new ManualStep.Retry("--dead"), "if it is gone for good, add --dead")
-                : fixes.WayOut;
-            var bringBack = fixes.IsUnlisted ? wayOut : fixes.PowerOn("start the machine and run the same command again").Or(wayOut);
             throw new SlipwayException(FailureReason.Unreachable, $"{_node.Name} ({_node.Address}) does not answer", error)
             {
                 Node = _node.Name,
                 Expected = error.Expected,
                 Found = error.Found,
-                Step = isLate ? fixes.PowerOn($"check the machine's console; {LateAnswer.Hint}") : bringBack,
+                Step = SuggestForUnreachable(isLate),
             };
         }
 
-        bool Answers(NodeObservation seen)
+        bool IsUp(NodeObservation seen)
         {
             isLate = seen.Failure?.IsLate == true;
             var goesDown = seen.Stage is NodeStage.Resetting or NodeStage.Rebooting or NodeStage.ShuttingDown or NodeStage.Upgrading;
@@ -244,7 +242,41 @@ internal sealed class DepartureSteps(
         }
     }
 
-    /// <summary>Null when etcd does not list the member any more. An answer may be lost on its way, so the list counts.</summary>
+    private NextStep SuggestForUnreachable(bool isLate)
+    {
+        var fixes = new NodeFixes(before, _node, Observed);
+        if (isLate)
+        {
+            return fixes.PowerOn($"check the machine's console; {LateAnswer.Hint}");
+        }
+
+        var giveUp = departure.IsRemoved ? NextStep.Do(new ManualStep.Retry("--dead"), "if it is gone for good, add --dead") : fixes.WayOut;
+        return fixes.IsUnlisted ? giveUp : fixes.PowerOn("start the machine and run the same command again").Or(giveUp);
+    }
+
+    private Task LeaveWithRetriesAsync(PlannedAction action, CancellationToken cancellationToken) =>
+        clock.WaitUntilAsync(
+            $"{_node.Name} has left etcd",
+            clock.Options.EtcdTimeout,
+            token => TryToLeaveAsync(action, token),
+            reason => new SlipwayException(FailureReason.TimedOut, $"{_node.Name} ({_node.Address}) could not be taken out of etcd")
+            {
+                Node = _node.Name,
+                Expected = "etcd without this member",
+                Found = reason,
+                Step = NextStep.Do(
+                    new ManualStep.Wait(),
+                    "the machine was not wiped; check the other control planes with 'slipway status', then run the same "
+                        + "command to continue"
+                ),
+            },
+            cancellationToken
+        );
+
+    /// <summary>
+    /// Makes one attempt to remove the member. Returns null once etcd no longer lists it, and otherwise the reason to retry. The list
+    /// decides, because the response to a removal may be lost.
+    /// </summary>
     private async Task<string?> TryToLeaveAsync(PlannedAction action, CancellationToken cancellationToken)
     {
         try
@@ -255,16 +287,24 @@ internal sealed class DepartureSteps(
                 return latest.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
             }
 
-            if (DeparturePlanner.FindMember(departure, Seen) is not { } member)
+            if (State.EtcdMember is not { } member)
             {
                 return null;
             }
 
-            var runs = DeparturePlanner.Runs(departure, Seen) && latest.Nodes.GetValueOrDefault(_node.Name)?.EtcdMemberId == member.Id;
-            await guard.CheckRemovalAsync(_node, member, runs, action, cancellationToken);
-            await (runs ? fleet.Node(_node).EtcdLeaveAsync(cancellationToken) : RemoveAsync(member, cancellationToken));
+            var leavesItself = State.NeedsWipe && State.Machine?.EtcdMemberId == member.Id;
+            await guard.CheckRemovalAsync(_node, member, leavesItself, action, cancellationToken);
+            if (leavesItself)
+            {
+                await fleet.Node(_node).EtcdLeaveAsync(cancellationToken);
+            }
+            else
+            {
+                await RemoveMemberAsync(member, cancellationToken);
+            }
+
             await ObserveMembersAsync(cancellationToken);
-            return DeparturePlanner.FindMember(departure, Seen) is null ? null : "etcd still lists the member";
+            return State.EtcdMember is null ? null : "etcd still lists the member";
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason) || error.Reason == FailureReason.NotFound)
         {
@@ -273,31 +313,35 @@ internal sealed class DepartureSteps(
         }
     }
 
-    private Task RemoveAsync(EtcdMember member, CancellationToken cancellationToken) =>
-        fleet
-            .Node(
-                Others
-                    .ExceptBy(latest.Cluster.StaleMembers, other => other.Name)
-                    .First(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null })
-            )
-            .EtcdRemoveMemberAsync(ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture), cancellationToken);
+    private Task RemoveMemberAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        var currentMember = OtherControlPlanes
+            .ExceptBy(latest.Cluster.StaleMembers, other => other.Name)
+            .First(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null });
+        var id = ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+        return fleet.Node(currentMember).EtcdRemoveMemberAsync(id, cancellationToken);
+    }
 
     private async Task WipeAsync(CancellationToken cancellationToken)
     {
         var running = latest.Nodes[_node.Name];
         var machine = fleet.Node(_node);
-        await wayBack.KeepNetworkAsync(_node, running, cancellationToken);
+        await recovery.KeepNetworkAsync(_node, running, cancellationToken);
         await request.SendAsync(_node, running, () => machine.ResetAsync(CancellationToken.None), cancellationToken);
-        var after = await WipeWayBack.ExplainSilenceAsync(
+        var restart = waiter.WaitAsync(
             _node,
-            waiter.WaitAsync(_node, Blank, clock.Options.InstallTimeout, seen => seen.IsBlank || HasRebooted(seen), cancellationToken)
+            ExpectedAfterWipe,
+            clock.Options.InstallTimeout,
+            seen => seen.IsBlank || HasRebooted(seen),
+            cancellationToken
         );
+        var after = await WipeRecovery.ExplainUnreachableAsync(_node, restart);
         if (!after.IsBlank)
         {
             throw new SlipwayException(FailureReason.Rejected, $"{_node.Name} ({_node.Address}) rebooted, but it was not wiped")
             {
                 Node = _node.Name,
-                Expected = Blank,
+                Expected = ExpectedAfterWipe,
                 Found = NodeDescription.Describe(after),
                 Step = NextStep.Retry("the machine's console says why; then run the same command to continue"),
             };
@@ -307,7 +351,15 @@ internal sealed class DepartureSteps(
             seen is { Mode: NodeMode.Configured, BootId: { } boot } && running.BootId is { } last && boot != last;
     }
 
-    /// <summary>The Secret first: after an interruption it could not be found without its StatefulSet.</summary>
+    /// <summary>Lists the node's validators, and retries until the Kubernetes API responds.</summary>
+    private async Task<List<DeployedValidator>> ListValidatorsAsync(CancellationToken cancellationToken)
+    {
+        List<DeployedValidator> found = [];
+        await api.AwaitAsync(async token => found = [.. await ValidatorFacts.FindAsync(kubernetes, _node, token)], cancellationToken);
+        return found;
+    }
+
+    /// <summary>Deletes the Secret first, because a resumed run finds it only through the StatefulSet.</summary>
     private async Task DeleteAsync(DeployedValidator validator, CancellationToken cancellationToken)
     {
         if (validator.Secret is { } secret)

@@ -73,6 +73,19 @@ internal sealed record EndpointMove(string Endpoint, IReadOnlyList<string> Previ
         return new(edit, desired with { Spec = move.Apply(desired.Spec), Configs = rebuilt.Configs, Text = new(edit.After) });
     }
 
+    /// <summary>Observes the control planes to which the endpoint could move.</summary>
+    public static async Task<ObservedState> ObserveControlPlanesAsync(
+        RunContext readOnly,
+        List<string> except,
+        CancellationToken cancellationToken
+    )
+    {
+        var nodes = readOnly.Desired.Spec.ControlPlanes.Where(node => !except.Contains(node.Name)).ToList();
+        await NodeFacts.For(readOnly).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
+        await NodeFacts.For(readOnly).ObserveEtcdAsync(nodes, cancellationToken);
+        return readOnly.Facts.Snapshot();
+    }
+
     public ClusterSpec Apply(ClusterSpec spec) => spec with { Endpoint = new Uri(Endpoint), PreviousEndpoints = Previous };
 
     /// <returns>Null if the text cannot be edited safely.</returns>
@@ -83,10 +96,10 @@ internal sealed record EndpointMove(string Endpoint, IReadOnlyList<string> Previ
 
     private static bool DropsPrevious(DesiredState desired, NodeSpec node, ObservedState observed)
     {
-        var wanted = desired.Configs[node.Name].Reveal();
-        return observed.Nodes.GetValueOrDefault(node.Name)?.Config?.Reveal() != wanted
+        var wanted = desired.Configs[node.Name];
+        return observed.Nodes.GetValueOrDefault(node.Name)?.Config?.Reveal() != wanted.Reveal()
             && EndpointChanges.ReadRunning(desired.Spec, node, observed) is { } running
-            && EndpointChanges.DropsPreviousEndpoint(desired.Spec, running, RunningSettings.Read(wanted, desired.Spec.TalosOf(node)).Trust);
+            && EndpointChanges.DropsPreviousEndpoint(desired.Spec, running, RunningTrust.Read(wanted, desired.Spec.TalosOf(node)));
     }
 
     private static List<string> ListPrevious(ClusterSpec spec, ObservedState observed)

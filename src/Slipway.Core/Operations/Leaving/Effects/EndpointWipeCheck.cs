@@ -15,10 +15,11 @@ internal static class EndpointWipeCheck
     {
         var spec = run.Desired.Spec;
         var observed = run.Facts.Snapshot();
+        var state = new DepartureState(departure, observed);
         var leaving = departure.Node;
         var remaining = spec.ControlPlanes.Where(node => node.Name != leaving.Name).ToList();
-        var servesApi = leaving.Role == NodeRole.ControlPlane && !observed.Cluster.StaleMembers.Contains(leaving.Name);
-        if (!servesApi || !DeparturePlanner.Runs(departure, observed) || remaining.Count == 0)
+        var servesApi = leaving.Role == NodeRole.ControlPlane && !state.IsStaleMember;
+        if (!servesApi || !state.NeedsWipe || remaining.Count == 0)
         {
             return null;
         }
@@ -26,11 +27,13 @@ internal static class EndpointWipeCheck
         var dependents = new List<string>();
         foreach (var node in spec.Nodes.Where(node => node.Name != leaving.Name))
         {
-            if (
-                Uri.TryCreate(EndpointChanges.ReadRunning(spec, node, observed)?.Endpoint, UriKind.Absolute, out var endpoint)
-                && NodeEndpoints.IsAddressOf(leaving, endpoint)
-                && !await CanFailOverAsync(node, endpoint)
-            )
+            var configured = EndpointChanges.ReadRunning(spec, node, observed)?.Endpoint;
+            if (!Uri.TryCreate(configured, UriKind.Absolute, out var endpoint) || !NodeEndpoints.IsAddressOf(leaving, endpoint))
+            {
+                continue;
+            }
+
+            if (!await CanFailOverAsync(node, endpoint))
             {
                 dependents.Add(node.Name);
             }
@@ -41,17 +44,12 @@ internal static class EndpointWipeCheck
             return null;
         }
 
-        var current = remaining.Find(node => NodeEndpoints.IsAddressOf(node, spec.Endpoint));
-        var needsEdit = NodeEndpoints.IsAddressOf(leaving, spec.Endpoint) || (departure.IsRemoved && current is not null);
-        var step = needsEdit
-            ? NodeEndpoints.SuggestMove(current ?? remaining[0], "first ")
-            : new NextStep("first apply the spec's endpoint with", AdvisedCommand.Up);
         return new ChangeRefusal(
             [leaving.Name],
             $"its address is the endpoint of {ShortList.Names(dependents, 5)}, which would lose the Kubernetes API",
             "nodes that reach another control plane through KubePrism and cluster discovery",
             $"nodes that depend on {leaving.Address}",
-            step.Append(", and repeat this command")
+            SuggestFix(spec, departure, remaining).Append(", and repeat this command")
         );
 
         async Task<bool> CanFailOverAsync(NodeSpec node, Uri endpoint)
@@ -66,5 +64,19 @@ internal static class EndpointWipeCheck
             // A control plane lists itself even if the discovery service is unreachable.
             return discovered.Any(name => name != node.Name) && remaining.Exists(other => discovered.Contains(other.Name));
         }
+    }
+
+    private static NextStep SuggestFix(ClusterSpec spec, Departure departure, List<NodeSpec> remaining)
+    {
+        var wantedEndpoint = remaining.Find(node => NodeEndpoints.IsAddressOf(node, spec.Endpoint));
+
+        // A removal plans with a moved endpoint, which it has not written to the spec yet.
+        var isMovedOnlyInPlan = departure.IsRemoved && wantedEndpoint is not null;
+        if (NodeEndpoints.IsAddressOf(departure.Node, spec.Endpoint) || isMovedOnlyInPlan)
+        {
+            return NodeEndpoints.SuggestMove(wantedEndpoint ?? remaining[0], "first ");
+        }
+
+        return new NextStep("first apply the spec's endpoint with", AdvisedCommand.Up);
     }
 }

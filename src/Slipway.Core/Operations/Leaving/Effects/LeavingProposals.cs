@@ -35,29 +35,84 @@ internal static class LeavingProposals
             return leaving.ProposeEditThenFail(failure) with { Desired = wanted, Unconfirmed = unconfirmed };
         }
 
+        return ProposeRun(before, after, leaving, plan) with
+        {
+            Unconfirmed = unconfirmed,
+        };
+    }
+
+    /// <summary>
+    /// Proposes a replacement before the bootstrap, when there is no cluster to leave. The new machine is written to the spec, and day 0
+    /// continues as in 'up'.
+    /// </summary>
+    /// <returns>Null for a cluster that has been bootstrapped, or may have been.</returns>
+    public static async Task<Proposal?> ProposeDayZeroAsync(
+        RunContext after,
+        LeavingRun leaving,
+        bool switchedOff,
+        CancellationToken cancellationToken
+    )
+    {
+        LocalFacts.For(after).Observe();
+        if (after.Facts.Local is { Bootstrap: not null, IsDayZero: false })
+        {
+            return null;
+        }
+
+        var up = await UpOperation.Create()(after, cancellationToken);
+        var isBeforeBootstrap = EtcdBootstrap.IsYetToCome(after.Desired.Spec, after.Facts.Snapshot()) || HasNeverRun(after);
+        if (!isBeforeBootstrap)
+        {
+            return null;
+        }
+
+        var node = leaving.Departures[0].Node;
+        var warning =
+            $"keep the old machine of {node.Name} switched off until its disk is wiped: it has the config, and would join by that name";
+        var plan = up.Plan with { Warnings = [warning, .. up.Plan.Warnings] };
+        return leaving.AddEditTo(up with { Plan = plan }) with
+        {
+            Desired = after.Desired,
+            RunRefusesItself = false,
+            Unconfirmed = node.Client.Votes() && !switchedOff ? NotSwitchedOff([node.Name]) : null,
+        };
+    }
+
+    private static Proposal ProposeRun(RunContext before, RunContext after, LeavingRun leaving, LeavingPlan plan)
+    {
         var shown = leaving.Complete(plan.Plan);
-        var wiped = leaving
-            .Departures.Select(departure => departure.Node)
-            .Where(node => shown.Actions.Any(action => action.Phase == DeparturePlanner.ResetId && action.Target == node.Name));
-        // A machine that is wiped has another fingerprint afterwards.
-        var resets = new ResetFile(before.Folder);
-        var stale = wiped.ToDictionary(node => node.Name, node => new ResetRecord(node.MaintenanceFingerprint, null));
-        wanted = wanted with { Spec = ResetRecord.WithoutStale(wanted.Spec, stale) };
+        var wipedNames = shown
+            .Actions.Where(action => action.Phase == DeparturePlanner.ResetId)
+            .Select(action => action.Target)
+            .ToHashSet();
+        var wiped = leaving.Departures.Select(departure => departure.Node).Where(node => wipedNames.Contains(node.Name)).ToList();
+        var wanted = WithoutFingerprints(after.Desired, wiped);
         var refusal = DepartingMachines.FindRefusal(after, before.Desired.Spec, leaving.Departures, plan.Refusal)
             ?? ConfigDryRun.FindUntested(shown.Actions, before.Options);
         var limited = leaving.Limit(wanted, shown);
-        return new Proposal(shown, leaving.CreatePhases(wanted.Spec, before.Desired.Spec))
+        var proposal = new Proposal(shown, leaving.CreatePhases(wanted.Spec, before.Desired.Spec))
         {
             Desired = limited,
-            Preview =
-                leaving.Departures is [{ Returns: true } returning] && !shown.IsEmpty
-                    ? token => new ReinstallCheck(after.WithFacts(limited)).PreviewAsync(returning.Node, shown, token)
-                    : null,
             Unchanged = refusal is null ? "Nothing is left to do." : "Nothing can be done yet.",
             Refusal = refusal,
-            Unconfirmed = unconfirmed,
-            Begin = () => resets.Begin(wiped),
+            Begin = () => new ResetFile(before.Folder).Begin(wiped),
         };
+        if (shown.IsEmpty || leaving.Departures is not [{ Returns: true } returning])
+        {
+            return proposal;
+        }
+
+        return proposal with
+        {
+            Preview = token => new ReinstallCheck(after.WithFacts(limited)).PreviewAsync(returning.Node, shown, token),
+        };
+    }
+
+    /// <summary>A wiped machine has a new fingerprint, so the run must not expect the one in the spec.</summary>
+    private static DesiredState WithoutFingerprints(DesiredState desired, List<NodeSpec> wiped)
+    {
+        var stale = wiped.ToDictionary(node => node.Name, node => new ResetRecord(node.MaintenanceFingerprint, null));
+        return desired with { Spec = ResetRecord.WithoutStale(desired.Spec, stale) };
     }
 
     /// <summary>Finds a replacement that has no etcd to join, and whose machine must be in the spec before etcd can start.</summary>
@@ -93,38 +148,9 @@ internal static class LeavingProposals
         };
     }
 
-    /// <summary>No run has begun, and all control planes that were asked are blank.</summary>
-    private static bool HasNeverRun(RunContext asked) =>
-        asked.Facts.Local.Bootstrap is null && EtcdBootstrap.HasHappened(asked.Desired.Spec, asked.Facts.Snapshot()) == false;
-
-    /// <summary>Before the bootstrap there is no cluster to leave: the spec gets the other machine, and day 0 goes on as by 'up'.</summary>
-    /// <returns>Null for a cluster that has been bootstrapped, or may have been.</returns>
-    public static async Task<Proposal?> ProposeDayZeroAsync(
-        RunContext after,
-        LeavingRun leaving,
-        bool switchedOff,
-        CancellationToken cancellationToken
-    )
-    {
-        LocalFacts.For(after).Observe();
-        var up = after.Facts.Local is { IsDayZero: true } or { Bootstrap: null }
-            ? await UpOperation.Create()(after, cancellationToken)
-            : null;
-        if (up is null || !(EtcdBootstrap.IsYetToCome(after.Desired.Spec, after.Facts.Snapshot()) || HasNeverRun(after)))
-        {
-            return null;
-        }
-
-        var node = leaving.Departures[0].Node;
-        var warning =
-            $"keep the old machine of {node.Name} switched off until its disk is wiped: it has the config, and would join by that name";
-        return leaving.AddEditTo(up with { Plan = up.Plan with { Warnings = [warning, .. up.Plan.Warnings] } }) with
-        {
-            Desired = after.Desired,
-            RunRefusesItself = false,
-            Unconfirmed = node.Client.Votes() && !switchedOff ? NotSwitchedOff([node.Name]) : null,
-        };
-    }
+    /// <summary>True if no run has started the cluster, and all control planes are blank.</summary>
+    private static bool HasNeverRun(RunContext run) =>
+        run.Facts.Local.Bootstrap is null && EtcdBootstrap.HasHappened(run.Desired.Spec, run.Facts.Snapshot()) == false;
 
     private static SlipwayException NotSwitchedOff(IReadOnlyList<string> validators) =>
         LeavingRun.Refuse(

@@ -6,34 +6,24 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>
-/// Makes the checks of the preflight that ask machines and programs, before a node leaves. The preflight itself comes after the departure,
-/// when it is too late to find that the machine cannot be installed again.
+/// Runs the preflight checks that contact machines and programs before a node leaves. The preflight phase follows the wipe, which is too
+/// late to find that the machine cannot be installed again.
 /// </summary>
 internal sealed class ReinstallCheck(RunContext run)
 {
     public async Task RunAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         await new ConnectPhase(run).ObserveAsync(cancellationToken);
-        foreach (var check in ListChecks(node))
-        {
-            await check.RunAsync(cancellationToken);
-        }
-
-        await AskNodeAsync(node, cancellationToken);
+        await CheckAsync(node, check => check.RunAsync(cancellationToken), cancellationToken);
     }
 
-    /// <summary>The same for a plan that nobody has approved, in a context that has its facts.</summary>
+    /// <summary>Runs the checks for a plan that is not approved yet. The context must hold the facts of that plan.</summary>
     /// <returns>The refusal; null when the run would go on.</returns>
     public async Task<SlipwayException?> PreviewAsync(NodeSpec node, Plan plan, CancellationToken cancellationToken)
     {
         try
         {
-            foreach (var check in ListChecks(node))
-            {
-                await check.PreviewAsync(plan, cancellationToken);
-            }
-
-            await AskNodeAsync(node, cancellationToken);
+            await CheckAsync(node, check => check.PreviewAsync(plan, cancellationToken), cancellationToken);
             return null;
         }
         catch (SlipwayException refusal) when (!cancellationToken.IsCancellationRequested)
@@ -42,14 +32,25 @@ internal sealed class ReinstallCheck(RunContext run)
         }
     }
 
-    /// <summary><see cref="ReinstallRules"/> has judged the node itself, as the blank machine that it will be.</summary>
+    private async Task CheckAsync(NodeSpec node, Func<IPreflightCheck, Task> runCheck, CancellationToken cancellationToken)
+    {
+        foreach (var check in ListChecks(node))
+        {
+            await runCheck(check);
+        }
+
+        // A dry run sends the config. A blank machine must not get it before the checks of its name.
+        var isConfigured = run.Facts.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured;
+        await ConfigDryRun.For(run).RunAsync(isConfigured ? [node] : [], cancellationToken);
+    }
+
     private IEnumerable<IPreflightCheck> ListChecks(NodeSpec node)
     {
-        // The preflight tells their warnings later.
+        // The preflight phase reports the warnings later.
         var quiet = new RunLog(new CompositeReporter(), run.Ports.Time);
-        var others = run.Without([
-            .. run.Wanted.ActiveNodes.Where(one => one.Name == node.Name || run.Facts.Nodes.GetValueOrDefault(one.Name)?.IsBlank != false),
-        ]);
+
+        // ReinstallRules has already checked the node itself, as the blank machine that it will be.
+        var others = run.Without([.. run.Wanted.ActiveNodes.Where(other => other.Name == node.Name || IsBlankOrUnobserved(other))]);
         return
         [
             .. DayZero.InstallChecks(run, wipes: true),
@@ -58,9 +59,5 @@ internal sealed class ReinstallCheck(RunContext run)
         ];
     }
 
-    /// <summary>A dry run sends the config, which a blank machine gets only after the checks of its name.</summary>
-    private Task AskNodeAsync(NodeSpec node, CancellationToken cancellationToken) =>
-        ConfigDryRun
-            .For(run)
-            .RunAsync(run.Facts.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured ? [node] : [], cancellationToken);
+    private bool IsBlankOrUnobserved(NodeSpec node) => run.Facts.Nodes.GetValueOrDefault(node.Name) is null or { IsBlank: true };
 }

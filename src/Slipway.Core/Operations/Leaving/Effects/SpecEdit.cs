@@ -4,7 +4,7 @@ using Slipway.Core.Files;
 namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>A change of cluster.yaml.</summary>
-/// <param name="Before">The text that was changed: one that somebody else wrote meanwhile is not overwritten.</param>
+/// <param name="Before">The original text. The file is not overwritten if its content has changed since.</param>
 /// <param name="Summary">One line for an operator.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecEdit(string Path, string Before, string After, string Summary)

@@ -1,0 +1,135 @@
+using Slipway.Core.Etcd;
+using Slipway.Core.Refusals;
+
+namespace Slipway.Core.Leaving;
+
+/// <summary>The reasons why etcd or the Kubernetes API cannot do without a leaving control plane.</summary>
+/// <param name="spec">The spec that still contains all leaving nodes.</param>
+/// <param name="wanted">The spec without the nodes that leave permanently.</param>
+internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, ClusterSpec wanted)
+{
+    private NodeSpec Node => state.Node;
+
+    private ObservedState Observed => state.Observed;
+
+    private IReadOnlyList<EtcdMember> Members => state.Cluster.Etcd ?? [];
+
+    private EtcdMember? VotingMember => state.EtcdMember is { IsLearner: false } member ? member : null;
+
+    public ChangeRefusal? FindRefusal()
+    {
+        if (state.IsStaleMember && !state.Departure.IsRemoved)
+        {
+            // The node serves neither the current etcd nor its Kubernetes API, so the cluster loses nothing.
+            return MemberListUnavailable(state);
+        }
+
+        return AddressStaysEndpoint() ?? MemberListUnavailable(state) ?? OthersNotInEtcd() ?? OnlyVotingMember() ?? QuorumAtRisk();
+    }
+
+    /// <summary>Refuses while no control plane lists the etcd members. This rule applies to workers too.</summary>
+    public static ChangeRefusal? MemberListUnavailable(DepartureState state)
+    {
+        if (state.Cluster.Etcd is { Count: > 0 })
+        {
+            return null;
+        }
+
+        return new(
+            [state.Node.Name],
+            "no control plane lists the members of etcd, so it is unknown whether the cluster can do without this node",
+            "etcd with a quorum",
+            state.Cluster.Gaps.Etcd ?? "no members",
+            new NextStep("first bring back etcd: see how with", AdvisedCommand.Status)
+        );
+    }
+
+    private ChangeRefusal? AddressStaysEndpoint()
+    {
+        var keepsEndpoint = wanted.ControlPlanes.Any(other => NodeEndpoints.IsAddressOf(other, wanted.Endpoint));
+        if (keepsEndpoint || !NodeEndpoints.IsAddressOf(Node, wanted.Endpoint))
+        {
+            return null;
+        }
+
+        return new(
+            [Node.Name],
+            $"the cluster's endpoint {wanted.Endpoint.Authority} is the address of this node: all nodes would lose the Kubernetes API",
+            "an endpoint that leads to another control plane",
+            Node.Address,
+            NodeEndpoints.SuggestMove(NodeEndpoints.FindAlternative(wanted, Observed) ?? wanted.ControlPlanes.First(), "first ")
+        );
+    }
+
+    private ChangeRefusal? OthersNotInEtcd()
+    {
+        if (!state.NeedsWipe || state.IsStaleMember)
+        {
+            return null;
+        }
+
+        var missing = EtcdRemoval.FindMissing(wanted, Observed, Node);
+        if (missing.Count == 0)
+        {
+            return null;
+        }
+
+        var names = string.Join(", ", missing);
+        return new(
+            [Node.Name],
+            $"{names} {(missing.Count == 1 ? "is" : "are")} not in etcd yet: one control plane after the other would be wiped",
+            "every other control plane of the spec is a member of etcd",
+            string.Join(", ", Members.Select(EtcdRemoval.Name)),
+            new NextStep($"first bring back {names}: see how with", AdvisedCommand.Status)
+        );
+    }
+
+    private ChangeRefusal? OnlyVotingMember()
+    {
+        if (VotingMember is not { } member || Members.Any(other => other != member && !other.IsLearner))
+        {
+            return null;
+        }
+
+        return new(
+            [Node.Name],
+            "it is the only member of etcd, which holds all data of the cluster",
+            "another member of etcd",
+            EtcdRemoval.Name(member),
+            "first add control planes with 'slipway node add' and 'slipway up'; or save the data with 'slipway etcd snapshot', wipe "
+                + $"the machine with talosctl, and run '{AdvisedCommand.RestoreEtcd("SNAPSHOT", [], Node.Name)}'"
+        );
+    }
+
+    private ChangeRefusal? QuorumAtRisk()
+    {
+        if (VotingMember is null)
+        {
+            return null;
+        }
+
+        // The member of a wiped machine is down already, so two wiped control planes do not have to wait for each other.
+        var isDown = state.Departure.IsDead || state.IsBlank;
+        if (QuorumRule.FindForRemoval(spec.ControlPlanes, Observed, Node, isDown) is not { } problem)
+        {
+            return null;
+        }
+
+        return new(
+            [Node.Name],
+            $"etcd could lose its quorum: {problem}",
+            "every other control plane is a running member of etcd",
+            problem,
+            SuggestRecovery()
+        );
+    }
+
+    /// <summary>Adds the fix for another control plane that is missing. If none is missing, etcd may only need time.</summary>
+    private NextStep SuggestRecovery()
+    {
+        const string Text = "bring back the other control planes ('slipway etcd status' shows them), then run the same command again";
+        var others = NodeCondition.DecideAll(spec, spec.ControlPlanes.Where(other => other.Name != Node.Name), Observed);
+        var fix = others.FirstOrDefault(other => other.IsMissing)?.Advice?.Step ?? Leftovers.FindMemberStep(spec, state.Cluster);
+        return fix?.After(Text) ?? NextStep.Do(new ManualStep.Wait(), Text);
+    }
+}

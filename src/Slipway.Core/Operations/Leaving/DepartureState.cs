@@ -1,0 +1,99 @@
+using Slipway.Core.Guard;
+
+namespace Slipway.Core.Leaving;
+
+/// <summary>The state of a leaving node according to one snapshot of the cluster. Create a new value after each observation.</summary>
+internal sealed record DepartureState(Departure Departure, ObservedState Observed)
+{
+    public NodeSpec Node => Departure.Node;
+
+    public ClusterObservation Cluster => Observed.Cluster;
+
+    /// <summary>The machine at the node's address; null if it was not observed.</summary>
+    public NodeObservation? Machine => Observed.Nodes.GetValueOrDefault(Node.Name);
+
+    public bool IsBlank => Machine is { IsBlank: true };
+
+    public bool IsConfigured => Machine is { Mode: NodeMode.Configured };
+
+    /// <summary>True for a running control plane that the current etcd cluster no longer lists.</summary>
+    public bool IsStaleMember => Cluster.StaleMembers.Contains(Node.Name);
+
+    /// <summary>True if another node responds at the address. That machine must not be touched.</summary>
+    public bool HasLostAddress => DataLossRules.IsCalledOtherwise(Node, Machine);
+
+    /// <summary>True if an earlier run has already configured the wiped or new machine, which must not be wiped again.</summary>
+    public bool IsReinstalled => Departure.Returns && IsConfigured && (Departure.IsDead || Observed.Local.Wiped.Contains(Node.Name));
+
+    /// <summary>True if there is a machine to drain and wipe. An unreachable machine counts, because it may still run.</summary>
+    public bool NeedsWipe => !Departure.IsDead && !IsReinstalled && !HasLostAddress && !IsBlank;
+
+    /// <summary>True if the machine does not respond, although the operator has not declared it dead.</summary>
+    public bool IsUnexpectedlyUnreachable => !Departure.IsDead && Machine is { Mode: NodeMode.Unreachable } && !IsBlank;
+
+    /// <summary>True if the machine may run pods that can be evicted.</summary>
+    /// <remarks>A stale member's kubelet may report to the previous cluster, so it would never confirm an eviction.</remarks>
+    public bool MayHavePods => NeedsWipe && RegisteredNode is not null && !IsStaleMember;
+
+    public bool NeedsDrain => MayHavePods && !Departure.SkipsDrain;
+
+    /// <summary>True if the departure wipes a machine or removes an etcd member.</summary>
+    public bool DestroysData => NeedsWipe || EtcdMember is not null;
+
+    /// <inheritdoc cref="DeparturePlanner.MustBeOff"/>
+    public bool MustBeOff => Departure.IsDead && NameRules.MayVote(Node, Observed) && !IsReinstalled;
+
+    /// <inheritdoc cref="DeparturePlanner.FindMember"/>
+    public EtcdMember? EtcdMember => IsReinstalled ? null : FindEtcdMember();
+
+    /// <inheritdoc cref="DeparturePlanner.FindNode"/>
+    public KubernetesNode? RegisteredNode => IsReinstalled ? null : FindRegisteredNode();
+
+    /// <summary>
+    /// True if the Node object is kept, with its labels, taints and cordon, for a machine that rejoins at once. Restoring them afterwards
+    /// would be too late for the pods that start with the node, and would never happen if the run were killed.
+    /// </summary>
+    public bool KeepsRegisteredNode =>
+        Departure is { Returns: true, IsDead: false }
+        && RegisteredNode is { } registered
+        && (registered.HasForeignCordon || CanReuse(registered));
+
+    /// <summary>The Node object that the departure deletes; null if there is none, or if it is kept.</summary>
+    public KubernetesNode? NodeToDelete => KeepsRegisteredNode ? null : RegisteredNode;
+
+    private EtcdMember? FindEtcdMember()
+    {
+        var members = Cluster.Etcd ?? [];
+        var byName = members.FirstOrDefault(member => member.Hostname == Node.Name);
+        if (byName is not null || HasLostAddress)
+        {
+            return byName;
+        }
+
+        // Another control plane may have the address by now, so the member must also have this machine's ID, or no name yet.
+        return members
+            .Where(member => member.IsOn(Node))
+            .FirstOrDefault(member => member.Id == Machine?.EtcdMemberId || member.Hostname.Length == 0);
+    }
+
+    private KubernetesNode? FindRegisteredNode()
+    {
+        if (Cluster.Nodes?.FirstOrDefault(registered => registered.Name == Node.Name) is { } byName)
+        {
+            return byName;
+        }
+
+        // A match by address counts only while the node's machine may still run there.
+        return NeedsWipe ? Cluster.NodeFor(Node) : null;
+    }
+
+    private bool CanReuse(KubernetesNode registered)
+    {
+        // A worker is not allowed to remove the control plane label from its Node.
+        var becomesWorker = registered.IsControlPlane && Node.Role == NodeRole.Worker;
+
+        // A kubelet that cannot read the board's UUID reports another one. NameRules would then deny the wiped machine its name.
+        var hasOtherUuid = NameRules.HasSameUuid(registered, Node, Machine?.Machine) == false;
+        return registered.Name == Node.Name && !becomesWorker && !hasOtherUuid;
+    }
+}
