@@ -25,20 +25,20 @@ internal static class AddressRefusals
             var documents = MachineConfigText.Parse("config", seen.Config!.Reveal(), new List<Diagnostic>());
             var now = LiveNetwork.Read(seen, NodeDetail.Nothing, NodeNetworkReader.Read(documents, node.Address).Settings, node.Address);
             var wanted = desired.Spec.NetworkOf(node);
-            var (service, move) =
-                node.Role == NodeRole.ControlPlane && Move(now.EtcdAddresses, wanted.EtcdAddresses) is { } member
-                    ? ("etcd", member)
-                    : ("kubelet", Move(now.KubeletAddresses, wanted.KubeletAddresses));
-            if (move is not var (from, to))
+            var etcdMove = node.Role == NodeRole.ControlPlane ? FindMove(now.EtcdAddresses, wanted.EtcdAddresses) : null;
+            var move = etcdMove ?? FindMove(now.KubeletAddresses, wanted.KubeletAddresses);
+            if (move is null)
             {
                 continue;
             }
 
+            var service = etcdMove is null ? "kubelet" : "etcd";
+            var (from, to) = move.Value;
             if (running.Find(other => other.Node.Name != node.Name && Lacks(other.Node, Addresses(other.Seen), to)).Node is { } peer)
             {
                 yield return Refuse($"{peer.Name} does not have yet", TwoSteps);
             }
-            else if (desired.LeftOut.FirstOrDefault(other => Lacks(other, InUse(other), to)) is { } unseen)
+            else if (desired.LeftOut.FirstOrDefault(other => Lacks(other, KnownAddresses(other), to)) is { } unseen)
             {
                 yield return Refuse(
                     $"{unseen.Name}, which this run leaves out, may not have yet",
@@ -56,8 +56,8 @@ internal static class AddressRefusals
                 );
         }
 
-        // All that is known of a node that was not asked.
-        List<string> InUse(NodeSpec node) => [node.Address, .. observed.Cluster.NodeFor(node)?.InternalAddresses ?? []];
+        // For a node that was not observed, only the spec and Kubernetes have its addresses.
+        List<string> KnownAddresses(NodeSpec node) => [node.Address, .. observed.Cluster.NodeFor(node)?.InternalAddresses ?? []];
 
         // True when the node is to reach the address over a link whose own address it does not have.
         bool Lacks(NodeSpec node, List<string> has, IPAddress address) =>
@@ -68,6 +68,6 @@ internal static class AddressRefusals
 
     private static List<string> Addresses(NodeObservation seen) => [.. seen.Links.SelectMany(link => link.Addresses)];
 
-    private static (IPAddress From, IPAddress To)? Move(IReadOnlyList<IPAddress> now, IReadOnlyList<IPAddress> wanted) =>
+    private static (IPAddress From, IPAddress To)? FindMove(IReadOnlyList<IPAddress> now, IReadOnlyList<IPAddress> wanted) =>
         now is [var from, ..] && wanted is [var to, ..] && !wanted.Contains(from) ? (from, to) : null;
 }

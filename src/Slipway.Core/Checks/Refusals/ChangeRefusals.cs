@@ -11,25 +11,35 @@ using Slipway.Core.Validators;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Finds changes that a running cluster cannot take. Talos calls most of them "live", which is what happens to the machine and not to
-/// Kubernetes. Unobserved parts are not checked here.
+/// Finds changes that would break a running cluster. Talos applies most of them without a reboot, but that says nothing about their effect
+/// on Kubernetes. Unobserved parts are not checked here.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ChangeRefusals
 {
+    private static readonly (string Description, string Key, Func<RunningSettings, string> Read)[] s_fixedSettings =
+    [
+        ("the pod range", "network.podCIDRs", settings => string.Join(", ", settings.PodRanges)),
+        ("the service range", "network.serviceCIDRs", settings => string.Join(", ", settings.ServiceRanges)),
+        ("the DNS domain", "network.dnsDomain", settings => settings.DnsDomain),
+    ];
+
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         [.. FindAll(desired, observed).Where(refusal => IsInScope(desired, refusal) || Spreads(refusal, desired, observed))];
 
     /// <summary>A run refuses only changes within its scope.</summary>
-    private static bool IsInScope(DesiredState desired, ChangeRefusal refusal) =>
-        desired.Scope is null
-        || (
-            refusal.Nodes.Count > 0
-                ? refusal.Nodes.Any(desired.Concerns)
-                : desired.Scope.Except(desired.Spec.Nodes.Select(node => node.Name)).Any()
-        );
+    private static bool IsInScope(DesiredState desired, ChangeRefusal refusal)
+    {
+        if (desired.Scope is null)
+        {
+            return true;
+        }
 
-    /// <summary>A run for some nodes would give one of them a value that all control planes refuse.</summary>
+        var changesMoreThanNodes = desired.Scope.Except(desired.Spec.Nodes.Select(node => node.Name)).Any();
+        return refusal.Nodes.Count > 0 ? refusal.Nodes.Any(desired.Concerns) : changesMoreThanNodes;
+    }
+
+    /// <summary>True if a run for some nodes would give one of them a cluster-wide value that all control planes refuse.</summary>
     private static bool Spreads(ChangeRefusal refusal, DesiredState desired, ObservedState observed)
     {
         var running = desired.Spec.ControlPlanes.Where(node => observed.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured);
@@ -42,8 +52,8 @@ public static class ChangeRefusals
     private static IEnumerable<ChangeRefusal> FindAll(DesiredState desired, ObservedState observed) =>
         [
             .. GroupByMessage(
-                Nodes(desired, observed)
-                    .SelectMany(node => Check(desired, observed, node.Node, node.Before, node.After))
+                ListChangingNodes(desired, observed)
+                    .SelectMany(node => FindForNode(desired, observed, node.Node, node.Before, node.After))
                     .Concat(TrustRefusals.FindBehindRotation(desired, observed))
                     .Concat(SpecFaults.FindRefusals(desired, observed))
                     .Concat(NewerVersions.Find(desired.Spec))
@@ -52,7 +62,7 @@ public static class ChangeRefusals
                     .Concat(MemoryBootRefusals.Find(desired, observed))
                     .Concat(DataDiskRefusals.Find(desired, observed))
                     .Concat(ImageRefusals.Find(desired, observed))
-                    .Concat(Cilium(desired, observed))
+                    .Concat(FindForCilium(desired, observed))
                     .Concat(PodNetworkRefusals.Find(desired, observed))
                     .Concat(UpgradeRefusals.Find(desired, observed).Select(refusal => refusal with { EndsWithWipe = true }))
                     .Concat(EtcdVersions.Find(desired, observed))
@@ -75,7 +85,7 @@ public static class ChangeRefusals
             .. Removed(desired, observed),
         ];
 
-    /// <summary>An even number is only for the time between the loss of a control plane and the next machine.</summary>
+    /// <summary>An even number of control planes is accepted only until a lost one is replaced, never for a new cluster.</summary>
     private static IEnumerable<ChangeRefusal> EvenControlPlanes(DesiredState desired, ObservedState observed)
     {
         var count = desired.Spec.ControlPlanes.Count();
@@ -109,8 +119,8 @@ public static class ChangeRefusals
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         Find(desired, observed).Select(refusal => $"'slipway up' refuses this plan: {refusal}; {refusal.Hint}");
 
-    /// <summary>Those whose config is not yet the wanted one.</summary>
-    private static IEnumerable<(NodeSpec Node, RunningSettings Before, RunningSettings After)> Nodes(
+    /// <summary>Lists the running nodes whose config differs from the wanted one.</summary>
+    private static IEnumerable<(NodeSpec Node, RunningSettings Before, RunningSettings After)> ListChangingNodes(
         DesiredState desired,
         ObservedState observed
     )
@@ -130,7 +140,7 @@ public static class ChangeRefusals
         }
     }
 
-    private static IEnumerable<ChangeRefusal> Check(
+    private static IEnumerable<ChangeRefusal> FindForNode(
         DesiredState desired,
         ObservedState observed,
         NodeSpec node,
@@ -138,9 +148,8 @@ public static class ChangeRefusals
         RunningSettings after
     )
     {
-        string[] self = [node.Name];
         var isWorker = node.Role == NodeRole.Worker;
-        if (Kubernetes(observed, node, before, after) is { } version)
+        if (FindKubernetesStep(observed, node, before, after) is { } version)
         {
             yield return version with
             {
@@ -149,17 +158,9 @@ public static class ChangeRefusals
             };
         }
 
-        if (
-            (before.Hostname ?? observed.Cluster.NodeFor(node)?.Name) is { } name
-            && (after.Hostname ?? node.Name) is var wanted
-            && name != wanted
-            // Without a hostname in its config, the node's name is all that is known of it.
-            && (before.Hostname is not null || name != Hostnames.NodeName(wanted))
-            // Then the address in the spec is wrong, and the name is not.
-            && NameRules.FindHolder(node, observed) is null
-        )
+        if (FindNodeRename(node, before, after, observed) is { } rename)
         {
-            yield return OtherName(node, name, wanted);
+            yield return rename;
         }
 
         foreach (var refusal in TrustRefusals.Find(desired, observed, node, before.Trust, after.Trust))
@@ -184,42 +185,11 @@ public static class ChangeRefusals
             };
         }
 
-        if (isWorker)
+        if (!isWorker)
         {
-            yield break;
-        }
-
-        if (before.ClusterName is { } cluster && after.ClusterName is { } renamed && cluster != renamed)
-        {
-            yield return Renamed(self, cluster, renamed, $"set name to {cluster} in the spec") with
+            foreach (var refusal in FindFixedSettingChanges(node, before, after))
             {
-                IsOfCluster = true,
-            };
-        }
-
-        foreach (
-            var (what, setting, old, @new) in new[]
-            {
-                ("the pod range", "network.podCIDRs", string.Join(", ", before.PodRanges), string.Join(", ", after.PodRanges)),
-                (
-                    "the service range",
-                    "network.serviceCIDRs",
-                    string.Join(", ", before.ServiceRanges),
-                    string.Join(", ", after.ServiceRanges)
-                ),
-                ("the DNS domain", "network.dnsDomain", before.DnsDomain, after.DnsDomain),
-            }
-        )
-        {
-            if (old != @new)
-            {
-                yield return new ChangeRefusal(
-                    self,
-                    $"{what} of a running cluster cannot change from {old} to {@new}: existing nodes, services and pods would lose contact",
-                    old,
-                    @new,
-                    $"set {setting} to {old} in the spec; other values need a new cluster"
-                )
+                yield return refusal with
                 {
                     IsOfCluster = true,
                 };
@@ -227,7 +197,52 @@ public static class ChangeRefusals
         }
     }
 
-    private static ChangeRefusal OtherName(NodeSpec node, string name, string wanted) =>
+    /// <summary>Finds changes to the settings that are fixed when a cluster is created.</summary>
+    private static IEnumerable<ChangeRefusal> FindFixedSettingChanges(NodeSpec node, RunningSettings before, RunningSettings after)
+    {
+        if (before.ClusterName is { } cluster && after.ClusterName is { } renamed && cluster != renamed)
+        {
+            yield return ClusterRenamed([node.Name], cluster, renamed, $"set name to {cluster} in the spec");
+        }
+
+        foreach (var (what, setting, read) in s_fixedSettings)
+        {
+            var old = read(before);
+            var wanted = read(after);
+            if (old != wanted)
+            {
+                yield return new ChangeRefusal(
+                    [node.Name],
+                    $"{what} of a running cluster cannot change from {old} to {wanted}: "
+                        + "existing nodes, services and pods would lose contact",
+                    old,
+                    wanted,
+                    $"set {setting} to {old} in the spec; other values need a new cluster"
+                );
+            }
+        }
+    }
+
+    private static ChangeRefusal? FindNodeRename(NodeSpec node, RunningSettings before, RunningSettings after, ObservedState observed)
+    {
+        var name = before.Hostname ?? observed.Cluster.NodeFor(node)?.Name;
+        var wanted = after.Hostname ?? node.Name;
+        if (name is null || name == wanted)
+        {
+            return null;
+        }
+
+        // Without a hostname in the config, only the name of the Node is known, which is derived from the hostname.
+        if (before.Hostname is null && name == Hostnames.NodeName(wanted))
+        {
+            return null;
+        }
+
+        // If another machine has the node's name, the mistake in the spec is the address.
+        return NameRules.FindHolder(node, observed) is null ? NodeRenamed(node, name, wanted) : null;
+    }
+
+    private static ChangeRefusal NodeRenamed(NodeSpec node, string name, string wanted) =>
         new(
             [node.Name],
             $"the node {name} cannot be renamed to {wanted}: its pods, volumes and certificates would keep the old name",
@@ -245,7 +260,7 @@ public static class ChangeRefusals
             : keep;
     }
 
-    private static ChangeRefusal Renamed(IReadOnlyList<string> nodes, string runs, string wanted, string hint) =>
+    private static ChangeRefusal ClusterRenamed(IReadOnlyList<string> nodes, string runs, string wanted, string hint) =>
         new(
             nodes,
             $"the running cluster {runs} cannot be renamed to {wanted}: Cilium identities and the operators' access files contain the name",
@@ -254,7 +269,7 @@ public static class ChangeRefusals
             $"{hint}; another name needs a new cluster"
         );
 
-    private static ChangeRefusal? Kubernetes(ObservedState observed, NodeSpec node, RunningSettings before, RunningSettings after)
+    private static ChangeRefusal? FindKubernetesStep(ObservedState observed, NodeSpec node, RunningSettings before, RunningSettings after)
     {
         var runs = before.Kubernetes;
         if (runs.Count == 0 && ReleaseVersion.TryParse(observed.Cluster.NodeFor(node)?.KubeletVersion, out var kubelet))
@@ -273,37 +288,38 @@ public static class ChangeRefusals
     private static IEnumerable<ChangeRefusal> Removed(DesiredState desired, ObservedState observed) =>
         RemovedControlPlanes.Find(desired, observed) is { } refusal ? [refusal] : [];
 
-    private static IEnumerable<ChangeRefusal> Cilium(DesiredState desired, ObservedState observed)
+    private static IEnumerable<ChangeRefusal> FindForCilium(DesiredState desired, ObservedState observed)
     {
         if (desired.Concerns(CiliumPlanner.Target) && RunningHelm.FindRefusal(observed.Cluster) is { } busy)
         {
             yield return busy;
         }
 
-        // Version and name are the concern of whoever changes the release.
-        var deployed = observed.Cluster.Release?.Owner is null ? observed.Cluster.RunningRelease : null;
+        // If another tool manages the release, that tool is responsible for its version and name.
+        if (observed.Cluster.Release?.Owner is not null || observed.Cluster.RunningRelease is not { } deployed)
+        {
+            yield break;
+        }
+
         if (
-            deployed is { Version: { } runs }
+            deployed.Version is { } runs
             && RefuseVersionStep("Cilium", "cilium.version", runs, desired.Spec.Cilium.Version, []) is { } refusal
         )
         {
             yield return refusal;
         }
 
-        if (
-            deployed is { } running
-            && ClusterName(running.Values) is var runsAs
-            && ClusterName(desired.CiliumValues) is var wanted
-            && runsAs != wanted
-        )
+        var runsAs = ClusterName(deployed.Values);
+        var wanted = ClusterName(desired.CiliumValues);
+        if (runsAs != wanted)
         {
-            yield return Renamed([], runsAs, wanted, $"set cluster.name to {runsAs} in Cilium's values");
+            yield return ClusterRenamed([], runsAs, wanted, $"set cluster.name to {runsAs} in Cilium's values");
         }
     }
 
     private static string ClusterName(JsonObject values) => (values["cluster"] as JsonObject)?["name"]?.ToString() ?? "default";
 
-    /// <summary>The same refusal of many nodes once, with all their names.</summary>
+    /// <summary>Merges equal refusals of several nodes into one that names them all.</summary>
     private static IEnumerable<ChangeRefusal> GroupByMessage(IEnumerable<ChangeRefusal> refusals) =>
         refusals
             .GroupBy(refusal => refusal.Message)
@@ -346,44 +362,5 @@ public static class ChangeRefusals
             ),
             _ => null,
         };
-    }
-}
-
-/// <summary>
-/// Talos encrypts a volume when it formats it, and never later. With other settings the next boot does not get past the volume (Talos:
-/// internal/app/machined/pkg/controllers/block/internal/volumes/encrypt.go; siderolabs/talos#10653).
-/// </summary>
-internal static class VolumeRefusals
-{
-    public static IEnumerable<ChangeRefusal> Find(NodeSpec node, RunningSettings before, RunningSettings after)
-    {
-        foreach (var (volume, old) in before.Volumes)
-        {
-            if (!after.Volumes.TryGetValue(volume, out var wanted) || old.Intersect(wanted).Any() || (old.Count, wanted.Count) == (0, 0))
-            {
-                continue;
-            }
-
-            var (runs, asked) = (old.Count, wanted.Count) switch
-            {
-                (0, _) => ("not encrypted", "encrypted"),
-                (_, 0) => ("encrypted", "not encrypted"),
-                _ => ("encrypted with the keys that it was made with", "encrypted with other keys alone"),
-            };
-            yield return new ChangeRefusal(
-                [node.Name],
-                $"the volume {volume} is {runs}, and cannot become {asked} while it has data: the next boot would hang",
-                runs,
-                asked,
-                old.Count > 0 && wanted.Count > 0
-                    ? "add the new key in another slot, let the nodes reboot, and take the old key out after that"
-                    : "take the encryption back to what it was; or wipe one node after the other: run 'slipway node reset NAME', "
-                        + "erase a volume on a data disk with 'talosctl wipe disk', "
-                        + "move the patch to the patches of that node alone, and run 'slipway up'"
-            )
-            {
-                EndsWithWipe = volume is "STATE" or "EPHEMERAL",
-            };
-        }
     }
 }

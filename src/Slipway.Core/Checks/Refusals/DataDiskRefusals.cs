@@ -8,34 +8,47 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Data disks of the spec that a machine does not have, that are too small, or that hold something else. Talos would take the config, and
-/// the volume would stay away: pods that use it wait without an end. Or it would stay on another disk, because Talos looks for its label
-/// alone (Talos: internal/app/machined/pkg/controllers/block/internal/volumes/locate.go).
+/// Refuses data disks that are missing, too small or in use. Talos would accept the config without creating the volume, and its pods would
+/// wait forever. Or the volume would stay on another disk, because Talos finds it only by its label (Talos:
+/// internal/app/machined/pkg/controllers/block/internal/volumes/locate.go).
 /// </summary>
 internal static class DataDiskRefusals
 {
-    /// <summary>Bytes that Talos wants beside a volume's minSize (volumes/disk.go, CheckDiskForProvisioning).</summary>
+    /// <summary>The bytes that Talos needs in addition to a volume's minSize (volumes/disk.go, CheckDiskForProvisioning).</summary>
     private const int PartitionTable = 67 * 512;
 
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        desired.ActiveNodes.SelectMany(node =>
-            observed.Nodes.GetValueOrDefault(node.Name) is { Disks.Count: > 0 } seen
-            && seen.Config?.Reveal() != FilterSettings.Complete(desired.Configs[node.Name], node, seen).Reveal()
-                ? CheckInstallDisk(node, seen)
-                    .Concat(ArrayRules.Find(node, seen) is { } array ? [array] : Check(node, seen))
-                    .Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(desired.Configs[node.Name])))
-                : []
-        );
+        desired.ActiveNodes.SelectMany(node => FindForNode(desired, node, observed.Nodes.GetValueOrDefault(node.Name)));
 
-    /// <summary>A spec from before 'node replace' names the former machine's disk, and without an identity nothing else tells.</summary>
+    private static IEnumerable<ChangeRefusal> FindForNode(DesiredState desired, NodeSpec node, NodeObservation? seen)
+    {
+        if (seen is not { Disks.Count: > 0 })
+        {
+            return [];
+        }
+
+        var wanted = desired.Configs[node.Name];
+        if (seen.Config?.Reveal() == FilterSettings.Complete(wanted, node, seen).Reveal())
+        {
+            return [];
+        }
+
+        var dataDisks = ArrayRules.Find(node, seen) is { } array ? [array] : CheckDataDisks(node, seen);
+        return CheckInstallDisk(node, seen).Concat(dataDisks).Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(wanted)));
+    }
+
+    /// <summary>A spec from before 'node replace' names the previous machine's disk. Without an identity, that is the only sign.</summary>
     private static IEnumerable<ChangeRefusal> CheckInstallDisk(NodeSpec node, NodeObservation seen)
     {
-        if (
-            (node.Install.Serial ?? node.Install.Wwid ?? LinkById(node.Install)) is { } mark
-            && seen is { Mode: NodeMode.Configured, Config: { } live }
-            && !live.Reveal().Contains(mark, StringComparison.Ordinal)
-            && !seen.Disks.Any(disk => mark == disk.Serial || mark == disk.Wwid || disk.Symlinks.Contains(mark))
-        )
+        var mark = node.Install.Serial ?? node.Install.Wwid ?? LinkById(node.Install);
+        if (mark is null || seen is not { Mode: NodeMode.Configured, Config: { } live })
+        {
+            yield break;
+        }
+
+        var isInConfig = live.Reveal().Contains(mark, StringComparison.Ordinal);
+        var isInMachine = seen.Disks.Any(disk => mark == disk.Serial || mark == disk.Wwid || disk.Symlinks.Contains(mark));
+        if (!isInConfig && !isInMachine)
         {
             yield return new ChangeRefusal(
                 [node.Name],
@@ -58,7 +71,7 @@ internal static class DataDiskRefusals
     private static string? LinkById(DiskMark mark) =>
         mark.Path?.StartsWith(DiskMark.LinksById, StringComparison.Ordinal) is true ? mark.Path : null;
 
-    private static IEnumerable<ChangeRefusal> Check(NodeSpec node, NodeObservation seen)
+    private static IEnumerable<ChangeRefusal> CheckDataDisks(NodeSpec node, NodeObservation seen)
     {
         var disks = seen.Disks;
         var install = InstallDisk.Find(node.Install, disks);
@@ -68,57 +81,84 @@ internal static class DataDiskRefusals
             var mark = InstallDisk.Describe(wanted);
             var disk = InstallDisk.Find(wanted, disks);
             var holder = disks.FirstOrDefault(other => other != disk && other.Holds(volume));
-            var problem =
-                disk is null ? "the machine has no such disk, or several"
-                : disk == install || disk.IsSystemDisk ? $"{disk.Device} is the disk of Talos"
-                : disk.ReadOnly ? $"{disk.Device} is read-only"
-                : taken.TryGetValue(disk, out var other) ? $"{disk.Device} is also the disk of the volume {other}"
-                : holder is not null ? $"{holder.Device} (serial {holder.Serial ?? "none"}) holds it, and Talos would go on using that"
-                : disk.Content is { Length: > 0 } content && !disk.Holds(volume)
-                    ? Excerpt.Clean($"{disk.Device} is not empty, it holds {content}", 200)
-                : null;
-            if (problem is not null)
-            {
-                yield return new ChangeRefusal(
-                    [node.Name],
-                    $"no data disk with {mark} for the volume {volume}: {problem}",
-                    "a data disk of its own for each volume",
-                    string.Join(", ", disks.Where(free => free != install && !free.IsSystemDisk).Select(Show)),
-                    NextStep.Do(
-                        UserVolumes.SetDisk(node.Name, volume, holder?.Serial),
-                        holder is null
-                            ? $"correct nodes.disks.{volume} of {node.Name} in the spec, then run the same command again"
-                                + DescribeWipe(node, seen, disk == install ? null : disk)
-                            : $"set nodes.disks.{volume} of {node.Name} to the disk {holder.Device}; "
-                                + "or, for an empty volume on another disk, "
-                                + "remove the volume from the spec, run 'slipway up', delete the old data with "
-                                + $"'talosctl wipe disk {ShellText.Quote(holder.Device.Split('/')[^1])}', and add the volume again"
-                    )
-                );
-            }
-            else
+            if (FindProblem(volume, disk, holder) is not { } problem)
             {
                 taken[disk!] = volume;
+                continue;
             }
+
+            var wipeable = disk == install ? null : disk;
+            var fix = holder is null
+                ? DescribeCorrection(node, volume) + DescribeWipe(node, seen, wipeable)
+                : DescribeMove(node, volume, holder);
+            yield return new ChangeRefusal(
+                [node.Name],
+                $"no data disk with {mark} for the volume {volume}: {problem}",
+                "a data disk of its own for each volume",
+                string.Join(", ", disks.Where(free => free != install && !free.IsSystemDisk).Select(Show)),
+                NextStep.Do(UserVolumes.SetDisk(node.Name, volume, holder?.Serial), fix)
+            );
+        }
+
+        string? FindProblem(string volume, DiskObservation? disk, DiskObservation? holder)
+        {
+            if (disk is null)
+            {
+                return "the machine has no such disk, or several";
+            }
+
+            if (disk == install || disk.IsSystemDisk)
+            {
+                return $"{disk.Device} is the disk of Talos";
+            }
+
+            if (disk.ReadOnly)
+            {
+                return $"{disk.Device} is read-only";
+            }
+
+            if (taken.TryGetValue(disk, out var other))
+            {
+                return $"{disk.Device} is also the disk of the volume {other}";
+            }
+
+            if (holder is not null)
+            {
+                return $"{holder.Device} (serial {holder.Serial ?? "none"}) holds it, and Talos would go on using that";
+            }
+
+            var holdsOtherData = disk.Content is { Length: > 0 } && !disk.Holds(volume);
+            return holdsOtherData ? Excerpt.Clean($"{disk.Device} is not empty, it holds {disk.Content}", 200) : null;
         }
     }
 
-    /// <summary>A volume that exists is used at any size. For one that only a patch names, any disk may be meant.</summary>
+    private static string DescribeCorrection(NodeSpec node, string volume) =>
+        $"correct nodes.disks.{volume} of {node.Name} in the spec, then run the same command again";
+
+    private static string DescribeMove(NodeSpec node, string volume, DiskObservation holder) =>
+        $"set nodes.disks.{volume} of {node.Name} to the disk {holder.Device}; "
+        + "or, for an empty volume on another disk, "
+        + "remove the volume from the spec, run 'slipway up', delete the old data with "
+        + $"'talosctl wipe disk {ShellText.Quote(holder.Device.Split('/')[^1])}', and add the volume again";
+
+    /// <summary>
+    /// Checks new volumes only: an existing one is used at any size. A volume that only a patch defines may use any disk.
+    /// </summary>
     private static IEnumerable<ChangeRefusal> CheckSizes(
         NodeSpec node,
         IReadOnlyList<DiskObservation> disks,
         IReadOnlyDictionary<string, decimal> minSizes
     )
     {
-        foreach (var (volume, least) in minSizes.Where(pair => pair.Value > 0 && !disks.Any(disk => disk.Holds(pair.Key))))
+        foreach (var (volume, minSize) in minSizes.Where(pair => pair.Value > 0 && !disks.Any(disk => disk.Holds(pair.Key))))
         {
             var disk = node.Disks.TryGetValue(volume, out var wanted)
                 ? InstallDisk.Find(wanted, disks)
                 : disks.Where(disk => !disk.ReadOnly).MaxBy(disk => disk.Size);
-            if (disk is not null && disk.Size < least + PartitionTable)
+            if (disk is not null && disk.Size < minSize + PartitionTable)
             {
                 var has = Gigabytes(disk.Size);
-                var needs = Gigabytes(least);
+                var needs = Gigabytes(minSize);
                 yield return new ChangeRefusal(
                     [node.Name],
                     $"the disk for the volume {volume} is too small: {disk.Device} has {has}, and the volume's minSize is {needs}",

@@ -9,7 +9,7 @@ namespace Slipway.Core.Refusals;
 /// </summary>
 internal static class EtcdVersions
 {
-    /// <summary>Members that would get an older etcd from another Talos, or from a pin that comes, changes or goes.</summary>
+    /// <summary>Refuses to downgrade a member's etcd, whether by another Talos version or by a change of the pinned image.</summary>
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed)
     {
         var members = desired
@@ -18,28 +18,36 @@ internal static class EtcdVersions
             .ToList();
         foreach (var node in desired.ActiveControlPlanes)
         {
-            var wanted = desired.Configs[node.Name];
-            var talos = desired.Spec.TalosOf(node);
-            if (
-                observed.Nodes.GetValueOrDefault(node.Name) is { EtcdMemberId: not null, Talos: { } runs } seen
-                && (runs > talos || seen.Config?.Reveal() != wanted.Reveal())
-                && (FindMinor(seen.Config, runs), FindMinor(wanted, seen.Boot is null ? runs : talos)) is ({ } newer, { } older)
-                && older < newer
-                && HasMovedPast(older, members)
-            )
+            if (observed.Nodes.GetValueOrDefault(node.Name) is not { EtcdMemberId: not null, Talos: { } runningTalos } seen)
+            {
+                continue;
+            }
+
+            var wantedConfig = desired.Configs[node.Name];
+            var wantedTalos = desired.Spec.TalosOf(node);
+            if (runningTalos <= wantedTalos && seen.Config?.Reveal() == wantedConfig.Reveal())
+            {
+                continue;
+            }
+
+            // A node that does not report its boot image is never upgraded.
+            var nextTalos = seen.Boot is null ? runningTalos : wantedTalos;
+            var current = FindMinor(seen.Config, runningTalos);
+            var next = FindMinor(wantedConfig, nextTalos);
+            if (next < current && HasMovedPast(next.Value, members))
             {
                 yield return new ChangeRefusal(
                     [node.Name],
-                    $"etcd 3.{older} does not start on the data of etcd 3.{newer}",
-                    $"etcd 3.{newer} or later",
-                    $"etcd 3.{older}",
-                    $"pin an image of etcd 3.{newer} with cluster.etcd.image in patches.controlPlane"
+                    $"etcd 3.{next} does not start on the data of etcd 3.{current}",
+                    $"etcd 3.{current} or later",
+                    $"etcd 3.{next}",
+                    $"pin an image of etcd 3.{current} with cluster.etcd.image in patches.controlPlane"
                 );
             }
         }
     }
 
-    /// <summary>Members whose pin changes from or to one that names no version, such as a digest.</summary>
+    /// <summary>Warns if a member's pinned image changes from or to one without a version, such as a digest.</summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         from node in desired.ActiveControlPlanes
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
@@ -53,7 +61,9 @@ internal static class EtcdVersions
     public static bool HasMovedPast(int minor, IEnumerable<NodeObservation> members) =>
         !members.Any(other => other is { EtcdMemberId: not null, Talos: { } talos } && FindMinor(other.Config, talos) <= minor);
 
-    /// <summary>Of etcd 3: the config's pin, or else Talos' own (pkg/machinery/constants, DefaultEtcdVersion).</summary>
+    /// <summary>
+    /// Returns the minor version of etcd 3: that of the pinned image, or else Talos' default (pkg/machinery/constants, DefaultEtcdVersion).
+    /// </summary>
     /// <returns>Null for a pin whose tag names no version.</returns>
     public static int? FindMinor(Sensitive? config, ReleaseVersion talos) =>
         FindPin(config, talos) is { } pin ? Images.VersionOf(pin)?.Minor : VersionTable.Known.Talos.FindNearest(talos).Etcd?.Minor;

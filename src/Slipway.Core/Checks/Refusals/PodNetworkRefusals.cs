@@ -16,15 +16,20 @@ internal static class PodNetworkRefusals
         ];
 
     /// <summary>A cluster that already runs with such values is reached in some other way, and must stay manageable.</summary>
-    private static IEnumerable<ChangeRefusal> CutOffNodes(DesiredState desired, ObservedState observed) =>
-        HostFamilyFit.Find(desired.Spec, new(desired.CiliumValues)) is { IsFatal: true } cut
-        && (
-            observed.Cluster.RunningRelease is not { } running
-            || HostFamilyFit.Find(desired.Spec, new(running.Values)) is not { IsFatal: true }
-        )
-        && CiliumPlanner.Plan(desired, observed).Count > 0
-            ? [new([], cut.Message, cut.Expected, "values that cut the nodes off", cut.Hint)]
-            : [];
+    private static IEnumerable<ChangeRefusal> CutOffNodes(DesiredState desired, ObservedState observed)
+    {
+        if (HostFamilyFit.Find(desired.Spec, new(desired.CiliumValues)) is not { IsFatal: true } cut)
+        {
+            yield break;
+        }
+
+        var running = observed.Cluster.RunningRelease;
+        var runsWithSuchValues = running is not null && HostFamilyFit.Find(desired.Spec, new(running.Values)) is { IsFatal: true };
+        if (!runsWithSuchValues && CiliumPlanner.Plan(desired, observed).Count > 0)
+        {
+            yield return new([], cut.Message, cut.Expected, "values that cut the nodes off", cut.Hint);
+        }
+    }
 
     private static IEnumerable<ChangeRefusal> Outages(DesiredState desired, ObservedState observed) =>
         desired.AllowsPodNetworkOutage

@@ -26,35 +26,53 @@ internal static class TaintRefusals
                 continue;
             }
 
-            // The manifest tolerates only the taints of the spec.
-            var isInSpec = node.Taints.Any(named => NodeTaint.Parse(named.Key, named.Value) == taint);
-            var isOwn = set.Pair is not null;
-            if (isOwn && isInSpec && !evicts)
+            var isManaged = set.Pair is not null;
+            if (isManaged && IsInSpec(node, taint) && !evicts)
             {
                 // The run gives the StatefulSet the toleration first.
                 continue;
             }
 
-            var former = seen?.Taints.Except(wanted).FirstOrDefault(other => seen.TaintKeysOfTalos.Contains(other.Key));
-            string?[] steps =
-            [
-                isTolerated || isInSpec ? null : $"name it under the taints of {node.Name} in the spec",
-                isTolerated ? null
-                : isOwn ? "let a run without the taint add its toleration, by the validator's patch"
-                : $"apply the output of 'slipway validator manifest --node {node.Name}' again",
-                evicts && (isTolerated || !isOwn) ? $"run 'slipway validator restart {node.Name}'" : null,
-            ];
+            // A restarted pod would not be scheduled while the previous taint remains.
+            var previous = seen?.Taints.Except(wanted).FirstOrDefault(other => seen.TaintKeysOfTalos.Contains(other.Key));
+            var hint =
+                evicts && previous is not null
+                    ? $"first let a run without this taint remove {previous}, then add it again"
+                    : $"first {string.Join(", then ", ListFixes(node, set, taint, evicts))}";
             var harm = evicts ? "evict the validator" : "keep the validator from starting";
             yield return new ChangeRefusal(
                 [node.Name],
                 $"the taint {taint} {(isTolerated ? "could" : "would")} {harm}",
                 "a validator that tolerates it",
                 isTolerated ? "a pod that is older than its manifest" : "a manifest without that toleration",
-                // A restarted pod would not be scheduled beside the former taint.
-                evicts && former is not null
-                    ? $"first let a run without this taint remove {former}, then add it again"
-                    : $"first {string.Join(", then ", steps.OfType<string>())}"
+                hint
             );
         }
     }
+
+    private static IEnumerable<string> ListFixes(NodeSpec node, SetView set, NodeTaint taint, bool evicts)
+    {
+        var isTolerated = set.Tolerates(taint);
+        var isManaged = set.Pair is not null;
+        if (!isTolerated)
+        {
+            if (!IsInSpec(node, taint))
+            {
+                yield return $"name it under the taints of {node.Name} in the spec";
+            }
+
+            yield return isManaged
+                ? "let a run without the taint add its toleration, by the validator's patch"
+                : $"apply the output of 'slipway validator manifest --node {node.Name}' again";
+        }
+
+        if (evicts && (isTolerated || !isManaged))
+        {
+            yield return $"run 'slipway validator restart {node.Name}'";
+        }
+    }
+
+    /// <summary>A generated manifest tolerates only the taints that the spec lists for the node.</summary>
+    private static bool IsInSpec(NodeSpec node, NodeTaint taint) =>
+        node.Taints.Any(named => NodeTaint.Parse(named.Key, named.Value) == taint);
 }

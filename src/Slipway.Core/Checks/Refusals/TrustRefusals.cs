@@ -81,11 +81,17 @@ internal static class TrustRefusals
         bool FinishesRotation(Func<RunningTrust, IReadOnlyList<string>> cas) =>
             !issues
             && cas(before).Contains(cas(after)[0])
-            && desired.Spec.ControlPlanes.All(plane =>
-                observed.Nodes.GetValueOrDefault(plane.Name)?.Config is { } live
-                && cas(RunningSettings.Read(live.Reveal(), desired.Spec.TalosOf(plane)).Trust) is [var issuing, ..]
-                && issuing == cas(after)[0]
-            );
+            && desired.Spec.ControlPlanes.All(plane => FindIssuingCa(plane, cas) == cas(after)[0]);
+
+        string? FindIssuingCa(NodeSpec controlPlane, Func<RunningTrust, IReadOnlyList<string>> cas)
+        {
+            if (observed.Nodes.GetValueOrDefault(controlPlane.Name)?.Config is not { } live)
+            {
+                return null;
+            }
+
+            return cas(RunningTrust.Read(live, desired.Spec.TalosOf(controlPlane))) is [var issuing, ..] ? issuing : null;
+        }
     }
 
     /// <summary>

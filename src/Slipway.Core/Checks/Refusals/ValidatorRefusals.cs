@@ -8,51 +8,11 @@ internal static class ValidatorRefusals
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         [
             .. ValidatorPlanner.Sets(desired, observed).Select(set => Check(set, observed.Cluster)).OfType<ChangeRefusal>(),
-            .. from one in ValidatorPlanner.Pairs(desired, observed)
-            where one.Validator.VoteAccount is not null
-            from set in observed.Cluster.Validators
-            where set.VoteAccount == one.Validator.VoteAccount
-            where one.Pair.Members.All(member => member.Set.Id != set.Id)
-            where !set.IsScaledToZero || set.IsStoppedOnPurpose
-            select new ChangeRefusal(
-                [set.Node],
-                $"{set.Id} has the vote account of {one.Validator.Name}, and could start with its identity at any time",
-                "one validator for a vote account",
-                $"{set.Id}",
-                $"name that node under the nodes of {one.Validator.Name}, which takes it over, or delete that StatefulSet"
-            ),
-            .. from one in ValidatorPlanner.Pairs(desired, observed)
-            from member in one.Pair.Members
-            where !one.Validator.Nodes.Contains(member.Node) && !Handover.IsHeldWithout(member, one.Pair)
-            select new ChangeRefusal(
-                [member.Node],
-                $"it may be the holder of {one.Validator.Name}, and the spec does not name it for that validator",
-                $"{member.Node} under the nodes of {one.Validator.Name}, or another holder",
-                string.Join(", ", one.Validator.Nodes),
-                $"name it there again until 'slipway validator switch {one.Validator.Name}' has moved the identity"
-            ),
-            .. from one in ValidatorPlanner.Pairs(desired, observed)
-            where one.Validator.HasRpcService && desired.FormerValidators is null
-            where one.Pair.Service is { } service && !RpcService.IsOwn(service)
-            let id = RpcService.IdOf(one.Validator)
-            select new ChangeRefusal(
-                [],
-                $"rpcService would overwrite {id}, which Slipway did not create",
-                "no Service of that name",
-                $"{id}",
-                $"remove rpcService to keep yours, or first run: kubectl delete service -n {id.Namespace} {id.Name}"
-            ),
+            .. FindSharedVoteAccounts(desired, observed),
+            .. FindDroppedHolders(desired, observed),
+            .. FindForeignServices(desired, observed),
             .. FindSecondHolders([.. ValidatorPlanner.Sets(desired, observed)], observed.Cluster),
-            // These are about the spec's pods, which neither a rollback nor a run for some nodes brings.
-            .. from one in observed.Cluster.StartObstacles
-            where desired is { FormerValidators: null, Scope: null }
-            select new ChangeRefusal(
-                [one.Node],
-                $"its validator could not start again: {one.Obstacle.Cause}",
-                "a pod that can start",
-                one.Obstacle.Cause,
-                one.Obstacle.Step
-            ),
+            .. FindStartObstacles(desired, observed),
         ];
 
     public static IEnumerable<PlanWarning> Warnings(DesiredState desired, ObservedState observed)
@@ -107,6 +67,58 @@ internal static class ValidatorRefusals
         }
     }
 
+    private static IEnumerable<ChangeRefusal> FindSharedVoteAccounts(DesiredState desired, ObservedState observed) =>
+        from one in ValidatorPlanner.Pairs(desired, observed)
+        where one.Validator.VoteAccount is not null
+        from set in observed.Cluster.Validators
+        where set.VoteAccount == one.Validator.VoteAccount
+        where one.Pair.Members.All(member => member.Set.Id != set.Id)
+        where !set.IsScaledToZero || set.IsStoppedOnPurpose
+        select new ChangeRefusal(
+            [set.Node],
+            $"{set.Id} has the vote account of {one.Validator.Name}, and could start with its identity at any time",
+            "one validator for a vote account",
+            $"{set.Id}",
+            $"name that node under the nodes of {one.Validator.Name}, which takes it over, or delete that StatefulSet"
+        );
+
+    private static IEnumerable<ChangeRefusal> FindDroppedHolders(DesiredState desired, ObservedState observed) =>
+        from one in ValidatorPlanner.Pairs(desired, observed)
+        from member in one.Pair.Members
+        where !one.Validator.Nodes.Contains(member.Node) && !Handover.IsHeldWithout(member, one.Pair)
+        select new ChangeRefusal(
+            [member.Node],
+            $"it may be the holder of {one.Validator.Name}, and the spec does not name it for that validator",
+            $"{member.Node} under the nodes of {one.Validator.Name}, or another holder",
+            string.Join(", ", one.Validator.Nodes),
+            $"name it there again until 'slipway validator switch {one.Validator.Name}' has moved the identity"
+        );
+
+    private static IEnumerable<ChangeRefusal> FindForeignServices(DesiredState desired, ObservedState observed) =>
+        from one in ValidatorPlanner.Pairs(desired, observed)
+        where one.Validator.HasRpcService && desired.FormerValidators is null
+        where one.Pair.Service is { } service && !RpcService.IsOwn(service)
+        let id = RpcService.IdOf(one.Validator)
+        select new ChangeRefusal(
+            [],
+            $"rpcService would overwrite {id}, which Slipway did not create",
+            "no Service of that name",
+            $"{id}",
+            $"remove rpcService to keep yours, or first run: kubectl delete service -n {id.Namespace} {id.Name}"
+        );
+
+    /// <summary>These obstacles concern the spec's pods, which neither a rollback nor a run for some nodes deploys.</summary>
+    private static IEnumerable<ChangeRefusal> FindStartObstacles(DesiredState desired, ObservedState observed) =>
+        from one in observed.Cluster.StartObstacles
+        where desired is { FormerValidators: null, Scope: null }
+        select new ChangeRefusal(
+            [one.Node],
+            $"its validator could not start again: {one.Obstacle.Cause}",
+            "a pod that can start",
+            one.Obstacle.Cause,
+            one.Obstacle.Step
+        );
+
     private static IEnumerable<ChangeRefusal> FindSecondHolders(IReadOnlyList<WantedSet> sets, ClusterObservation cluster) =>
         from set in sets
         let obstacle = SecondHolders.Find(set.Wanted, sets.Select(other => other.Wanted).Concat(cluster.Validators))
@@ -119,90 +131,117 @@ internal static class ValidatorRefusals
             obstacle.Step
         );
 
-    private static ChangeRefusal? Check(WantedSet set, ClusterObservation cluster)
-    {
-        if (set.Live is not { Set: var live })
-        {
-            return null;
-        }
+    private static ChangeRefusal? Check(WantedSet set, ClusterObservation cluster) =>
+        set.Live is { } live ? new UpdateRules(set, live).FindRefusal(cluster) : null;
 
-        var validator = set.Validator;
-        var pair = live.Pair;
-        var retire = pair is null
-            ? $"kubectl delete statefulset -n {live.Id.Namespace} {live.Id.Name}"
-            : $"slipway validator remove {pair}";
-        var other = cluster.Validators.WantedOn(set.Node).Append(live).FirstOrDefault(one => one.Id != set.Wanted.Id);
-        if (other is not null)
+    /// <summary>The reasons why a deployed StatefulSet must not be updated to the wanted one.</summary>
+    private sealed class UpdateRules(WantedSet set, PairMember live)
+    {
+        private ValidatorSpec Validator => set.Validator;
+
+        private string RetireCommand =>
+            live.Set.Pair is { } pair
+                ? $"slipway validator remove {pair}"
+                : $"kubectl delete statefulset -n {live.Set.Id.Namespace} {live.Set.Id.Name}";
+
+        public ChangeRefusal? FindRefusal(ClusterObservation cluster) =>
+            NodeHasOtherValidator(cluster) ?? GenesisChanges() ?? VoteAccountChanges() ?? HolderLosesLedger() ?? TakeoverLacksSecret();
+
+        private ChangeRefusal? NodeHasOtherValidator(ClusterObservation cluster)
         {
+            var other = cluster.Validators.WantedOn(set.Node).Append(live.Set).FirstOrDefault(one => one.Id != set.Wanted.Id);
+            if (other is null)
+            {
+                return null;
+            }
+
             return Refuse(
                 $"it has the validator {other.Id}, which cannot become {set.Wanted.Id}",
                 $"namespace: {other.Id.Namespace}",
-                validator.Namespace,
+                Validator.Namespace,
                 "name that namespace in the spec, or first retire that validator"
             );
         }
 
-        if (
-            (live.Template.Genesis, set.Wanted.Template.Genesis) is ({ } genesis, { } wanted)
-            && genesis != wanted
-            && live.StopMark != StopMarks.Emptied
-        )
+        private ChangeRefusal? GenesisChanges()
         {
+            var genesis = live.Set.Template.Genesis;
+            var wanted = set.Wanted.Template.Genesis;
+            if (genesis is null || wanted is null || genesis == wanted || live.Set.StopMark == StopMarks.Emptied)
+            {
+                return null;
+            }
+
             return Refuse(
                 "its ledger is of another Solana cluster, and the client would not start with it",
                 $"the genesis hash {genesis}, or empty data disks",
                 wanted,
-                $"keep the cluster, or run 'slipway validator stop {validator.Name}', 'slipway validator empty {validator.Name}', "
-                    + $"'slipway up' and 'slipway validator start {validator.Name}'"
+                $"keep the cluster, or run 'slipway validator stop {Validator.Name}', 'slipway validator empty {Validator.Name}', "
+                    + $"'slipway up' and 'slipway validator start {Validator.Name}'"
             );
         }
 
-        // A manifest may name its vote account by a file.
-        if (
-            live.VoteAccount is { } account
-            && account != validator.VoteAccount
-            && (ValidatorAnswers.IsKey(account) || validator.VoteAccount is null)
-        )
+        private ChangeRefusal? VoteAccountChanges()
         {
+            if (live.Set.VoteAccount is not { } account || account == Validator.VoteAccount)
+            {
+                return null;
+            }
+
+            // A manifest may give its vote account as a file path, which cannot be compared with a key.
+            if (!ValidatorAnswers.IsKey(account) && Validator.VoteAccount is not null)
+            {
+                return null;
+            }
+
             return Refuse(
                 $"its validator votes with {account}, and would stop that",
                 $"voteAccount: {account}",
-                validator.VoteAccount ?? "none",
-                $"correct the spec, or take the validator out of it and first run: {retire}"
+                Validator.VoteAccount ?? "none",
+                $"correct the spec, or take the validator out of it and first run: {RetireCommand}"
             );
         }
 
-        var ledger = live.Template.Ledger;
-        var next = set.Wanted.Template.Ledger;
-
-        // The record of a stopped holder cannot be read, so only the term tells of it.
-        var mayHaveHolder = (set.Pair.Voter ?? set.Pair.Recorded) is not null || (set.Live.IsStopped && set.Pair.HasHadHolder);
-        if (validator.VoteAccount is not null && ledger != next && mayHaveHolder)
+        private ChangeRefusal? HolderLosesLedger()
         {
+            var ledger = live.Set.Template.Ledger;
+            var next = set.Wanted.Template.Ledger;
+            var hasHolder = set.Pair.Voter is not null || set.Pair.Recorded is not null;
+
+            // The record of a stopped holder cannot be read, so only the term shows that there was one.
+            var mayHaveHolder = hasHolder || (live.IsStopped && set.Pair.HasHadHolder);
+            if (Validator.VoteAccount is null || ledger == next || !mayHaveHolder)
+            {
+                return null;
+            }
+
             return Refuse(
                 "another ledger folder has neither the vote history nor the record of the holder",
                 $"--ledger={ledger}",
                 $"{next}",
-                $"keep the folder, or take the validator out of the spec and first run: {retire}"
+                $"keep the folder, or take the validator out of the spec and first run: {RetireCommand}"
             );
         }
 
-        // A pod that is taken over is not restarted, so nothing else looks at its successor.
-        var mounted = live.Secrets.FirstOrDefault()?.Name;
-        return
-            ValidatorPlanner.IsTakenOver(set)
-            && !set.Pair.HasSecret
-            && set.Live.Pod?.Phase == PodPhase.Running
-            && mounted != validator.Secret
-            ? Refuse(
-                $"its validator could not start again: there is no Secret {validator.Secret}",
-                $"secret: {mounted}",
-                validator.Secret,
-                "name the Secret that it has now in the spec, or create the new one first"
-            )
-            : null;
+        /// <summary>A pod that is taken over is not restarted, so no other check asks whether its successor could start.</summary>
+        private ChangeRefusal? TakeoverLacksSecret()
+        {
+            var mounted = live.Set.Secrets.FirstOrDefault()?.Name;
+            var takesOverRunningPod = ValidatorPlanner.IsTakenOver(set) && live.Pod?.Phase == PodPhase.Running;
+            if (!takesOverRunningPod || set.Pair.HasSecret || mounted == Validator.Secret)
+            {
+                return null;
+            }
 
-        ChangeRefusal Refuse(string message, string expected, string found, string hint) =>
+            return Refuse(
+                $"its validator could not start again: there is no Secret {Validator.Secret}",
+                $"secret: {mounted}",
+                Validator.Secret,
+                "name the Secret that it has now in the spec, or create the new one first"
+            );
+        }
+
+        private ChangeRefusal Refuse(string message, string expected, string found, string hint) =>
             new([set.Node.Name], message, expected, found, hint);
     }
 }

@@ -7,7 +7,7 @@ namespace Slipway.Core.Reboots;
 internal static class BootRollback
 {
     /// <param name="journaled">The version before the last upgrade in this machine's journals, for a node without a mark.</param>
-    /// <exception cref="SlipwayException">Unsafe: the entry is no way back.</exception>
+    /// <exception cref="SlipwayException">Unsafe: the entry cannot be booted safely.</exception>
     public static OtherBootEntry FindOther(NodeSpec node, LastUpgrade? last, ReleaseVersion? journaled)
     {
         // Up to 1.12 a node reboots as a part of its upgrade, so nothing waits for a reboot.
@@ -58,10 +58,10 @@ internal static class BootRollback
 
         // An upgrade spans at most two minor versions.
         var oldest = other.Talos ?? new ReleaseVersion(runs.Major, Math.Max(runs.Minor - 2, 0), 0);
-        // A pin holds in both systems.
-        return !(EtcdVersions.FindMinor(seen.Config, oldest) < EtcdVersions.FindMinor(seen.Config, runs)) ? false
-            : other.Talos is null ? null
-            : true;
+
+        // A pinned image applies to both systems.
+        var mayBeOlder = EtcdVersions.FindMinor(seen.Config, oldest) < EtcdVersions.FindMinor(seen.Config, runs);
+        return mayBeOlder && other.Talos is null ? null : mayBeOlder;
     }
 
     /// <summary>For a system that <see cref="HasOlderEtcd"/>.</summary>

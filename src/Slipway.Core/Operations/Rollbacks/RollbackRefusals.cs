@@ -49,8 +49,8 @@ internal static class RollbackRefusals
             former.Configs.TryGetValue(node.Name, out var config)
             && seen.Nodes.GetValueOrDefault(node.Name)?.Config is { } running
             && TrustRefusals.BringsCaBack(
-                RunningSettings.Read(running.Reveal(), now.Spec.TalosOf(node)).Trust,
-                RunningSettings.Read(config.Reveal(), now.Spec.TalosOf(node)).Trust
+                RunningTrust.Read(running, now.Spec.TalosOf(node)),
+                RunningTrust.Read(config, now.Spec.TalosOf(node))
             );
 
         IReadOnlyList<ChangeRefusal> FindAll(FormerState state)

@@ -8,7 +8,7 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Rollbacks;
 
 /// <summary>
-/// The cluster as a run found it, in the form that plans are made from. Everything that the run left alone is as it is now.
+/// The desired state of a rollback: the cluster as it was before a run. Everything that the run did not change stays as it is now.
 /// </summary>
 internal static class RollbackTarget
 {
@@ -24,7 +24,7 @@ internal static class RollbackTarget
         var configs = now.Configs.ToDictionary();
         foreach (var node in nodes)
         {
-            configs[node.Name] = Config(node, seen.Nodes[node.Name].Config!, former, now.Spec.Nodes);
+            configs[node.Name] = RestoreConfig(node, seen.Nodes[node.Name].Config!, former, now.Spec.Nodes);
         }
 
         return now with
@@ -94,31 +94,32 @@ internal static class RollbackTarget
         }
 
         // Runs of older releases kept no UUID, but their configs name the install disk.
-        return former.Configs.GetValueOrDefault(node.Name) is { } config
-            && InstallMark(config, talos) is { } mark
-            && mark != InstallMark(live, talos)
-            && !seen.Disks.Any(disk => disk.IsSystemDisk && (mark == disk.Serial || mark == disk.Wwid));
+        if (former.Configs.GetValueOrDefault(node.Name) is not { } config || ReadInstallDiskId(config, talos) is not { } mark)
+        {
+            return false;
+        }
+
+        var runsFromThatDisk = seen.Disks.Any(disk => disk.IsSystemDisk && (mark == disk.Serial || mark == disk.Wwid));
+        return mark != ReadInstallDiskId(live, talos) && !runsFromThatDisk;
     }
 
     /// <summary>Serial number or WWID of the install disk; null where the config names a device.</summary>
-    private static string? InstallMark(Sensitive text, ReleaseVersion talos)
+    private static string? ReadInstallDiskId(Sensitive text, ReleaseVersion talos)
     {
         var config = new BaseConfig(talos, MachineConfigText.Parse("config", text.Reveal(), new List<Diagnostic>()));
         return config.Text(ConfigDocument.LegacyKind, "machine.install.diskSelector.serial")
             ?? config.Text(ConfigDocument.LegacyKind, "machine.install.diskSelector.wwid")
-            ?? (
-                config.Text("UnattendedInstallConfig", "provisioning.diskSelector.match")?.Split('"')
-                    is ["disk.serial == " or "disk.wwid == ", var mark, ..]
-                    ? mark
-                    : null
-            );
+            ?? ParseDiskSelector(config.Text("UnattendedInstallConfig", "provisioning.diskSelector.match"));
     }
 
+    private static string? ParseDiskSelector(string? expression) =>
+        expression?.Split('"') is ["disk.serial == " or "disk.wwid == ", var mark, ..] ? mark : null;
+
     /// <summary>
-    /// Where the minor version of Kubernetes changed since, the images that run now stay: an older version cannot read what the newer one
-    /// wrote. Nodes that have joined since stay too, so no firewall is closed to them.
+    /// Returns the previous config, with two exceptions. After a Kubernetes minor upgrade the current images stay, because an older version
+    /// cannot read the newer data. The firewall stays open to nodes that have joined since.
     /// </summary>
-    private static Sensitive Config(NodeSpec node, Sensitive live, FormerState former, IReadOnlyList<NodeSpec> nodes)
+    private static Sensitive RestoreConfig(NodeSpec node, Sensitive live, FormerState former, IReadOnlyList<NodeSpec> nodes)
     {
         if (!former.Configs.TryGetValue(node.Name, out var config))
         {

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Slipway.Core.Filter;
-using Slipway.Core.Filter.Effects;
 using Slipway.Core.Layouts;
 using Slipway.Core.Leaving.Effects;
 
@@ -18,17 +17,22 @@ public static class FilterModeOperation
     public static SpecEdit Edit(SpecSource source, FilterMode mode)
     {
         var line = $"write 'xdp: {{mode: {mode.ToString().ToLowerInvariant()}}}'";
-        return source.Edit(SpecText.WithXdpMode(source.File, source.Text, mode), line)
-            ?? throw (
-                source.Path is null
-                    ? Bad("-", "cannot be standard input: the new mode is written to the spec", "-f cluster.yaml")
-                    : Bad(
-                        source.File,
-                        "could not find where to write the mode",
-                        "a mapping 'xdp' with the key 'mode'",
-                        $"{line} yourself, and run 'slipway up'"
-                    )
-            );
+        if (source.Edit(SpecText.WithXdpMode(source.File, source.Text, mode), line) is { } edit)
+        {
+            return edit;
+        }
+
+        if (source.Path is null)
+        {
+            throw OperationInput.Invalid("-", "cannot be standard input: the new mode is written to the spec", "-f cluster.yaml");
+        }
+
+        throw OperationInput.Invalid(
+            source.File,
+            "could not find where to write the mode",
+            "a mapping 'xdp' with the key 'mode'",
+            $"{line} yourself, and run 'slipway up'"
+        );
     }
 
     public static Operation Create(SpecSource source, FilterMode mode) =>
@@ -41,7 +45,7 @@ public static class FilterModeOperation
             await FilterModePhase.For(readOnly, nodes).ObserveAsync(cancellationToken);
             var observed = readOnly.Facts.Snapshot();
             var seen = nodes.ConvertAll(node => observed.Nodes[node.Name]);
-            var without =
+            var withoutFilter =
                 mode == FilterMode.Off ? [] : seen.FindAll(one => (one.IsBlank || one.Config is not null) && !one.HasFilterExtension);
             var sent = FilterModePhase.Prepare(nodes, readOnly.Desired, observed).Plan;
             var plan = sent with
@@ -52,7 +56,7 @@ public static class FilterModeOperation
                     .. sent
                         .Actions.Where(action => MovesFilter(action, observed.Nodes[action.Target]))
                         .Select(action => DescribeMove(action.Target)),
-                    .. without.Select(one => $"{one.Name} has no filter yet, and gets it with 'slipway up'"),
+                    .. withoutFilter.Select(one => $"{one.Name} has no filter yet, and gets it with 'slipway up'"),
                 ],
             };
             var phases = new RunPhases([
@@ -65,7 +69,7 @@ public static class FilterModeOperation
             return new Proposal(plan, phases)
             {
                 // The spec is written before the run, so every refusal has to come before that.
-                Refusal = without.Count == nodes.Count ? NoFilter(name) : FindUnsettled(seen, name),
+                Refusal = withoutFilter.Count == nodes.Count ? NoFilter(name) : FindUnsettled(seen, name),
                 Begin = Edit(source, mode).Write,
                 Unchanged = ObserveSwitch.Unchanged,
                 Notes = spec.Daemon.Policy == DaemonPolicy.Observe ? [] : [DaemonGoesOn],
@@ -74,7 +78,7 @@ public static class FilterModeOperation
 
     private static PhaseDefinition Phase(IReadOnlyList<NodeSpec> nodes, NodeRole role) =>
         new(
-            FilterSettingsChange.PhaseOf(role),
+            PhaseIds.ForRole(role),
             $"Send the filter's settings to {(role == NodeRole.Worker ? "workers" : "control planes")}",
             (desired, observed) => FilterModePhase.Prepare(nodes, desired, observed).Plan.Actions,
             run => FilterModePhase.For(run, nodes)
@@ -84,7 +88,7 @@ public static class FilterModeOperation
     {
         if (mode is FilterMode.Enforce or FilterMode.Guard && spec.Xdp.Stake is null)
         {
-            throw Bad(
+            throw OperationInput.Invalid(
                 file,
                 $"xdp.mode: {mode.ToString().ToLowerInvariant()} needs a stake source: without one the filter cannot recognize validators "
                     + "and would drop their packets",
@@ -95,7 +99,11 @@ public static class FilterModeOperation
 
         if (mode != FilterMode.Off && !spec.Nodes.Any(node => AgentConfigJson.IsWanted(spec, node)))
         {
-            throw Bad(file, "no node in the spec is marked as a validator, so no node has the filter", "a node with a validator's profile");
+            throw OperationInput.Invalid(
+                file,
+                "no node in the spec is marked as a validator, so no node has the filter",
+                "a node with a validator's profile"
+            );
         }
     }
 
@@ -120,7 +128,4 @@ public static class FilterModeOperation
 
     private static string SuggestUp(string mode) =>
         $"write 'xdp: {{mode: {mode}}}' into the spec; 'slipway plan' shows all changes; 'slipway up' applies them";
-
-    private static BadInputException Bad(string name, string message, string expected, string? hint = null) =>
-        new([Diagnostic.ForFile(name, message, expected, hint)]);
 }

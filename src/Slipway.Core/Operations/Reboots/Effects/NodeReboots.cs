@@ -9,7 +9,7 @@ namespace Slipway.Core.Reboots.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeReboots(RunPhases Phases, Plan Plan)
 {
-    /// <summary>Looks at the nodes; changes nothing.</summary>
+    /// <summary>Observes the nodes and plans their reboots. Changes nothing.</summary>
     /// <exception cref="SlipwayException">Unreachable: one of them cannot be asked to reboot.</exception>
     public static async Task<NodeReboots> PrepareAsync(RunContext run, IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
@@ -17,7 +17,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         return Create(run, nodes, entry: null);
     }
 
-    /// <summary>The same for the system that a node ran before its last upgrade.</summary>
+    /// <summary>Plans a reboot into the system that a node ran before its last upgrade.</summary>
     /// <exception cref="SlipwayException">Unsafe: that system has failed, or cannot read the node's config or etcd's data.</exception>
     public static async Task<NodeReboots> PrepareOtherEntryAsync(RunContext run, NodeSpec node, CancellationToken cancellationToken)
     {
@@ -25,7 +25,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         LocalFacts.For(run).Observe();
         await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
         var seen = run.Facts.Nodes[node.Name];
-        var other = BootRollback.FindOther(node, LastUpgrade.Find(seen, run.Facts.Local), FormerTalos(run.Folder, node, seen));
+        var other = BootRollback.FindOther(node, LastUpgrade.Find(seen, run.Facts.Local), FindPreviousTalos(run.Folder, node, seen));
         if (other.Talos is { } former)
         {
             if (BootRollback.HasOlderEtcd(node, seen, other) == true)
@@ -41,34 +41,33 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         return Create(run, [node], other);
     }
 
-    /// <summary>Null when no journal tells, and when the node went back already.</summary>
-    private static ReleaseVersion? FormerTalos(StateFolder folder, NodeSpec node, NodeObservation seen) =>
-        JournalReader
+    /// <summary>Finds the Talos version before the last upgrade; null if no journal has it, or if the node already runs it.</summary>
+    private static ReleaseVersion? FindPreviousTalos(StateFolder folder, NodeSpec node, NodeObservation seen)
+    {
+        var previous = JournalReader
             .Runs(folder)
             .Reverse()
-            .Select(former => FormerFiles.Read(former).Talos.GetValueOrDefault(node.Name))
-            .FirstOrDefault(talos => talos is not null)
-            is { } last
-        && last != seen.Talos
-            ? last
-            : null;
+            .Select(run => FormerFiles.Read(run).Talos.GetValueOrDefault(node.Name))
+            .FirstOrDefault(talos => talos is not null);
+        return previous == seen.Talos ? null : previous;
+    }
 
     private static async Task ObserveAsync(RunContext run, IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
-        var silent = nodes.Select(node => run.Facts.Nodes[node.Name]).Where(seen => seen.Mode != NodeMode.Configured).ToList();
-        if (silent.Count > 0)
+        var unavailable = nodes.Select(node => run.Facts.Nodes[node.Name]).Where(seen => seen.Mode != NodeMode.Configured).ToList();
+        if (unavailable.Count > 0)
         {
-            var first = nodes.Where(node => node.Name == silent[0].Name).ToList();
+            var first = nodes.Where(node => node.Name == unavailable[0].Name).ToList();
             var condition = (await NodeOverview.ObserveConditionsAsync(run, first, cancellationToken))[0];
             throw new SlipwayException(
-                silent[0].Failure?.Reason ?? FailureReason.MaintenanceMode,
-                $"no node was rebooted: {string.Join(", ", silent.Select(seen => seen.Name))} cannot be asked to"
+                unavailable[0].Failure?.Reason ?? FailureReason.MaintenanceMode,
+                $"no node was rebooted: {string.Join(", ", unavailable.Select(seen => seen.Name))} cannot be asked to"
             )
             {
-                Node = silent[0].Name,
+                Node = unavailable[0].Name,
                 Expected = "nodes that answer and have their config",
-                Found = condition.State == NodeState.Unknown ? silent[0].Failure?.Message : condition.Problem,
+                Found = condition.State == NodeState.Unknown ? unavailable[0].Failure?.Message : condition.Problem,
                 Step = condition.Advice?.Step,
             };
         }

@@ -81,25 +81,40 @@ internal sealed class RebootPhase(
         return new()
         {
             Stage = token => guard.CheckRebootAsync(node, action, token),
-            Act = token =>
-                otherEntry is not null
-                    ? request.StepAsync(
-                        node,
-                        before,
-                        "boot the other system",
-                        () => fleet.Node(node).RollbackAsync(CancellationToken.None),
-                        token
-                    )
-                    : request.StepAsync(node, before, "reboot", () => fleet.Node(node).RebootAsync(CancellationToken.None), token),
+            Act = token => RequestRebootAsync(node, before, token),
             Expected = "the node is running again",
             BootsAnotherSystem = otherEntry is not null,
-            Check = (seen, token) =>
-                otherEntry is not null ? CheckOtherSystemAsync(node, otherEntry, before, seen, token)
-                // The upgrade may have left no mark.
-                : wasCordoned && UpgradeResult.FindLacks(desired.Spec, node, seen, latest.Local) is { } lacks
-                    ? throw BootLosses.Refuse(node, lacks)
-                : Task.CompletedTask,
+            Check = CheckAsync,
         };
+
+        async Task CheckAsync(NodeObservation seen, CancellationToken token)
+        {
+            if (otherEntry is not null)
+            {
+                await CheckOtherSystemAsync(node, otherEntry, before, seen, token);
+            }
+            else if (wasCordoned && UpgradeResult.FindLacks(desired.Spec, node, seen, latest.Local) is { } lacks)
+            {
+                // The cordon may be from an interrupted upgrade that left no mark.
+                throw BootLosses.Refuse(node, lacks);
+            }
+        }
+    }
+
+    private Task RequestRebootAsync(NodeSpec node, NodeObservation before, CancellationToken cancellationToken)
+    {
+        if (otherEntry is null)
+        {
+            return request.StepAsync(node, before, "reboot", () => fleet.Node(node).RebootAsync(CancellationToken.None), cancellationToken);
+        }
+
+        return request.StepAsync(
+            node,
+            before,
+            "boot the other system",
+            () => fleet.Node(node).RollbackAsync(CancellationToken.None),
+            cancellationToken
+        );
     }
 
     private async Task CheckOtherSystemAsync(
@@ -120,26 +135,28 @@ internal sealed class RebootPhase(
             log.Notice($"{node.Name}: whether it booted its other system is unknown: it tells nothing in which they differ", warning: true);
         }
 
-        if (other.System is not null && LastUpgrade.Find(before, latest.Local) is { Mark: var mark } last)
+        if (other.System is not null && LastUpgrade.Find(before, latest.Local) is { } last)
         {
-            // An image that never booted is not one that failed to.
-            mark =
-                last.Progress == UpgradeProgress.RunsNew
-                    ? mark with
-                    {
-                        IsLeft = true,
-                        New = BootedSystem.From(before) with { HasFailed = last.RunsFailed },
-                    }
-                    : mark with
-                    {
-                        IsLeft = other.IsRunning,
-                        IsWritten = !other.IsRunning,
-                    };
-            await marks.UpdateAsync(node, mark, seen, cancellationToken);
+            await marks.UpdateAsync(node, MarkRolledBack(last, other, before), seen, cancellationToken);
         }
         else if (latest.Local.Upgraded.GetValueOrDefault(node.Name) is { } record)
         {
             marks.Note(node.Name, record.Swap());
         }
+    }
+
+    private static UpgradeMark MarkRolledBack(LastUpgrade last, OtherBootEntry other, NodeObservation before)
+    {
+        if (last.Progress == UpgradeProgress.RunsNew)
+        {
+            return last.Mark with { IsLeft = true, New = BootedSystem.From(before) with { HasFailed = last.RunsFailed } };
+        }
+
+        // An image that was never booted must not count as one that failed to boot.
+        return last.Mark with
+        {
+            IsLeft = other.IsRunning,
+            IsWritten = !other.IsRunning,
+        };
     }
 }

@@ -18,40 +18,20 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Rollbacks.Effects;
 
-/// <summary>Undoes one run: a run towards the state that its journal kept, through the same phases and with the same care.</summary>
+/// <summary>Undoes one run by restoring the state that its journal saved, with the same phases and checks as 'up'.</summary>
 /// <param name="Desired">The state before the run.</param>
 /// <param name="Plan">Its warnings say what stays as it is.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
 {
-    /// <summary>Looks at the cluster; changes nothing.</summary>
+    /// <summary>Observes the cluster and plans the rollback. Changes nothing.</summary>
     /// <param name="runFolder">Folder of the run that is undone.</param>
     public static async Task<Rollback> PrepareAsync(RunContext run, string runFolder, CancellationToken cancellationToken)
     {
-        var former = FormerFiles.Read(runFolder);
-        if (former.IsEmpty)
-        {
-            throw new SlipwayException(FailureReason.NotFound, $"run {Path.GetFileName(runFolder)} kept nothing to go back to")
-            {
-                Hint = "'slipway rollback --list' shows the runs that can be undone",
-            };
-        }
-
-        former = former with
-        {
-            Configs = former.Configs.ToDictionary(pair => pair.Key, pair => SealedConfig.Open(run.Desired, pair.Key, pair.Value)),
-        };
+        var former = ReadPreviousState(run.Desired, runFolder);
         await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
         var now = run.Wanted;
-        var seen = run.Facts.Snapshot();
-        // Policies of the former state may be none of the spec's.
-        seen = seen with
-        {
-            Cluster = seen.Cluster with
-            {
-                Objects = seen.Cluster.Objects.Concat(seen.Cluster.OwnedPolicies).DistinctBy(pair => pair.Key).ToDictionary(),
-            },
-        };
+        var seen = WithOwnedPolicies(run.Facts.Snapshot());
         var owner = former.Release is null ? null : seen.Cluster.Release?.Owner;
         if (owner is not null)
         {
@@ -60,35 +40,18 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
 
         var since = JournalReader.Runs(run.Folder).SkipWhile(other => other != runFolder).ToList();
         var effects = since.SelectMany(JournalReader.Effects).ToList();
-        var left = Targets(effects.Where(effect => effect.Phase is DeparturePlanner.ResetId or DeparturePlanner.DeleteId));
-        var reinstalled = RollbackTarget.FindReinstalled(now, seen, former, [.. left, .. since.SelectMany(JournalReader.Installed)]);
+        var departed = Targets(effects.Where(effect => effect.Phase is DeparturePlanner.ResetId or DeparturePlanner.DeleteId));
+        var reinstalled = RollbackTarget.FindReinstalled(now, seen, former, [.. departed, .. since.SelectMany(JournalReader.Installed)]);
         former = former with
         {
             Configs = former.Configs.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
             Talos = former.Talos.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
         };
-        var interrupted =
-            JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(IsOffered) is { } last
-            && last != runFolder
-            && FindTarget(last) == runFolder
-                ? last
-                : null;
+
+        var interrupted = FindInterruptedRollback(run, runFolder);
         var desired = RollbackTarget.Create(now, seen, former);
-        var phases = CreatePhases(
-            former,
-            former.Release is { } release && seen.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, release.Values),
-            recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted)
-        );
-        await ValidatorFacts.For(run).ObserveAsync(cancellationToken);
-        var validators = seen with
-        {
-            Cluster = seen.Cluster with
-            {
-                ValidatorPorts = run.Facts.Cluster.ValidatorPorts,
-                StatefulSets = run.Facts.Cluster.StatefulSets,
-            },
-        };
-        HarmfulChangesCheck.ThrowIfAny(RollbackRefusals.Find(now, validators, former));
+        var phases = CreatePhases(former, seen.Cluster.Release);
+        await ThrowIfRefusedAsync(run, seen, former, cancellationToken);
         await SuccessorCheck.For(run).CheckChangesAsync(desired, run.Facts.Snapshot(), cancellationToken);
 
         var lasting = LastingChanges.Find(
@@ -97,42 +60,32 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             former,
             [.. JournalReader.Effects(runFolder).Select(effect => (effect.Phase, effect.Target))],
             [.. JournalReader.Installed(runFolder)],
-            left.Except(run.Desired.Spec.Nodes.Select(node => node.Name)),
+            departed.Except(run.Desired.Spec.Nodes.Select(node => node.Name)),
             reinstalled,
-            [
-                .. since
-                    .Skip(1)
-                    .Where(later => FormerFiles.FindContinued(later) is null)
-                    .SelectMany(later => FormerFiles.Read(later).Talos.Keys),
-            ]
+            ListUpgradedNodes(since.Skip(1))
         );
-        string[] remains =
-        [
-            .. lasting.Select(change => $"cannot be undone: {change}"),
-            .. owner is null ? (string[])[] : [$"cannot be undone: the change of Cilium, because {owner.Name} manages it now"],
-        ];
-        PhaseDefinition[] votes = now.Spec.Validators.Any(validator => validator.VoteAccount is not null)
-            ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.ForRollback)]
-            : [];
-        return new Rollback(
-            desired,
-            new RunPhases([.. phases.All, .. votes])
-            {
-                // A rollback that failed for lack of votes has no change left, and must not end well without them.
-                AlwaysRuns = votes.Length > 0 && interrupted is not null,
-                Begin = phases.Begin,
-                Work = new("rollback") { LeavesSpec = true },
-                Remaining = (_, _) => new Plan([], remains),
-            },
-            new Plan(phases.Plan(desired, seen), remains)
-        );
+        var warnings = lasting.Select(change => $"cannot be undone: {change}").ToList();
+        if (owner is not null)
+        {
+            warnings.Add($"cannot be undone: the change of Cilium, because {owner.Name} manages it now");
+        }
+
+        var hasVoters = now.Spec.Validators.Any(validator => validator.VoteAccount is not null);
+        PhaseDefinition[] votes = hasVoters ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.ForRollback)] : [];
+        var allPhases = new RunPhases([.. phases.All, .. votes])
+        {
+            // A rollback that failed for lack of votes has no change left, but must not succeed until the validators vote.
+            AlwaysRuns = hasVoters && interrupted is not null,
+            Begin = recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted),
+            Work = new("rollback") { LeavesSpec = true },
+            Remaining = (_, _) => new Plan([], warnings),
+        };
+        return new Rollback(desired, allPhases, new Plan(phases.Plan(desired, seen), warnings));
     }
 
-    private static List<string> Targets(IEnumerable<JournalLine> effects) => [.. effects.Select(effect => effect.Target).OfType<string>()];
-
     /// <summary>
-    /// The run that is undone when an operator wants to undo this one. A rollback that did not come to its end is continued: to undo it
-    /// would bring back the change that nobody wants.
+    /// Returns the run to undo when an operator selects this one. An unfinished rollback is continued instead, because undoing it would
+    /// bring back the unwanted change.
     /// </summary>
     public static string FindTarget(string runFolder) =>
         IsUnfinished(runFolder) ? Path.Combine(Path.GetDirectoryName(runFolder)!, FormerFiles.FindUndone(runFolder)!) : runFolder;
@@ -144,9 +97,57 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     /// <summary>Whether a run left something to go back to. The one that created a cluster has no former state.</summary>
     public static bool IsOffered(string runFolder) => FormerFiles.CanUndo(runFolder);
 
-    /// <summary>In the opposite order of day 0: what may keep others from their work goes first.</summary>
-    /// <param name="enforces">Whether policies begin to drop packets. The last of them then wait until each node has tried it.</param>
-    private static RunPhases CreatePhases(FormerState former, bool enforces, Action<EffectRecorder> begin)
+    private static FormerState ReadPreviousState(DesiredState desired, string runFolder)
+    {
+        var former = FormerFiles.Read(runFolder);
+        if (former.IsEmpty)
+        {
+            throw new SlipwayException(FailureReason.NotFound, $"run {Path.GetFileName(runFolder)} kept nothing to go back to")
+            {
+                Hint = "'slipway rollback --list' shows the runs that can be undone",
+            };
+        }
+
+        return former with
+        {
+            Configs = former.Configs.ToDictionary(pair => pair.Key, pair => SealedConfig.Open(desired, pair.Key, pair.Value)),
+        };
+    }
+
+    /// <summary>Adds all of Slipway's live policies, because the previous state may have policies that the spec lacks.</summary>
+    private static ObservedState WithOwnedPolicies(ObservedState seen)
+    {
+        var objects = seen.Cluster.Objects.Concat(seen.Cluster.OwnedPolicies).DistinctBy(pair => pair.Key).ToDictionary();
+        return seen with { Cluster = seen.Cluster with { Objects = objects } };
+    }
+
+    /// <summary>Returns the folder of the last run if that is an unfinished rollback of <paramref name="runFolder"/>.</summary>
+    private static string? FindInterruptedRollback(RunContext run, string runFolder)
+    {
+        var last = JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(IsOffered);
+        return last is not null && last != runFolder && FindTarget(last) == runFolder ? last : null;
+    }
+
+    private static async Task ThrowIfRefusedAsync(
+        RunContext run,
+        ObservedState seen,
+        FormerState former,
+        CancellationToken cancellationToken
+    )
+    {
+        await ValidatorFacts.For(run).ObserveAsync(cancellationToken);
+        var latest = run.Facts.Cluster;
+        var cluster = seen.Cluster with { ValidatorPorts = latest.ValidatorPorts, StatefulSets = latest.StatefulSets };
+        HarmfulChangesCheck.ThrowIfAny(RollbackRefusals.Find(run.Wanted, seen with { Cluster = cluster }, former));
+    }
+
+    private static List<string> ListUpgradedNodes(IEnumerable<string> runs) =>
+        [.. runs.Where(run => FormerFiles.FindContinued(run) is null).SelectMany(run => FormerFiles.Read(run).Talos.Keys)];
+
+    private static List<string> Targets(IEnumerable<JournalLine> effects) => [.. effects.Select(effect => effect.Target).OfType<string>()];
+
+    /// <summary>Lists the phases in the reverse order of day 0, so that changes which may block other phases are undone first.</summary>
+    private static RunPhases CreatePhases(FormerState former, ReleaseObservation? live)
     {
         PhaseDefinition[] policies = former.Policies is null
             ? []
@@ -173,6 +174,10 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
                     run => CiliumRollbackPhase.For(run, release.Revision)
                 ),
             ];
+
+        // If the rollback ends audit mode, the policies wait until each node has tried enforcement in the Cilium phase.
+        var endsAudit = former.Release is not null && live is not null && CiliumPlanner.EndsAudit(live.Values, former.Release.Values);
+        PhaseDefinition[] network = endsAudit ? [.. cilium, .. policies] : [.. policies, .. cilium];
         return new([
             new(PhaseIds.Connect, "Connect and identify nodes", null, run => new ConnectPhase(run)),
             new(PhaseIds.Preflight, "Test the former configs", null, run => new PreflightPhase(
@@ -180,7 +185,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
                 [ConfigDryRun.For(run)]
             )),
             .. validators.Take(1),
-            .. enforces ? [.. cilium, .. policies] : (PhaseDefinition[])[.. policies, .. cilium],
+            .. network,
             // A minor version stays as it is: the former config has the images that run now.
             new(PhaseIds.Kubernetes, "Restore the patch release of Kubernetes", KubernetesPlanner.Plan, KubernetesPhase.For),
             new(
@@ -193,10 +198,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             new(PhaseIds.Taints, "Restore taints of workers", TaintPlanner.Plan, TaintsPhase.For),
             new(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For),
             .. validators.Skip(1),
-        ])
-        {
-            Begin = begin,
-        };
+        ]);
     }
 }
 

@@ -17,36 +17,41 @@ public static class RollbackOperation
         string? chosen = null;
         return async (readOnly, cancellationToken) =>
         {
-            // Once: when it plans again, the last run is this rollback itself.
+            // The run is chosen only once, because for a second plan the last run would be this rollback itself.
             chosen ??= Find(readOnly.Folder, readOnly.Ports.Time.GetUtcNow(), name);
-            var run = Rollback.FindTarget(chosen);
-            var rollback = await Rollback.PrepareAsync(readOnly, run, cancellationToken);
-            var dropping = FilterSettings.Warnings(rollback.Desired, readOnly.Facts.Snapshot());
-            var changed = JournalReader
-                .Effects(run)
-                .Where(effect => effect.Phase == PhaseIds.ValidatorSettings)
-                .Select(effect => effect.Target);
-            var left = RestoredValidators.FindLeft(rollback.Desired, readOnly.Facts.Snapshot(), changed).ToList();
-            string[] warnings = [.. rollback.Plan.Warnings, .. left.Select(change => $"cannot be undone: {change}")];
-            return new Proposal(rollback.Plan with { Warnings = [.. warnings, .. dropping] }, rollback.Phases)
-            {
-                Desired = rollback.Desired,
-                Refusal =
-                    rollback.Plan.IsEmpty && left is [var first, ..]
-                        ? new(FailureReason.Unsafe, $"run {Path.GetFileName(run)} cannot be undone") { Hint = first }
-                        : null,
-                Notes = [.. Describe(chosen, run)],
-                Unchanged =
-                    warnings.Length > 0
-                        ? "Nothing was undone: the changes above stay."
-                        : "Nothing to undo: the cluster is as it was before that run.",
-            };
+            return await ProposeAsync(readOnly, chosen, cancellationToken);
         };
     }
 
     /// <summary>Folders of the runs that can be undone, oldest first.</summary>
     public static IReadOnlyList<string> FindRuns(StateFolder folder, DateTimeOffset now) =>
         [.. JournalReader.Runs(folder, now).Where(Rollback.IsOffered)];
+
+    private static async Task<Proposal> ProposeAsync(RunContext readOnly, string chosen, CancellationToken cancellationToken)
+    {
+        var run = Rollback.FindTarget(chosen);
+        var rollback = await Rollback.PrepareAsync(readOnly, run, cancellationToken);
+        var filterWarnings = FilterSettings.Warnings(rollback.Desired, readOnly.Facts.Snapshot());
+        var changed = JournalReader
+            .Effects(run)
+            .Where(effect => effect.Phase == PhaseIds.ValidatorSettings)
+            .Select(effect => effect.Target);
+        var lasting = RestoredValidators.FindLeft(rollback.Desired, readOnly.Facts.Snapshot(), changed).ToList();
+        string[] warnings = [.. rollback.Plan.Warnings, .. lasting.Select(change => $"cannot be undone: {change}")];
+        return new Proposal(rollback.Plan with { Warnings = [.. warnings, .. filterWarnings] }, rollback.Phases)
+        {
+            Desired = rollback.Desired,
+            Refusal =
+                rollback.Plan.IsEmpty && lasting is [var first, ..]
+                    ? new(FailureReason.Unsafe, $"run {Path.GetFileName(run)} cannot be undone") { Hint = first }
+                    : null,
+            Notes = [.. Describe(chosen, run)],
+            Unchanged =
+                warnings.Length > 0
+                    ? "Nothing was undone: the changes above stay."
+                    : "Nothing to undo: the cluster is as it was before that run.",
+        };
+    }
 
     private static string Find(StateFolder folder, DateTimeOffset now, string? name)
     {
