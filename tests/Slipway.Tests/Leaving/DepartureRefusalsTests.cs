@@ -1,4 +1,5 @@
 using Slipway.Core.Etcd;
+using Slipway.Core.Installers;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -180,6 +181,15 @@ public sealed class DepartureRefusalsTests
     }
 
     [Fact]
+    public void The_removal_of_a_dead_node_does_not_delete_another_Node_at_its_address()
+    {
+        PowerOff("w1");
+        _cluster = _cluster with { Nodes = [new("w9", Ready: false, NotReadyReason: null, "v1.34.1", ["10.0.0.101"])] };
+
+        Assert.Empty(DeparturePlanner.DeleteNode(RemoveDead("w1"), Observed));
+    }
+
+    [Fact]
     public void A_repeated_replacement_keeps_the_member_and_the_Node_of_the_new_machine()
     {
         var replacement = Reset("cp3") with { IsDead = true, Returns = true };
@@ -220,12 +230,6 @@ public sealed class DepartureRefusalsTests
     [Fact]
     public void A_node_is_not_wiped_if_the_upgrade_after_its_install_would_be_refused()
     {
-        var boot = new BootObservation
-        {
-            Uki = false,
-            Cmdline = "pti=on slab_nomerge",
-            Extensions = [new("nvme-cli", "1")],
-        };
         var talos = new ReleaseVersion(1, 11, 5);
         var layout = new ProfileSpec
         {
@@ -234,9 +238,13 @@ public sealed class DepartureRefusalsTests
             KernelArgs = ["iommu=pt"],
         };
         _desired = _desired.WithNode(Reset("w1").Node with { Talos = talos, Layout = layout });
+
+        // The image is the wanted one, so only GRUB's missing kernel argument causes the upgrade.
+        var schematic = NodeImage.Select(Spec, Reset("w1").Node).SchematicId;
+        var boot = new BootObservation { Uki = false, Cmdline = "pti=on slab_nomerge", SchematicId = schematic, SecureBoot = true };
         _machines["w1"] = _machines["w1"] with { Talos = talos, Boot = boot };
 
-        Assert.Contains("would remove the extension nvme-cli", RefuseReinstall("w1"));
+        Assert.Contains("would remove Secure Boot", RefuseReinstall("w1"));
     }
 
     private static EtcdMember Member(string name) => new($"id-{name}", name, [], IsLearner: false);

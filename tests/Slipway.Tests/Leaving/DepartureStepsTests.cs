@@ -3,8 +3,10 @@ using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Operating;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
 using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Leaving;
@@ -101,6 +103,26 @@ public sealed class DepartureStepsTests : RunTests
         );
 
         Assert.Equal(["cp3"], new ResetFile(Fake.Folder).FindUnfinished(Fake.Time.GetUtcNow()));
+    }
+
+    [Fact]
+    public async Task A_machine_that_reboots_with_its_config_does_not_count_as_wiped()
+    {
+        await UpAsync();
+        var worker = Fake.Nodes["w1"];
+        var onlyReboots = Stub.Create<ITalosNode>(
+            (method, arguments) =>
+                method.Name == nameof(ITalosNode.ResetAsync) ? worker.RebootAsync(Cancel) : method.Invoke(worker, arguments)
+        );
+        var fleet = Stub.Create<ITalosFleet>(
+            (method, arguments) => arguments is [NodeSpec { Name: "w1" }] ? onlyReboots : method.Invoke(Fake, arguments)
+        );
+        var ports = Fake.Context(new ReadOnlyJournal("")).Ports with { Fleet = fleet };
+        var runner = new OperationRunner(Fake.Desired, ports, Fake.Options, Fake.Folder, new YesApprover());
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => runner.RunAsync(NodeOperations.Reset("w1"), Cancel));
+
+        Assert.EndsWith("rebooted, but it was not wiped", error.Message);
     }
 
     private async Task<SlipwayException> FailAsync(Departure departure, string beforePhase, Action change)

@@ -11,12 +11,19 @@ public sealed class EndpointWipeTests : RunTests
     [InlineData("true", true, false)]
     [InlineData("true", false, true)]
     [InlineData("false", true, true)]
-    public async Task The_endpoint_is_wiped_only_if_nodes_find_another_control_plane(string kubePrism, bool hasDiscovery, bool isRefused)
+    [InlineData("true", true, true, "10.0.0.1")]
+    public async Task The_endpoint_is_wiped_only_if_nodes_find_another_control_plane(
+        string kubePrism,
+        bool hasDiscovery,
+        bool isRefused,
+        string ciliumApiHost = "localhost"
+    )
     {
         await UpAsync();
         var spec = Fake.Desired.Spec;
         var endpoint = $"https://{spec.Nodes[0].Address}:6443";
         Fake.Desired = Fake.Desired with { Spec = spec with { Endpoint = new Uri(endpoint) } };
+        Fake.Desired.CiliumValues["k8sServiceHost"] = ciliumApiHost;
         var settings = $$"""
             cluster: {controlPlane: {endpoint: "{{endpoint}}"} }
             machine:

@@ -270,6 +270,18 @@ public sealed class NodeOperationsTests : RunTests
         Assert.Equal("edited", File.ReadAllText(path));
     }
 
+    [Fact]
+    public async Task The_filter_mode_is_not_sent_to_another_machine()
+    {
+        Worker.Uuid = "another";
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() =>
+            ProposeAsync(FilterModeOperation.Create(CreateSource(), FilterMode.Off))
+        );
+
+        Assert.Equal((FailureReason.WrongNode, "w1"), (error.Reason, error.Node));
+    }
+
     private void Edit(string name, Func<NodeSpec, NodeSpec> edit) =>
         Fake.Desired = Fake.Desired.WithNode(edit(Spec.Nodes.Single(node => node.Name == name)));
 

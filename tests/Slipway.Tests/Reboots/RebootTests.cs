@@ -1,6 +1,8 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
+using Slipway.Core.Ports;
 using Slipway.Core.Reboots.Effects;
+using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Tests.Running;
@@ -187,6 +189,34 @@ public sealed class RebootTests : RunTests
         var error = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("cp1")], Cancel));
 
         Assert.EndsWith("does not run; kubelet: Failed to create sandbox for pod: no runtime", error.Found, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task No_node_reboots_while_it_cannot_be_drained()
+    {
+        await UpAsync();
+        Fake.ApiProblem = "connection refused";
+
+        var error = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("w1")], Cancel));
+
+        Assert.EndsWith("so no node can be drained", error.Message);
+        Assert.Empty(Fake.Work.Log);
+    }
+
+    [Fact]
+    public async Task A_previous_Talos_that_cannot_read_the_config_is_not_booted()
+    {
+        await UpAsync();
+        using (var journal = FileJournal.Start(Fake.Folder, Fake.Time))
+        {
+            // HostnameConfig documents exist since Talos 1.12.
+            var seen = await Fake.Nodes["w1"].ObserveAsync(ObservationDepth.Full, Cancel);
+            FormerFiles.KeepTalos(Fake.Context(journal).Effects, seen with { Talos = new(1, 11, 5), Boot = new() });
+        }
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => NodeReboots.PrepareOtherEntryAsync(Look, Find("w1"), Cancel));
+
+        Assert.EndsWith("cannot read its machine config", error.Message);
     }
 
     private NodeSpec Find(string name) => Fake.Desired.Spec.Nodes.First(node => node.Name == name);

@@ -179,6 +179,22 @@ public sealed class ChangeRefusalsTests
         Assert.StartsWith("machine.token of a running cluster", Assert.Single(refusals).Message);
     }
 
+    [Fact]
+    public void An_installed_machine_that_runs_from_its_boot_medium_gets_no_config()
+    {
+        var desired = Sample.Desired();
+        var observed = Sample.Blank(desired);
+        var nodes = observed.Nodes.ToDictionary();
+        var systemDisk = nodes["cp1"].Disks[0] with { IsSystemDisk = true };
+        nodes["cp1"] = nodes["cp1"] with
+        {
+            Disks = [systemDisk],
+            Boot = new() { Cmdline = "initrd=initramfs.xz" },
+        };
+
+        Assert.Contains("runs from memory", string.Concat(ChangeRefusals.Find(desired, observed with { Nodes = nodes })));
+    }
+
     private static string? Refuse(string live, string wanted)
     {
         var desired = Sample.Desired(controlPlanes: 1, workers: 0);
