@@ -30,10 +30,7 @@ internal sealed class FilterModePhase(
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         await facts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
-        foreach (var node in nodes)
-        {
-            await connector.ThrowIfOtherAsync(node, latest.Nodes[node.Name], cancellationToken);
-        }
+        await connector.ThrowIfAnyIsOtherAsync(nodes, cancellationToken);
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)

@@ -20,10 +20,7 @@ public static class ServiceOrder
     {
         var readOnly = runner.ReadOnlyContext();
         await NodeFacts.For(readOnly).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
-        foreach (var node in nodes)
-        {
-            await NodeConnector.For(readOnly).ThrowIfOtherAsync(node, readOnly.Facts.Nodes[node.Name], cancellationToken);
-        }
+        await NodeConnector.For(readOnly).ThrowIfAnyIsOtherAsync(nodes, cancellationToken);
 
         var summary = $"{command.ToString().ToLowerInvariant()} {service}";
         var plan = new Plan([.. nodes.Select(node => PlannedAction.Execute(node.Name, summary) with { Phase = "service" })], []);

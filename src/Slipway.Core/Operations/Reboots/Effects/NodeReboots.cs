@@ -72,10 +72,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
             };
         }
 
-        foreach (var node in nodes)
-        {
-            await NodeConnector.For(run).ThrowIfOtherAsync(node, run.Facts.Nodes[node.Name], cancellationToken);
-        }
+        await NodeConnector.For(run).ThrowIfAnyIsOtherAsync(nodes, cancellationToken);
     }
 
     private static NodeReboots Create(RunContext run, IReadOnlyList<NodeSpec> nodes, OtherBootEntry? entry)
