@@ -85,11 +85,13 @@ public sealed class DepartureStepsTests : RunTests
     public async Task A_preflight_check_that_would_fail_after_the_wipe_fails_before_it()
     {
         await UpAsync();
+        Fake.Release = null;
+        var missingChart = new SlipwayException(FailureReason.Helm, "no such chart");
 
-        var error = await FailAsync(new(Leaving.Spec) { Returns = true }, "look", () => Leaving.ClockAhead = TimeSpan.FromDays(2));
+        var error = await FailAsync(new(Leaving.Spec) { Returns = true }, "look", () => Fake.ChartProblem = missingChart);
 
         Assert.Equal("look", error.Phase);
-        Assert.Contains("clock", error.Message);
+        Assert.Contains("no such chart", error.Message);
         Assert.Equal(0, Leaving.Resets);
     }
 
