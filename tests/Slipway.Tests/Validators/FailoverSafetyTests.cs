@@ -86,7 +86,7 @@ public sealed class FailoverSafetyTests
             var (pair, asked) = await bench.Context.Ports.Time.AskAsync(() =>
                 PairAccess.For(bench.Context).ObserveAsync(validator, new() { AsksEndingPods = true }, Cancel)
             );
-            await watch.MendAsync(validator, bench.Runner, pair, asked, Cancel);
+            await watch.RepairAsync(validator, bench.Runner, pair, asked, Cancel);
             await bench.WaitAsync(seconds: 4);
         }
 

@@ -20,12 +20,13 @@ public sealed class HandoverTests
     public void No_pair_of_states_gets_a_move_that_breaks_a_law() => Assert.All(s_pairs, pair => Assert.True(
                 Handover.NextMove(pair.Target, pair.Other) switch
                 {
-                    SwitchMove.Take => pair is (Spare or Released, not (Silent or Holder or Stuck or Releasing or Taking)),
+                    SwitchMove.Take => pair is (Spare or Released, not (Silent or Holder or Stuck or Releasing or Hung or Taking)),
                     SwitchMove.HandOver => pair is (Spare or Released, Holder or Stuck),
-                    SwitchMove.Finish => pair is (Holder or Releasing, not (Holder or Stuck or Releasing or Taking)),
+                    SwitchMove.Finish => pair is (Holder or Releasing, not (Holder or Stuck or Releasing or Hung or Taking)),
                     SwitchMove.DisplaceOther => pair is (Spare or Released, not Holder),
-                    SwitchMove.EndOther => pair is (_, Taking) or (Holder or Stuck or Releasing, _),
+                    SwitchMove.EndOther => pair is (_, Hung or Taking) or (Holder or Stuck or Releasing, _),
                     SwitchMove.EndTarget => pair.Target is Silent or Taking,
+                    SwitchMove.RestartHungTarget => pair.Target is Hung,
                     SwitchMove.Free => pair.Target is Stuck,
                     _ => pair.Target is Gone or Starting or Silent,
                 }
@@ -40,7 +41,7 @@ public sealed class HandoverTests
                 (target, other) = Handover.NextMove(target, other) switch
                 {
                     SwitchMove.Wait => (Spare, other),
-                    SwitchMove.EndTarget => (Gone, other),
+                    SwitchMove.EndTarget or SwitchMove.RestartHungTarget => (Gone, other),
                     SwitchMove.EndOther or SwitchMove.DisplaceOther => (target, Gone),
                     SwitchMove.Free => (Released, other),
                     SwitchMove.HandOver => (Holder, Released),

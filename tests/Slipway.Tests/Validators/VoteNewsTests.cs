@@ -63,12 +63,12 @@ public sealed class VoteNewsTests
         await PassAsync("dead holder", seconds: 2, hasVotes: false);
         for (var minute = 0; minute < 3; minute++)
         {
-            News.TellDeed(new(NewsKind.CuttingPower, "main", ""));
+            News.ReportAction(new(NewsKind.CuttingPower, "main", ""));
             await PassAsync("dead holder", seconds: 60, hasVotes: false, new(AttemptEnd.Failed, "It has failed."));
         }
 
         await PassAsync("well", seconds: 2);
-        News.TellDeed(new(NewsKind.CuttingPower, "main", ""));
+        News.ReportAction(new(NewsKind.CuttingPower, "main", ""));
 
         Assert.Equal("NeedsPerson CuttingPower NeedsPerson ResumedVoting CuttingPower", Kinds);
     }

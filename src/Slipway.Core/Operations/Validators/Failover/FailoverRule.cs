@@ -2,9 +2,9 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Failover;
 
-/// <summary>An outage says that a validator does not work, as the node that could take over sees it.</summary>
-/// <param name="From">The node that has the identity, may have it, or had it last; null when nothing tells.</param>
-/// <param name="Since">The slot of the last vote, or the one at which the holder stands.</param>
+/// <summary>A failure of a validator, as observed by the node that could take over.</summary>
+/// <param name="From">The node that has the identity, may have it, or had it last; null if unknown.</param>
+/// <param name="Since">The slot of the last vote, or the slot at which the holder's replay stalled.</param>
 internal sealed record Outage(OutageKind Kind, string? From, string Target, long Since)
 {
     /// <summary>True if the missing votes may be those of another node than <see cref="From"/>.</summary>
@@ -25,12 +25,12 @@ internal enum OutageKind
 {
     NoVotes,
 
-    /// <summary>The holder makes no blocks, although it may still vote to skip.</summary>
+    /// <summary>The holder's replay has stalled. It produces no blocks, although it may still vote to skip.</summary>
     Stands,
 
     NoHolder,
 
-    /// <summary>The holder votes, and stops as soon as its kubelet hears that a failover has deleted its pod.</summary>
+    /// <summary>The holder votes, but will stop as soon as its kubelet learns that a failover has deleted its pod.</summary>
     Ending,
 }
 
@@ -44,70 +44,100 @@ internal static class FailoverRule
     public static Outage? FindOutage(ValidatorSpec validator, PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
         var target = ChooseTarget(pair, validator.Nodes, last);
-        if (
-            !IsMeantToVote(pair, last)
-            || pair.Rival is not null
-            || pair.On(target) is not { Identity: not null } spare
-            || pair.IsStaked(spare)
-        )
+        var hasSpare = pair.On(target) is { Identity: not null } spare && !pair.IsStaked(spare);
+        if (!IsMeantToVote(pair, last) || pair.Rival is not null || !hasSpare)
         {
             return null;
         }
 
-        var (source, unseen) = Handover.Find(pair);
-        var holder = pair.Voter?.Node ?? (unseen is [var silent, ..] ? silent.Node : null);
-        return (holder, tally.MissesVotes(target)) switch
+        if (tally.MissesVotes(target))
         {
-            (null, _) when IsBeingStarted(last) => null,
-            (null, true) => new(
-                OutageKind.NoHolder,
-                (source ?? pair.EmptiedHolder)?.Node ?? FindLeaver(last),
-                target,
-                tally.Pulses[target].LastVote
-            ),
-            (_, true) => new(OutageKind.NoVotes, holder, target, tally.Pulses[target].LastVote)
-            {
-                IsHolderUncertain = IsHolderUncertain(holder, pair, tally, last),
-            },
-            ({ } node, _) when pair.Voter is not null && tally.Stands(node) => new(
-                OutageKind.Stands,
-                node,
-                target,
-                tally.Pulses[node].Slot
-            ),
-            _ when pair.Voter is { Pod.IsEnding: true } && last is { IsFailover: true } && last.IsOpen() => new(
-                OutageKind.Ending,
-                holder,
-                target,
-                0
-            ),
-            _ => null,
-        };
+            return ExplainMissingVotes(pair, target, tally, last);
+        }
+
+        if (pair.Voter is not { } voter)
+        {
+            return null;
+        }
+
+        if (tally.Stands(voter.Node))
+        {
+            return new(OutageKind.Stands, voter.Node, target, Since: tally.Pulses[voter.Node].Slot);
+        }
+
+        var hasOpenFailover = last is { IsFailover: true } && last.IsOpen();
+        if (hasOpenFailover && voter.Pod is { IsEnding: true })
+        {
+            return new(OutageKind.Ending, voter.Node, target, Since: 0);
+        }
+
+        return null;
     }
 
-    /// <summary>Among equal spares, an open switch goes on to its own target: the holder that has failed may be a spare by now.</summary>
+    private static Outage? ExplainMissingVotes(PairObservation pair, string target, VoteTally tally, SwitchEntry? last)
+    {
+        var lastVote = tally.Pulses[target].LastVote;
+        var handover = Handover.Find(pair);
+        var holder = pair.Voter ?? handover.FirstUnseen;
+        if (holder is not null)
+        {
+            return new(OutageKind.NoVotes, holder.Node, target, lastVote)
+            {
+                IsHolderUncertain = IsHolderUncertain(holder.Node, pair, tally, last),
+            };
+        }
+
+        if (IsBeingStarted(last))
+        {
+            return null;
+        }
+
+        var previousHolder = handover.Source?.Node ?? pair.EmptiedHolder?.Node ?? FindSourceOfOpenSwitch(last);
+        return new(OutageKind.NoHolder, previousHolder, target, lastVote);
+    }
+
+    /// <summary>Chooses the best spare. An open switch's target wins a tie, because the failed holder may be a spare by now.</summary>
     public static string ChooseTarget(PairObservation pair, IReadOnlyList<string> nodes, SwitchEntry? last)
     {
         var wanted = last is { Result: not SwitchResult.Failed } && last.IsOpen() ? last.To : null;
         return Handover.ChooseTarget(pair, [.. nodes.OrderByDescending(node => node == wanted)]);
     }
 
-    /// <summary>The first holder is an operator's choice, since the identity may still run elsewhere. So is the end of a stop.</summary>
+    /// <summary>
+    /// Checks that the validator has had a holder and is not stopped. Only an operator starts a stopped validator, or chooses the first
+    /// holder, because the identity may still run elsewhere.
+    /// </summary>
     private static bool IsMeantToVote(PairObservation pair, SwitchEntry? last) =>
         (pair.HasHadHolder || last is { Result: SwitchResult.Done }) && !IsStopped(pair);
 
     public static bool IsStopped(PairObservation pair) => pair.Members.Any(member => member.Set.IsScaledToZero);
 
-    /// <summary>Tells whether the target sees the chain finalize slots without the holder's work.</summary>
-    /// <param name="holderSlot">The slot that the holder tells now; null when it does not answer.</param>
-    public static bool Lasts(Outage outage, VoteProgress? votes, long? holderSlot) =>
-        votes is { HasStake: true }
-        && votes.Final > outage.Since + CatchUp.LateVoteSlots
-        && votes.Slot - votes.Final <= MaxUnfinalSlots
-        && !IsOver(outage, votes, holderSlot)
-        && (outage.Kind != OutageKind.Stands || holderSlot is not null || votes.SlotsSinceVote >= VoteTally.Limit);
+    /// <summary>Checks whether the outage continues: the target sees the chain finalize slots without the holder.</summary>
+    /// <param name="holderSlot">The slot that the holder reports now; null if it does not respond.</param>
+    public static bool Lasts(Outage outage, VoteProgress? votes, long? holderSlot)
+    {
+        if (votes is not { HasStake: true } || IsOver(outage, votes, holderSlot))
+        {
+            return false;
+        }
 
-    /// <summary>Tells whether the holder is seen to work again. No answer shows nothing.</summary>
+        var hasFinalizedSinceOutage = votes.Final > outage.Since + CatchUp.LateVoteSlots;
+        var isStillFinalizing = votes.Slot - votes.Final <= MaxUnfinalSlots;
+        if (!hasFinalizedSinceOutage || !isStillFinalizing)
+        {
+            return false;
+        }
+
+        // A stalled holder that no longer responds may have recovered. Only missing votes show that it has not.
+        if (outage.Kind == OutageKind.Stands && holderSlot is null)
+        {
+            return votes.SlotsSinceVote >= VoteTally.Limit;
+        }
+
+        return true;
+    }
+
+    /// <summary>Checks whether the holder has visibly recovered. A missing response is no recovery.</summary>
     /// <inheritdoc cref="Lasts"/>
     public static bool IsOver(Outage outage, VoteProgress? votes, long? holderSlot) =>
         outage.Kind switch
@@ -117,24 +147,37 @@ internal static class FailoverRule
             _ => votes?.LastVote > outage.Since,
         };
 
-    /// <returns>Why a person must decide; null when the daemon may.</returns>
-    public static string? FindObjection(ValidatorSpec validator, PairObservation pair, Outage outage, SwitchEntry? last) =>
-        last switch
+    /// <returns>Why an operator has to decide; null if the daemon may fail over.</returns>
+    public static string? FindObjection(ValidatorSpec validator, PairObservation pair, Outage outage, SwitchEntry? last)
+    {
+        if (!pair.Members.All(member => Handover.IsAsInSpec(member, validator)))
         {
-            _ when !pair.Members.All(member => Handover.IsAsInSpec(member, validator)) => "it does not run as the daemon's spec says",
-            { Result: SwitchResult.VotedElsewhere } => "the identity has voted on another machine, which must be stopped for good first",
+            return "it does not run as the daemon's spec says";
+        }
 
+        if (last is { Result: SwitchResult.VotedElsewhere })
+        {
+            return "the identity has voted on another machine, which must be stopped for good first";
+        }
+
+        if (last is { IsFailover: true } && last.IsOpen())
+        {
             // A target that has died since is fenced like any other holder, and cannot get the identity back.
-            { IsFailover: true }
-                when last.IsOpen()
-                    && pair.On(last.To) is not { IsOutOfReach: true }
-                    && (last.Result == SwitchResult.Failed || WouldGoBack(outage, last)) =>
-                $"the failover to {last.To} did not help, and is not repeated",
-            _ when outage.From is null => "no switch left it so, and the identity may be meant to run elsewhere",
-            _ => null,
-        };
+            var hasTargetDied = pair.On(last.To) is { IsOutOfReach: true };
+            var didNotHelp = last.Result == SwitchResult.Failed || WouldGoBack(outage, last);
+            if (didNotHelp && !hasTargetDied)
+            {
+                return $"the failover to {last.To} did not help, and is not repeated";
+            }
+        }
 
-    /// <summary>An unreachable node is treated as the holder even if it was ended before, or was only about to take the identity.</summary>
+        return outage.From is null ? "no switch left it so, and the identity may be meant to run elsewhere" : null;
+    }
+
+    /// <summary>
+    /// Checks for signs that the presumed holder was not the voter. An unreachable node is treated as the holder even if it was terminated
+    /// earlier, or was only about to take the identity.
+    /// </summary>
     private static bool IsHolderUncertain(string node, PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
         if (pair.On(node) is { Pod.IsEnding: true })
@@ -146,11 +189,11 @@ internal static class FailoverRule
         return pair.Voter is null && (isOpenTarget || tally.WasSpare(node));
     }
 
-    /// <summary>'up' or 'validator start' is giving the identity to a node.</summary>
+    /// <summary>Checks whether 'up' or 'validator start' is giving the identity to a node.</summary>
     private static bool IsBeingStarted(SwitchEntry? last) => last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
 
     private static bool WouldGoBack(Outage outage, SwitchEntry last) =>
         outage.Kind != OutageKind.NoHolder && outage.From == last.To && last.Result != SwitchResult.Abandoned;
 
-    private static string? FindLeaver(SwitchEntry? last) => last?.IsOpen() == true ? last.From : null;
+    private static string? FindSourceOfOpenSwitch(SwitchEntry? last) => last?.IsOpen() == true ? last.From : null;
 }

@@ -1,10 +1,10 @@
 namespace Slipway.Core.Failover;
 
-/// <summary>The daemon tells people this about a validator.</summary>
+/// <summary>A notification about a validator, which the daemon sends to operators.</summary>
 /// <param name="Text">Whole sentences, which name the validator. They may quote a client or a command.</param>
 internal sealed record ValidatorNews(NewsKind Kind, string Validator, string Text)
 {
-    /// <summary>A person can paste this line.</summary>
+    /// <summary>The command that the operator should run; null if there is none.</summary>
     public AdvisedCommand? Command { get; init; }
 
     /// <summary>The work that <see cref="Text"/> asks for before the command; null if there is none.</summary>

@@ -2,69 +2,75 @@ using static Slipway.Core.Validators.MemberState;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>A member is in one of these states. The later a state stands here, the more it stands in the way of a new holder.</summary>
+/// <summary>The state of a member of a pair, ordered by how much it blocks a new holder.</summary>
 internal enum MemberState
 {
-    /// <summary>There is no such member, or this switch has ended it and it does not answer yet.</summary>
+    /// <summary>The member does not exist, or this switch has terminated it and it does not respond yet.</summary>
     Gone,
 
-    /// <summary>Its client does not answer, and its record says that it has not started with the identity.</summary>
+    /// <summary>The client does not respond, and its record shows that it did not start with the identity.</summary>
     Starting,
 
-    /// <summary>It runs with its unstaked key.</summary>
+    /// <summary>The client runs with its unstaked key.</summary>
     Spare,
 
-    /// <summary>It has let go, and keeps the vote history as it was then.</summary>
+    /// <summary>The member has released the identity, and keeps the vote history from that moment.</summary>
     Released,
 
-    /// <summary>It cannot be asked, and may have the identity.</summary>
+    /// <summary>The member does not respond, and may have the identity.</summary>
     Silent,
 
-    /// <summary>It runs with the identity.</summary>
+    /// <summary>The client runs with the identity.</summary>
     Holder,
 
-    /// <summary>It runs with the identity, and cannot go on with it: it lacks one of its own blocks, or the key was replaced.</summary>
+    /// <summary>The client has the identity but cannot continue: it lacks one of its own blocks, or the key was replaced.</summary>
     Stuck,
 
-    /// <summary>It was told to let go, and has not done so.</summary>
+    /// <summary>The member was told to release the identity, and has not done so.</summary>
     Releasing,
 
-    /// <summary>Its record says that it holds, and it is not the holder. It may still take the identity, or be starting with it.</summary>
+    /// <summary>The member is a spare whose client hangs. It has no claim to the identity, but needs a restart to be of use.</summary>
+    Hung,
+
+    /// <summary>The member has a holder's record but is not the holder. It may still take the identity, or be starting with it.</summary>
     Taking,
 }
 
-/// <summary>A switch makes one of these moves after each look at the pair.</summary>
+/// <summary>What a switch does after an observation. To end a member means to terminate its client and revoke its record.</summary>
 internal enum SwitchMove
 {
-    /// <summary>The target does not answer yet.</summary>
+    /// <summary>Wait for the target to respond.</summary>
     Wait,
 
-    /// <summary>The target's record is revoked, and its pod is ended. It starts again as a spare.</summary>
+    /// <summary>Restart the target, which is a hung spare. The term does not change.</summary>
+    RestartHungTarget,
+
+    /// <summary>End the target, which then restarts as a spare.</summary>
     EndTarget,
 
-    /// <summary>The same is done to the other member.</summary>
+    /// <summary>End the other member, which then restarts as a spare.</summary>
     EndOther,
 
-    /// <summary>The other member may still vote, so it is ended only when the target is known to be able to take over.</summary>
+    /// <summary>End the other member, which may still vote, but only after the target has proved that it can take over.</summary>
     DisplaceOther,
 
-    /// <summary>The target lets go, so that it catches up without the identity.</summary>
+    /// <summary>Make the target release the identity, so that it can catch up without it.</summary>
     Free,
 
-    /// <summary>The holder lets go, and the target takes the identity at once.</summary>
+    /// <summary>Make the holder release the identity, and the target take it immediately.</summary>
     HandOver,
 
-    /// <summary>The target takes an identity that no member has.</summary>
+    /// <summary>Make the target take an identity that no member has.</summary>
     Take,
 
-    /// <summary>The target is recorded as the holder, and seen to vote.</summary>
+    /// <summary>Record the target as the holder, and wait for its votes.</summary>
     Finish,
 }
 
 /// <summary>The result of one move of a switch.</summary>
 internal abstract record MoveResult
 {
-    /// <summary>The pair has changed, or may have, so the next look follows at once.</summary>
+    /// <summary>The pair may have changed, so the switch observes it again immediately.</summary>
     public static MoveResult LookAgain { get; } = new Moved();
 
     public sealed record Moved : MoveResult;
@@ -75,19 +81,22 @@ internal abstract record MoveResult
 }
 
 /// <summary>
-/// Decides how a staked identity gets to a node from where it is now. An identity has at most one holder: every other member has let go,
-/// or is ended, before one takes it. The disks and the clients decide, so a switch that was killed needs no journal to be finished.
+/// Decides how a staked identity moves to a node. An identity has at most one holder: before a member takes it, every other member has
+/// released it or was terminated. Only the disks and the clients decide, so an interrupted switch can be finished without a journal.
 /// </summary>
-/// <param name="Source">The member with the current vote history; null when nobody can vouch for one.</param>
+/// <param name="Source">The member with the current vote history; null if no history is provably current.</param>
 /// <param name="Unseen">The members that are <see cref="Silent"/> while no other is seen to have the identity.</param>
 internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Unseen)
 {
-    /// <summary>This table is the switch. The first row that fits counts.</summary>
+    public PairMember? FirstUnseen => Unseen.Count > 0 ? Unseen[0] : null;
+
+    /// <summary>The state table of a switch. The first matching row applies.</summary>
     public static SwitchMove NextMove(MemberState target, MemberState other) =>
         (target, other) switch
         {
             (Taking, _) => SwitchMove.EndTarget,
-            (_, Taking) => SwitchMove.EndOther,
+            (Hung, _) => SwitchMove.RestartHungTarget,
+            (_, Taking or Hung) => SwitchMove.EndOther,
 
             (Gone or Starting, _) => SwitchMove.Wait,
 
@@ -107,27 +116,58 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             _ => throw new ArgumentOutOfRangeException(nameof(target)),
         };
 
-    /// <summary>Names the state that one look shows. <see cref="Stuck"/> takes more than one look.</summary>
-    public static MemberState StateOf(PairObservation pair, PairMember? member) =>
-        member switch
+    /// <summary>
+    /// Classifies a member by one observation. Only <see cref="SwitchMemory"/> knows <see cref="Stuck"/> and <see cref="Hung"/>.
+    /// </summary>
+    public static MemberState StateOf(PairObservation pair, PairMember? member)
+    {
+        if (member is null)
         {
-            null => Gone,
-            _ when member == pair.Rival => Taking,
+            return Gone;
+        }
 
-            // Its container will start again with the ConfigMap that the pod has mounted, which may lag behind.
-            { DiskRecord.State: HolderRecord.Holder, Pod.Phase: PodPhase.Running } when pair.Voter is not null => Taking,
-            { Identity: null, Problem: null, Record: null or { State: HolderRecord.Spare } or { IsEmptiedHolder: true } }
-                when ObeysRecord(member) => Starting,
-            { Identity: null, Record.State: HolderRecord.Holder } when pair.Voter is not null => Taking,
-            { Identity: null } => Silent,
-            { Record: null or { State: HolderRecord.Holder } } when pair.IsStaked(member) => Holder,
-            _ when pair.IsStaked(member) => Releasing,
-            { Record.State: HolderRecord.Holder } => Taking,
-            { Record.State: HolderRecord.Released } => Released,
+        if (member == pair.Rival)
+        {
+            return Taking;
+        }
+
+        // A crashed container restarts with the ConfigMap that its pod has mounted, which may still have the old term.
+        if (pair.Voter is not null && member is { DiskRecord.State: HolderRecord.Holder, Pod.Phase: PodPhase.Running })
+        {
+            return Taking;
+        }
+
+        if (member.Identity is null)
+        {
+            return ClassifyUnresponsive(pair, member);
+        }
+
+        if (pair.IsStaked(member))
+        {
+            return member.Record is null or { State: HolderRecord.Holder } ? Holder : Releasing;
+        }
+
+        return member.Record?.State switch
+        {
+            HolderRecord.Holder => Taking,
+            HolderRecord.Released => Released,
             _ => Spare,
         };
+    }
 
-    /// <summary>Tells whether a member's client does not answer, and is known not to be the holder.</summary>
+    private static MemberState ClassifyUnresponsive(PairObservation pair, PairMember member)
+    {
+        var wasRecordRead = member.Problem is null;
+        var startsUnstaked = member.Record is null or { State: HolderRecord.Spare } or { IsEmptiedHolder: true };
+        if (wasRecordRead && startsUnstaked && ObeysRecord(member))
+        {
+            return Starting;
+        }
+
+        return member.Record?.State == HolderRecord.Holder && pair.Voter is not null ? Taking : Silent;
+    }
+
+    /// <summary>Checks whether a member's client does not respond, and is known not to be the holder.</summary>
     public static bool IsSilentSpare(PairObservation pair, PairMember? member) =>
         StateOf(pair, member) == Starting || (member is { Identity: null, Record.State: HolderRecord.Released } && pair.Voter is not null);
 
@@ -144,18 +184,25 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return new(null, unseen);
         }
 
-        return new(pair.Recorded ?? pair.Members.FirstOrDefault(IsLastHolder), []);
+        return new(pair.Recorded ?? pair.Members.FirstOrDefault(member => WasLastHolder(pair, member)), []);
+    }
 
-        // A spare of the same term has not taken over. On a new disk, which has no record, it might have.
-        bool IsLastHolder(PairMember member) =>
-            member.Record is { State: HolderRecord.Released, IsEmptiedHolder: false, Term: var term }
-            && term >= pair.Term
-            && pair.Members.Count > 1
-            && pair.Members.All(other => other == member || other.Record is { State: HolderRecord.Spare } spare && spare.Term == term);
+    /// <summary>Checks whether the records prove that no other member has had the identity since this member released it.</summary>
+    private static bool WasLastHolder(PairObservation pair, PairMember member)
+    {
+        if (member.Record is not { State: HolderRecord.Released, IsEmptiedHolder: false } released || released.Term < pair.Term)
+        {
+            return false;
+        }
+
+        // A spare of the same term has not taken over. A member with a new disk, which has no record, might have.
+        var otherRecords = pair.Members.Where(other => other != member).Select(other => other.Record);
+        return pair.Members.Count > 1
+            && otherRecords.All(record => record is { State: HolderRecord.Spare } && record.Term == released.Term);
     }
 
     /// <summary>Chooses the node that gets the identity when the operator names none.</summary>
-    /// <param name="nodes">Those of the spec.</param>
+    /// <param name="nodes">The validator's nodes in the spec.</param>
     public static string ChooseTarget(PairObservation pair, IReadOnlyList<string> nodes)
     {
         if (pair is { Rival: not null, Claimants: [var newest, ..] } && nodes.Contains(newest.Node))
@@ -163,20 +210,26 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return newest.Node;
         }
 
-        // First come those that can vote at once, then those that must start, and last the one that the identity is to leave.
+        // Members that can vote immediately come first, then members that have to start, and the current holder last.
         MemberState[] bestFirst = [Spare, Released, Starting, Taking, Silent, Gone, Releasing, Stuck, Holder];
         var isRescue = pair is { Voter: null, HasHadHolder: true };
         return nodes
-            .OrderBy(node => isRescue && pair.On(node) is null or { IsOutOfReach: true })
-            .ThenByDescending(node => isRescue && pair.On(node) is { IsLevel: true } level && StateOf(pair, level) is Spare or Released)
-            .ThenBy(node => Array.IndexOf(bestFirst, pair.On(node) is { } member ? StateOf(pair, member) : Silent))
+            .OrderBy(node => isRescue && IsUnreachable(node))
+            .ThenByDescending(node => isRescue && IsCaughtUpSpare(node))
+            .ThenBy(RankByState)
             .ThenBy(node => pair.On(node)?.IsStopped == true)
             .ThenBy(node => node == pair.Recorded?.Node)
             .First();
+
+        bool IsUnreachable(string node) => pair.On(node) is null or { IsOutOfReach: true };
+
+        bool IsCaughtUpSpare(string node) => pair.On(node) is { IsLevel: true } member && StateOf(pair, member) is Spare or Released;
+
+        int RankByState(string node) => Array.IndexOf(bestFirst, pair.On(node) is { } member ? StateOf(pair, member) : Silent);
     }
 
     /// <summary>Chooses the node to which 'validator start' gives an identity that no pod has started with.</summary>
-    /// <returns>Null when there never was a holder, or it may be a member that cannot be asked.</returns>
+    /// <returns>Null when there never was a holder, or it may be a member that cannot be queried.</returns>
     public static string? ChooseAfterStart(PairObservation pair)
     {
         if (pair.EmptiedHolder is { } last)
@@ -189,11 +242,11 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             : null;
     }
 
-    /// <summary>Time keeps the terms growing also where the disk with the last one cannot be read.</summary>
+    /// <summary>Returns a term above all known terms. The clock keeps terms increasing even if the newest record is unreadable.</summary>
     public static long NextTerm(PairObservation pair, DateTimeOffset now) =>
         Math.Max(now.ToUnixTimeSeconds(), pair.Members.Select(PairObservation.TermOf).Append(pair.Term).Max() + 1);
 
-    /// <summary>Tells whether the member's next pod asks its record. It does not when somebody has applied an old manifest again.</summary>
+    /// <summary>Checks whether the member's next pod obeys its record. It does not if an old manifest was applied again.</summary>
     public static bool RestartsByRecord(PairMember member) => member.Set.Template.ObeysRecord;
 
     public static bool IsAsInSpec(PairMember member, ValidatorSpec validator) =>
@@ -205,11 +258,26 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     public static bool ObeysRecord(PairMember member) => member.Pod is { ObeysRecord: true };
 
     /// <summary>True when the member is certainly not needed for the identity.</summary>
-    public static bool IsHeldWithout(PairMember member, PairObservation pair) =>
-        pair.VoteAccount is null
-        || ((pair.Voter ?? pair.Recorded) is { } holder ? holder != member : NeverHeld(pair) && ObeysRecord(member));
+    public static bool IsHeldWithout(PairMember member, PairObservation pair)
+    {
+        if (pair.VoteAccount is null)
+        {
+            return true;
+        }
 
-    /// <summary>A missing term alone does not show that: a spare's record tells of a switch to the member that cannot be asked.</summary>
+        var holder = pair.Voter ?? pair.Recorded;
+        if (holder is not null)
+        {
+            return holder != member;
+        }
+
+        return NeverHeld(pair) && ObeysRecord(member);
+    }
+
+    /// <summary>
+    /// Checks that the identity never had a holder. A missing term is not enough, because a spare's record may stem from a switch to the
+    /// unreachable member.
+    /// </summary>
     private static bool NeverHeld(PairObservation pair) =>
         !pair.HasHadHolder && (!pair.IsTermUnknown || pair.Members.All(member => member.Record is null));
 }

@@ -33,22 +33,22 @@ internal sealed record LeaderMargin(int Before, int After)
             _ => null,
         };
 
-    /// <summary>Tells whether waiting can help: the schedule has a gap that is wide enough, or ends soon.</summary>
+    /// <summary>Checks whether waiting can help: the schedule has a gap that is wide enough, or ends soon.</summary>
     public bool HasGap(long slot, LeaderSchedule schedule)
     {
         List<long> edges = [slot, .. schedule.Slots.Where(own => own > slot && own < slot + Horizon).Order(), slot + Horizon];
         return edges.Zip(edges.Skip(1)).Any(gap => gap.Second - gap.First > Before + After);
     }
 
-    /// <param name="slot">One without an obstacle, which the new holder has replayed.</param>
+    /// <param name="slot">A slot without an obstacle, which the new holder has replayed.</param>
     public SlotWindow WindowAt(long slot, LeaderSchedule schedule) => new(slot - After, (schedule.Next(slot) ?? schedule.End) - LastChance);
 }
 
-/// <summary>A step may be carried out in these slots. The pod checks them itself, so that no delay on the way can outdate them.</summary>
+/// <summary>The slots in which a step may run. The pod checks them itself, so a delayed request cannot miss them unnoticed.</summary>
 internal sealed record SlotWindow(long First, long Last)
 {
     private const int SlotsToHandOver = 4;
 
-    /// <summary>The holder may be behind, and must leave the new one time to take over.</summary>
+    /// <summary>Returns the window for the release. The holder may lag, and must leave its successor time to take over.</summary>
     public SlotWindow ForRelease() => new(0, Last - SlotsToHandOver);
 }

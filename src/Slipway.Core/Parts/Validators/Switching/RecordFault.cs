@@ -22,48 +22,68 @@ internal sealed record RecordFault(RecordFaultKind Kind, string Cause, NextStep 
 {
     public Advice Advice => new(Cause, Step);
 
-    /// <summary>Only somebody who can switch the other machine off can mend it.</summary>
+    /// <summary>True if the repair needs an operator who can power off the other machine.</summary>
     public bool NeedsPerson => Kind is RecordFaultKind.UnknownTerm or RecordFaultKind.DoubtfulVoter;
 
-    /// <returns>Null when they agree.</returns>
+    private static NextStep RunUp => new("to put that right, run", AdvisedCommand.Up);
+
+    /// <returns>Null if the records and the ConfigMap agree.</returns>
     public static RecordFault? Find(PairObservation pair)
     {
-        var map = $"the ConfigMap {ValidatorObjects.Term(pair.Name, pair.Namespace, 0).Id.Name}";
-        var up = new NextStep("to put that right, run", AdvisedCommand.Up);
-        var unread = pair.Members.FirstOrDefault(member => member.IsUnread);
-        return pair switch
+        if (pair.Claimants is not [var newest, ..])
         {
-            { Claimants: [var newest, ..], Rival: { } rival } => new(
+            return null;
+        }
+
+        if (pair.Rival is { } rival)
+        {
+            return new(
                 RecordFaultKind.TwoHolders,
                 $"{pair.Name} has two holders by the records of {newest.Node} and {rival.Node}, and {rival.Node} has the older term",
                 new($"to leave the identity to {newest.Node}, run", AdvisedCommand.Switch(pair.Name, newest.Node))
-            ),
-            { Claimants: [var only], Voter: null, IsTermUnknown: true } => new(
-                RecordFaultKind.UnknownTerm,
-                $"{map} is missing and the other disk cannot be read, so {only.Node} does not start",
-                SwitchHint.Create(pair.Name, only.Node, pair.Members.FirstOrDefault(member => member.IsOutOfReach)?.Node)
-            ),
-            { Claimants: [var only] } when only == pair.Voter && only != pair.Recorded && unread is not null => new(
+            );
+        }
+
+        var isRevokedVoter = newest == pair.Voter && newest != pair.Recorded;
+        return isRevokedVoter ? DescribeRevokedVoter(pair, newest) : FindTermFault(pair, newest);
+    }
+
+    private static RecordFault DescribeRevokedVoter(PairObservation pair, PairMember voter)
+    {
+        if (pair.Members.FirstOrDefault(member => member.IsUnread) is { } unread)
+        {
+            return new(
                 RecordFaultKind.DoubtfulVoter,
-                $"{only.Node} votes with a revoked record, and {unread.Node} cannot be asked and may be a second holder",
-                SwitchHint.Create(pair.Name, only.Node, unread.Node)
-            ),
-            { Claimants: [var only] } when only == pair.Voter && only != pair.Recorded => new(
-                RecordFaultKind.RevokedVoter,
-                $"{only.Node} votes, but its record is revoked",
-                up
-            ),
-            { Claimants: [_], Term: 0, HasHadHolder: true } => new(
-                RecordFaultKind.LostTerm,
-                $"{map} is missing, and a holder does not start without it",
-                up
-            ),
-            { Claimants: [_] } when pair.NewestTerm > pair.Term => new(
-                RecordFaultKind.LostTerm,
-                $"{map} has an older term than the disks, so a former holder could start",
-                up
-            ),
-            _ => null,
-        };
+                $"{voter.Node} votes with a revoked record, and {unread.Node} cannot be asked and may be a second holder",
+                SwitchHint.Create(pair.Name, voter.Node, unread.Node)
+            );
+        }
+
+        return new(RecordFaultKind.RevokedVoter, $"{voter.Node} votes, but its record is revoked", RunUp);
+    }
+
+    private static RecordFault? FindTermFault(PairObservation pair, PairMember claimant)
+    {
+        var map = $"the ConfigMap {ValidatorObjects.Term(pair.Name, pair.Namespace, 0).Id.Name}";
+        if (pair.Voter is null && pair.IsTermUnknown)
+        {
+            return new(
+                RecordFaultKind.UnknownTerm,
+                $"{map} is missing and the other disk cannot be read, so {claimant.Node} does not start",
+                SwitchHint.Create(pair.Name, claimant.Node, pair.Members.FirstOrDefault(member => member.IsOutOfReach)?.Node)
+            );
+        }
+
+        if (pair.Term == 0 && pair.HasHadHolder)
+        {
+            return new(RecordFaultKind.LostTerm, $"{map} is missing, and a holder does not start without it", RunUp);
+        }
+
+        if (pair.NewestTerm > pair.Term)
+        {
+            return new(RecordFaultKind.LostTerm, $"{map} has an older term than the disks, so a former holder could start", RunUp);
+        }
+
+        return null;
     }
 }

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>An entry describes one switch, for the status page and for a daemon that must decide what follows it.</summary>
+/// <summary>One switch in the history. The status page shows it, and the daemon uses it to decide on the next failover.</summary>
 /// <param name="From">The node that had the identity, or may have had it; null for a first holder.</param>
 /// <param name="By">The user and the computer that ran it.</param>
 internal sealed record SwitchEntry(DateTimeOffset Time, string? From, string To, string Reason, string By)
@@ -27,7 +27,7 @@ internal enum SwitchResult
 
     Done,
 
-    /// <summary>It ended before any node was told to take the identity.</summary>
+    /// <summary>The switch ended before any node was told to take the identity.</summary>
     Abandoned,
 
     /// <summary>The target was told to take the identity, and was not seen to vote.</summary>

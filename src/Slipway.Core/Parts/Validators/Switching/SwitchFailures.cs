@@ -1,18 +1,18 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>The kind of a failure, which decides how a switch goes on.</summary>
+/// <summary>The kind of a failure, which decides how a switch continues.</summary>
 internal enum SwitchFault
 {
     /// <summary>No further move would help.</summary>
     Final,
 
-    /// <summary>A step has changed neither record nor identity, and may succeed after another look.</summary>
+    /// <summary>A step changed neither the record nor the identity, and may succeed after another observation.</summary>
     Postponed,
 
     /// <summary>A step ran in the node's pod, and failed there.</summary>
     Refused,
 
-    /// <summary>A call or its answer was lost. The next look shows whether it was carried out.</summary>
+    /// <summary>A request or its response was lost. The next observation shows whether it took effect.</summary>
     CallLost,
 
     /// <summary>The node cannot take the identity, or does not vote with it.</summary>
@@ -30,11 +30,11 @@ internal enum SwitchFault
     /// <summary>A failover ends because the validator works again or was stopped, or because its fence was killed.</summary>
     CalledOff,
 
-    /// <summary>A failover sees neither its outage nor a recovery, so the daemon must look again.</summary>
+    /// <summary>A failover can confirm neither the outage nor a recovery, so the daemon must observe the pair again.</summary>
     Unconfirmed,
 }
 
-/// <summary>Words the failures of a switch, and tells their kinds apart. A failure names a node when that node is its cause.</summary>
+/// <summary>Creates and classifies the errors of a switch. An error names a node only if that node caused it.</summary>
 internal static class SwitchFailures
 {
     public static SwitchFault KindOf(SlipwayException error) =>
@@ -99,7 +99,9 @@ internal static class SwitchFailures
         }
     }
 
-    /// <summary>A ready pod in which no command can run may well vote, and its successor could not be given the identity.</summary>
+    /// <summary>
+    /// Refuses to terminate a ready pod that exec cannot reach. It may be voting, and its replacement could not be given the identity.
+    /// </summary>
     public static void ThrowIfOnlyUnreachable(PairMember member)
     {
         if (member is { Problem: { } problem, Pod: { IsReady: true, IsUp: true } })

@@ -3,7 +3,7 @@ namespace Slipway.Core.Validators;
 /// <summary>The step that moves an identity away from a holder that has failed. Every view and message takes it from here.</summary>
 internal static class SwitchHint
 {
-    /// <param name="lost">The holder's node, if it cannot be made to let go.</param>
+    /// <param name="lost">The holder's node, if it cannot be made to release the identity.</param>
     public static NextStep Create(string validator, string target, string? lost) =>
         new(
             lost is null ? $"to vote on {target}, run" : $"make sure that the machine {lost} is switched off, then run",
@@ -22,11 +22,11 @@ internal static class SwitchHint
             lost
         );
 
-    /// <summary>Only etcd knows that a holder which was switched off has lost the identity.</summary>
+    /// <summary>Advises a snapshot first, because only etcd knows that a powered-off holder has lost the identity.</summary>
     public static NextStep AfterSnapshot(NextStep start, string lost) =>
         start.After($"if a switch took the identity from {lost}, first take a snapshot of etcd");
 
-    /// <summary>Any machine in maintenance mode can claim to be the holder's.</summary>
+    /// <summary>Advises a check at the console, because any machine in maintenance mode can claim to be the holder's.</summary>
     public static NextStep AfterWipe(string validator, string wiped, string target) =>
         new($"make sure at its console that {wiped} was wiped, then run", AdvisedCommand.Switch(validator, target, switchedOff: true));
 }

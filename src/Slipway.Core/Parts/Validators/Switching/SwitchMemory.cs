@@ -2,16 +2,16 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Remembers what one switch has learnt about the members, and what a single look cannot show.</summary>
-/// <param name="silentInPlan">The members that did not answer the plan either.</param>
+/// <summary>Remembers what a switch has learned about the members, beyond what a single observation shows.</summary>
+/// <param name="silentInPlan">The members that did not respond the plan either.</param>
 /// <param name="stuck">The holder that the plan has found stuck, or null.</param>
 /// <param name="hung">The target that the plan has found to hang as a spare, or null.</param>
 internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stuck, string? hung)
 {
-    /// <summary>How each member was ended. That holds until it answers, or until another run raises the term.</summary>
+    /// <summary>How each member was terminated. An entry is valid until the member responds, or another run raises the term.</summary>
     private readonly Dictionary<string, HolderEnd> _ended = [];
 
-    /// <summary>These members have refused a step, which a record on a full disk cannot show.</summary>
+    /// <summary>The members on which a step has failed. Their records cannot show that if the disk is full.</summary>
     private readonly HashSet<string> _refusing = [];
 
     private readonly HashSet<string> _silentInPlan = [.. silentInPlan];
@@ -21,18 +21,38 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 
     public int Ends { get; private set; }
 
-    public MemberState StateOf(PairObservation pair, PairMember? member, string target) =>
-        Handover.StateOf(pair, member) switch
+    /// <summary>Refines <see cref="Handover.StateOf"/> with what this switch has learned.</summary>
+    public MemberState StateOf(PairObservation pair, PairMember? member, string target)
+    {
+        if (member is null)
         {
-            MemberState.Gone => MemberState.Gone,
-            _ when FindEnd(member!) is not null && member!.Record?.State != HolderRecord.Holder => MemberState.Gone,
+            return MemberState.Gone;
+        }
 
-            // Like one that may take the identity late, it is of no use before a restart.
-            _ when member!.Node == hung && Ends == 0 && Handover.IsSilentSpare(pair, member) => MemberState.Taking,
-            MemberState.Holder or MemberState.Releasing when member!.Node == _stuck => MemberState.Stuck,
-            not MemberState.Taking when member!.Node != target && _refusing.Contains(member.Node) => MemberState.Releasing,
-            var state => state,
-        };
+        if (FindEnd(member) is not null && member.Record?.State != HolderRecord.Holder)
+        {
+            return MemberState.Gone;
+        }
+
+        // The plan's finding applies only until the first termination, because a restarting client does not respond either.
+        if (member.Node == hung && Ends == 0 && Handover.IsSilentSpare(pair, member))
+        {
+            return MemberState.Hung;
+        }
+
+        var observed = Handover.StateOf(pair, member);
+        if (member.Node == _stuck && observed is MemberState.Holder or MemberState.Releasing)
+        {
+            return MemberState.Stuck;
+        }
+
+        if (_refusing.Contains(member.Node) && member.Node != target && observed != MemberState.Taking)
+        {
+            return MemberState.Releasing;
+        }
+
+        return observed;
+    }
 
     /// <summary>Lists the members that neither give nor take the identity, and can be recorded as spares.</summary>
     public List<PairMember> Bystanders(PairObservation pair, PairMember? source, string target) =>
@@ -48,11 +68,16 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 
     public bool IsSilentSincePlan(PairMember member) => _silentInPlan.Contains(member.Node);
 
-    /// <summary>This call notes a look at which the member was silent, and tells whether it has been so for long enough.</summary>
+    /// <summary>Records that the member did not respond, and checks whether that has lasted long enough.</summary>
     public bool HasStayedSilent(PairMember member, Asked asked, TimeSpan needed)
     {
-        var silence = _silences[member.Node] = _silences.GetValueOrDefault(member.Node) ?? new(needed);
-        // A timeout is no stale answer: the member was silent for all of it, so one more look would only cost votes.
+        if (!_silences.TryGetValue(member.Node, out var silence))
+        {
+            silence = new(needed);
+            _silences.Add(member.Node, silence);
+        }
+
+        // A member that timed out was unresponsive for the whole timeout, so another observation would only cost votes.
         return (silence.HasBegun && member.HasTimedOut) || silence.HasHeld(asked);
     }
 
@@ -68,7 +93,8 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
             _stuck = null;
         }
 
-        foreach (var node in _ended.Keys.Where(node => pair.Term > _endTerm || pair.On(node)?.Identity is not null).ToList())
+        var mayBeBack = _ended.Keys.Where(node => pair.Term > _endTerm || pair.On(node)?.Identity is not null).ToList();
+        foreach (var node in mayBeBack)
         {
             _ended.Remove(node);
         }
@@ -95,13 +121,13 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     }
 }
 
-/// <summary>How a member was ended. After each of these the client that may have had the identity is gone.</summary>
+/// <summary>How a member was terminated. In each case, the client that may have had the identity is gone.</summary>
 internal enum HolderEnd
 {
     /// <summary>Its client was killed, and its own disk says that it is a spare.</summary>
     Killed,
 
-    /// <summary>Its kubelet has ended the pod, and the next one reads a newer term unless the kubelet's own copy lags.</summary>
+    /// <summary>The kubelet terminated the pod. The next pod reads the new term, unless the kubelet's cache is stale.</summary>
     PodEnded,
 
     SwitchedOff,

@@ -7,19 +7,19 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Failover.Effects;
 
 /// <summary>Examines a validator whose tally has reached its limit, and then runs the switch or says why it does not.</summary>
-/// <param name="tell">Gets the steps of the failover. The validator's state is not told here.</param>
+/// <param name="notify">Receives the steps of the failover, but not the validator's state.</param>
 internal sealed class FailoverAttempt(
     ValidatorSpec validator,
     OperationRunner runner,
     PairAccess pairs,
     ICluster kubernetes,
     IPowerFence? fence,
-    Action<ValidatorNews> tell
+    Action<ValidatorNews> notify
 )
 {
     private string Name => validator.Name;
 
-    /// <param name="pair">A look that has just ended.</param>
+    /// <param name="pair">A fresh observation.</param>
     public async Task<AttemptResult> RunAsync(PairObservation pair, VoteTally tally, CancellationToken cancellationToken)
     {
         var seenAt = new Moment(runner.Ports.Time);
@@ -29,15 +29,7 @@ internal sealed class FailoverAttempt(
         var last = await history;
         if (FailoverRule.FindOutage(validator, pair, tally, last) is not { } outage)
         {
-            var isUnrecorded =
-                tally.IsSilent
-                && last is null
-                && pair is { HasHadHolder: false, IsTermUnknown: true }
-                && pair.Members.Any(member => member.Record is not null);
-            return new(
-                AttemptEnd.Declined,
-                isUnrecorded ? "There is no failover: the term is missing, and no record shows a holder." : null
-            );
+            return new(AttemptEnd.Declined, ExplainUnknownHolder(pair, tally, last));
         }
 
         if (!await IsConfirmedAsync(pair, outage, cancellationToken))
@@ -45,8 +37,12 @@ internal sealed class FailoverAttempt(
             return new(AttemptEnd.Unproven);
         }
 
-        var objection = FailoverRule.FindObjection(validator, pair, outage, last)
-            ?? (await record is { Pause: not null } ? "the daemon is paused" : null);
+        var objection = FailoverRule.FindObjection(validator, pair, outage, last);
+        if (objection is null && await record is { Pause: not null })
+        {
+            objection = "the daemon is paused";
+        }
+
         if (objection is not null)
         {
             return new(AttemptEnd.Declined, $"There is no failover: {objection}.");
@@ -71,20 +67,22 @@ internal sealed class FailoverAttempt(
         return await runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, pair, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Once the validator works again, a switch that did not end well no longer stands in the way of the next failover.</summary>
-    /// <param name="isUntold">This daemon has sent no message, so the last one may be another daemon's call.</param>
-    /// <returns>True when no entry was open.</returns>
-    public async Task<bool> NoteRecoveryAsync(VoteTally tally, bool isUntold, CancellationToken cancellationToken)
+    /// <summary>Closes an unsuccessful switch once the validator works again, so that it does not block the next failover.</summary>
+    /// <param name="isFirstMessage">True if this daemon has reported no state, so the last message may be another daemon's alert.</param>
+    /// <returns>True if the history had no entry to close.</returns>
+    public async Task<bool> NoteRecoveryAsync(VoteTally tally, bool isFirstMessage, CancellationToken cancellationToken)
     {
-        if (await FindLastSwitchAsync(cancellationToken) is not { Result: not SwitchResult.VotedElsewhere } last || !last.IsOpen())
+        var last = await FindLastSwitchAsync(cancellationToken);
+        if (last is null || last.Result == SwitchResult.VotedElsewhere || !last.IsOpen())
         {
             return true;
         }
 
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
 
-        // A holder that stands still votes too.
-        if (pair.IsSeenVacant || (pair.Voter is { Node: var node } && tally.Replays(node)))
+        // Votes alone prove no recovery, because a stalled holder votes too.
+        var holderReplays = pair.Voter is { } voter && tally.Replays(voter.Node);
+        if (pair.IsSeenVacant || holderReplays)
         {
             await runner.RunUnattendedAsync(CloseAsync, cancellationToken);
         }
@@ -93,18 +91,27 @@ internal sealed class FailoverAttempt(
 
         async Task<bool> CloseAsync(RunContext run)
         {
-            if (
-                await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken) is { IsFailover: true } closed
-                && (isUntold || closed.Result == SwitchResult.Unfinished)
-            )
+            var closed = await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken);
+            if (closed is { IsFailover: true } && (isFirstMessage || closed.Result == SwitchResult.Unfinished))
             {
-                tell(new(NewsKind.Mended, Name, $"The daemon has closed a failover of {Name} that was left open."));
+                notify(new(NewsKind.Mended, Name, $"The daemon has closed a failover of {Name} that was left open."));
             }
 
             return true;
         }
     }
 
+    /// <returns>A remark if the votes have stopped and only a lost term prevents the failover; otherwise null.</returns>
+    private static string? ExplainUnknownHolder(PairObservation pair, VoteTally tally, SwitchEntry? last)
+    {
+        var knowsNoHolder = last is null && !pair.HasHadHolder;
+        var hasLostTerm = pair.IsTermUnknown && pair.Members.Any(member => member.Record is not null);
+        return tally.IsSilent && knowsNoHolder && hasLostTerm
+            ? "There is no failover: the term is missing, and no record shows a holder."
+            : null;
+    }
+
+    /// <summary>Checks that the target has caught up, and still sees the outage.</summary>
     private async Task<bool> IsConfirmedAsync(PairObservation pair, Outage outage, CancellationToken cancellationToken)
     {
         var target = pair.On(outage.Target)!;
@@ -126,7 +133,7 @@ internal sealed class FailoverAttempt(
         CancellationToken cancellationToken
     )
     {
-        var guard = FailoverGuard.For(run, pair, outage, fence, tell);
+        var guard = FailoverGuard.For(run, pair, outage, fence, notify);
         try
         {
             if (!await IdentitySwitch.For(run).MoveAsync(request with { Failover = guard }, cancellationToken))
@@ -136,43 +143,44 @@ internal sealed class FailoverAttempt(
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
-            var cause = error.Found is { } found ? $"{error.Message}: {found}" : error.Message;
-            var outlook = fence is null ? "The daemon has no command to cut its power." : "The daemon runs the fence again every minute.";
-            return SwitchFailures.KindOf(error) switch
-            {
-                SwitchFault.CalledOff => CallOff(error.Message),
-                SwitchFault.Unconfirmed or SwitchFault.CallLost => new(AttemptEnd.BrokenOff, $"The failover was broken off: {cause}."),
-                SwitchFault.NotEnded when error.Node != outage.Target => new(
-                    AttemptEnd.Failed,
-                    $"The failover has failed: {cause}. {outlook}"
-                ),
-                SwitchFault.TermRefused => new(
-                    AttemptEnd.Failed,
-                    $"The failover has failed: {cause}. First {error.Hint}. The daemon tries again every minute."
-                ),
-                _ => new(AttemptEnd.Failed, $"The failover has failed: {cause}."),
-            };
+            return error.Kind is SwitchFault.CalledOff ? CallOff(error.Message) : DescribeFailure(error, outage);
         }
 
-        tell(new(NewsKind.FailedOver, Name, $"Failover done: {outage.Target} is the holder of {Name}."));
+        notify(new(NewsKind.FailedOver, Name, $"Failover done: {outage.Target} is the holder of {Name}."));
         return new(AttemptEnd.Over);
 
         AttemptResult CallOff(string reason)
         {
             if (guard.HasBegun)
             {
-                tell(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {reason}."));
+                notify(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {reason}."));
             }
 
             return new(AttemptEnd.Over);
         }
     }
 
+    private AttemptResult DescribeFailure(SlipwayException error, Outage outage)
+    {
+        var cause = error.Found is { } found ? $"{error.Message}: {found}" : error.Message;
+        var outlook = fence is null ? "The daemon has no command to cut its power." : "The daemon runs the fence again every minute.";
+        return SwitchFailures.KindOf(error) switch
+        {
+            SwitchFault.Unconfirmed or SwitchFault.CallLost => new(AttemptEnd.BrokenOff, $"The failover was broken off: {cause}."),
+            SwitchFault.NotEnded when error.Node != outage.Target => new(AttemptEnd.Failed, $"The failover has failed: {cause}. {outlook}"),
+            SwitchFault.TermRefused => new(
+                AttemptEnd.Failed,
+                $"The failover has failed: {cause}. First {error.Hint}. The daemon tries again every minute."
+            ),
+            _ => new(AttemptEnd.Failed, $"The failover has failed: {cause}."),
+        };
+    }
+
     private Task<SwitchEntry?> FindLastSwitchAsync(CancellationToken cancellationToken) =>
         new SwitchHistory(kubernetes).FindLastAsync(validator, cancellationToken);
 }
 
-/// <param name="Remark">Sentences that say why the daemon does not bring the votes back; null when the validator's state says that.</param>
+/// <param name="Remark">Explains why the daemon does not restore the votes; null if the validator's state explains it.</param>
 internal sealed record AttemptResult(AttemptEnd End, string? Remark = null);
 
 internal enum AttemptEnd
@@ -188,7 +196,7 @@ internal enum AttemptEnd
     /// <summary>The failover is done, or was called off.</summary>
     Over,
 
-    /// <summary>The pair has changed under the switch, or a call was lost.</summary>
+    /// <summary>The switch was aborted, because the pair changed or a request was lost.</summary>
     BrokenOff,
 
     Failed,

@@ -4,8 +4,8 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Keeps one failover from ending a holder that works, and cuts the power of a machine for it.</summary>
-/// <param name="first">The look in which the outage was found.</param>
+/// <summary>Keeps a failover from terminating a working holder, and fences machines for it.</summary>
+/// <param name="first">The observation in which the outage was found.</param>
 internal sealed class FailoverGuard(
     PairObservation first,
     Outage outage,
@@ -13,7 +13,7 @@ internal sealed class FailoverGuard(
     ValidatorRpcFinder clients,
     EffectRecorder effects,
     IPowerFence? fence,
-    Action<ValidatorNews> tell,
+    Action<ValidatorNews> notify,
     TimeProvider time
 ) : IFailoverGuard
 {
@@ -23,26 +23,37 @@ internal sealed class FailoverGuard(
 
     public string? From => outage.From;
 
-    /// <summary>A failing holder may hang at any moment. Its silence alone ends nobody, so a short look is enough.</summary>
+    /// <summary>
+    /// The failing holder, which may hang at any moment. A short timeout is safe, because a missing response alone never gets a member
+    /// terminated.
+    /// </summary>
     public IReadOnlyList<string> Suspects => outage.Kind is OutageKind.Stands or OutageKind.NoVotes ? [outage.From!] : [];
 
     public bool HasBegun { get; private set; }
 
     private string Name => first.Name;
 
-    public static FailoverGuard For(RunContext run, PairObservation first, Outage outage, IPowerFence? fence, Action<ValidatorNews> tell) =>
-        new(first, outage, run.Desired.Spec, ValidatorRpcFinder.For(run), run.Effects, fence, tell, run.Ports.Time);
+    public static FailoverGuard For(
+        RunContext run,
+        PairObservation first,
+        Outage outage,
+        IPowerFence? fence,
+        Action<ValidatorNews> notify
+    ) => new(first, outage, run.Desired.Spec, ValidatorRpcFinder.For(run), run.Effects, fence, notify, run.Ports.Time);
 
-    /// <summary>A switch may be stopped at any step, and its own deadlines are too long for a validator that does not vote.</summary>
+    /// <summary>
+    /// Runs the switch, and cancels it if the target's replay stalls. A switch can be cancelled at any step, and its own timeouts are too
+    /// long for a validator that does not vote.
+    /// </summary>
     public async Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken)
     {
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var switching = runSwitch(race.Token);
-        if (await OutrunsAsync(AwaitStallAsync(race.Token), switching, race))
+        if (await InterruptsAsync(AwaitStallAsync(race.Token), switching, race))
         {
-            // Without the target nothing shows whether the holder votes again, so a fence must not go on trying.
+            // Only the target can show that the holder votes again, so fencing must not continue without it.
             var reason = $"{outage.Target} tells no new slots";
-            throw _isFencing ? CallOffFence(reason) : LookAgain(reason);
+            throw _isFencing ? CallOffFence(reason) : Unconfirmed(reason);
         }
 
         await switching;
@@ -50,10 +61,14 @@ internal sealed class FailoverGuard(
 
     public void ThrowIfOver(PairObservation pair)
     {
-        if (!HasBegun)
+        if (HasBegun)
         {
-            ThrowUnlessLasting(pair, pair.Voter?.Node == outage.Target ? null : pair.On(outage.Target)?.Votes, pair.Voter?.Votes?.Slot);
+            return;
         }
+
+        // A target that has become the holder is no witness of the outage.
+        var witness = pair.Voter?.Node == outage.Target ? null : pair.On(outage.Target);
+        ThrowUnlessOutageLasts(pair, witness?.Votes, holderSlot: pair.Voter?.Votes?.Slot);
     }
 
     public void Begin()
@@ -61,44 +76,63 @@ internal sealed class FailoverGuard(
         if (!HasBegun)
         {
             HasBegun = true;
-            var deed = $"move the identity of {Name} to {outage.Target}";
-            tell(new(NewsKind.FailingOver, Name, $"Failover: the daemon is about to {deed}, because {outage.Reason}."));
+            var action = $"move the identity of {Name} to {outage.Target}";
+            notify(new(NewsKind.FailingOver, Name, $"Failover: the daemon is about to {action}, because {outage.Reason}."));
         }
     }
 
     public async Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
-        // A holder that has shown up since the outage was found has had no time to vote.
+        // A node that has become the holder since the outage was found has had no time to vote.
         if (member.Node == outage.Target || outage.Kind == OutageKind.NoHolder)
         {
-            throw LookAgain($"{member.Node} may have the identity now");
+            throw Unconfirmed($"{member.Node} may have the identity now");
         }
 
-        // A holder that has fallen silent since the look would take the long deadline of a step.
-        long? slot = member.Votes is null
-            ? null
-            : await clients.FindBriefly(member).AskSlotAsync(cancellationToken) ?? throw LookAgain($"{member.Node} has stopped answering");
-        ThrowUnlessLasting(pair, await clients.Find(pair, outage.Target).FindVotesAsync(pair.VoteAccount!, cancellationToken), slot);
+        long? holderSlot = null;
+        if (member.Votes is not null)
+        {
+            // If the holder has hung since it was observed, a step in its pod would run into a long timeout.
+            holderSlot = await clients.FindBriefly(member).AskSlotAsync(cancellationToken);
+            if (holderSlot is null)
+            {
+                throw Unconfirmed($"{member.Node} has stopped answering");
+            }
+        }
+
+        var votes = await clients.Find(pair, outage.Target).FindVotesAsync(pair.VoteAccount!, cancellationToken);
+        ThrowUnlessOutageLasts(pair, votes, holderSlot);
     }
 
-    /// <summary>The target keeps its power, since it may be the last machine that can vote.</summary>
     public LadderRights FindRights(PairObservation pair, PairMember member)
     {
-        return member.Node == outage.Target
-            ? new()
-            : new() { ConfirmAsync = token => ConfirmAsync(pair, member, token), CutPowerAsync = fence is null ? null : CutPowerAsync };
-
-        async Task CutPowerAsync(string cause, bool isPodDeleted, CancellationToken token)
+        // The target is never fenced, because it may be the last machine that can vote.
+        if (member.Node == outage.Target)
         {
-            var node = member.Node;
-            tell(new(NewsKind.CuttingPower, Name, $"Failover of {Name}: the daemon is about to cut the power of {node}, because {cause}."));
-            _isFencing = true;
-            await effects.StepAsync(node, "cut the power of its machine", () => RunFenceAsync(pair, node, isPodDeleted, token));
-            _isFencing = false;
+            return new();
         }
+
+        var rights = new LadderRights { ConfirmAsync = token => ConfirmAsync(pair, member, token) };
+        if (fence is null)
+        {
+            return rights;
+        }
+
+        return rights with
+        {
+            CutPowerAsync = (cause, isPodDeleted, token) => FenceAsync(pair, member.Node, cause, isPodDeleted, token),
+        };
     }
 
-    private void ThrowUnlessLasting(PairObservation pair, VoteProgress? votes, long? holderSlot)
+    private async Task FenceAsync(PairObservation pair, string node, string cause, bool isPodDeleted, CancellationToken cancellationToken)
+    {
+        notify(new(NewsKind.CuttingPower, Name, $"Failover of {Name}: the daemon is about to cut the power of {node}, because {cause}."));
+        _isFencing = true;
+        await effects.StepAsync(node, "cut the power of its machine", () => RunFenceAsync(pair, node, isPodDeleted, cancellationToken));
+        _isFencing = false;
+    }
+
+    private void ThrowUnlessOutageLasts(PairObservation pair, VoteProgress? votes, long? holderSlot)
     {
         if (FailoverRule.IsStopped(pair))
         {
@@ -112,17 +146,22 @@ internal sealed class FailoverGuard(
 
         if (!FailoverRule.Lasts(outage, votes, holderSlot))
         {
-            throw LookAgain($"{outage.Target} does not confirm the outage");
+            throw Unconfirmed($"{outage.Target} does not confirm the outage");
         }
     }
 
-    /// <summary>An outage of the network may hide both holder and fence. When it ends, the fence must not get through after all.</summary>
+    /// <summary>
+    /// Runs the fence, and kills it if the holder votes again. A network outage may cut off both the holder and its power control, and the
+    /// fence must not get through once the network is back.
+    /// </summary>
     private async Task RunFenceAsync(PairObservation pair, string node, bool isPodDeleted, CancellationToken cancellationToken)
     {
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var cutting = fence!.CutPowerAsync(spec.Nodes.First(known => known.Name == node), race.Token);
-        var voting = isPodDeleted || outage.Kind == OutageKind.Stands ? cutting : AwaitVoteAsync(pair, race.Token);
-        if (await OutrunsAsync(voting, cutting, race))
+
+        // New votes are no recovery if the pod is about to end, or if the holder has voted throughout its stall.
+        var canRecover = !isPodDeleted && outage.Kind != OutageKind.Stands;
+        if (canRecover && await InterruptsAsync(AwaitVoteAsync(pair, race.Token), cutting, race))
         {
             throw CallOffFence($"{node} votes again");
         }
@@ -133,11 +172,11 @@ internal sealed class FailoverGuard(
         }
 
         var caution = $"Before you switch it on again, take a new snapshot of etcd, and pause the daemon unless {Name} votes";
-        tell(new(NewsKind.PowerCut, Name, $"Failover of {Name}: the daemon has cut the power of {node}. {caution}."));
+        notify(new(NewsKind.PowerCut, Name, $"Failover of {Name}: the daemon has cut the power of {node}. {caution}."));
     }
 
-    /// <summary>Cancels the one of two tasks that has not ended first, and tells whether the watch has stopped the work.</summary>
-    private static async Task<bool> OutrunsAsync(Task watch, Task work, CancellationTokenSource race)
+    /// <summary>Waits for the first of two tasks, and cancels the other. Returns true if the watch interrupted the work.</summary>
+    private static async Task<bool> InterruptsAsync(Task watch, Task work, CancellationTokenSource race)
     {
         var winner = await Task.WhenAny(work, watch);
 #pragma warning disable CA1849 // A fence must end now, and not when the thread pool gets to it.
@@ -152,7 +191,7 @@ internal sealed class FailoverGuard(
     {
         var rpc = clients.FindBriefly(first.On(outage.Target)!);
         var newest = 0L;
-        var moved = new Moment(time);
+        var advancedAt = new Moment(time);
         while (true)
         {
             var pause = Task.Delay(s_poll * 2, time, cancellationToken);
@@ -160,9 +199,9 @@ internal sealed class FailoverGuard(
             if (slot > newest)
             {
                 newest = slot.Value;
-                moved = new Moment(time);
+                advancedAt = new Moment(time);
             }
-            else if (asked.IsAfter(moved, ClientWatch.StallTime))
+            else if (asked.IsAfter(advancedAt, ClientWatch.StallTime))
             {
                 return;
             }
@@ -184,7 +223,7 @@ internal sealed class FailoverGuard(
         }
     }
 
-    private static SlipwayException LookAgain(string reason) => new(FailureReason.Unsafe, reason) { Kind = SwitchFault.Unconfirmed };
+    private static SlipwayException Unconfirmed(string reason) => new(FailureReason.Unsafe, reason) { Kind = SwitchFault.Unconfirmed };
 
     private SlipwayException CallOffFence(string reason) =>
         CallOff($"{reason}, so the fence command was killed; a request that it has sent may still cut the power of {From}");

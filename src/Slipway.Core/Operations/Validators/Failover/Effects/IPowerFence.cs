@@ -1,11 +1,9 @@
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>
-/// A fence cuts the power of a machine that does not answer. The operator gives it to the daemon; a spec never names one.
-/// </summary>
+/// <summary>Powers off an unresponsive machine. The operator configures the fence on the daemon; a spec can never name one.</summary>
 internal interface IPowerFence
 {
-    /// <summary>This call has a deadline of its own, and an answer after it is a failure.</summary>
-    /// <returns>Null when the machine is off for certain; else why it may still run.</returns>
+    /// <summary>Powers the machine off. The call has its own timeout, and a later response counts as a failure.</summary>
+    /// <returns>Null if the machine is certainly off; otherwise why it may still be running.</returns>
     Task<string?> CutPowerAsync(NodeSpec node, CancellationToken cancellationToken);
 }

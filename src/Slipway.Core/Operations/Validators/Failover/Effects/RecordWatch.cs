@@ -6,13 +6,13 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Mends a <see cref="RecordFault"/> of one validator once it has lasted, as far as the spec allows.</summary>
-internal sealed class RecordWatch(Action<ValidatorNews> tell)
+/// <summary>Repairs a persistent <see cref="RecordFault"/> of one validator, as far as the spec allows.</summary>
+internal sealed class RecordWatch(Action<ValidatorNews> notify)
 {
-    /// <summary>Each switch writes the new holder's record a moment before the term.</summary>
-    private readonly Streak _lasting = new(TimeSpan.FromSeconds(3));
+    /// <summary>A brief fault is normal, because a switch writes the new holder's record just before the term.</summary>
+    private readonly Streak _faultStreak = new(TimeSpan.FromSeconds(3));
 
-    public async Task MendAsync(
+    public async Task RepairAsync(
         ValidatorSpec validator,
         OperationRunner runner,
         PairObservation pair,
@@ -20,39 +20,59 @@ internal sealed class RecordWatch(Action<ValidatorNews> tell)
         CancellationToken cancellationToken
     )
     {
-        var look = runner.ReadOnlyContext();
+        var readOnly = runner.ReadOnlyContext();
         var fault = RecordFault.Find(pair);
-        var lasts = _lasting.HasHeld(asked, fault is not null) || fault?.Kind == RecordFaultKind.TwoHolders;
-        if (fault is null || !lasts || !MayMend(fault, pair, validator, look.Desired.Spec) || await IsLeftByFailoverAsync())
+        var hasLasted = _faultStreak.HasHeld(asked, fault is not null);
+        if (fault is null)
         {
             return;
         }
 
-        if (
-            await new DaemonRecords(look.Kubernetes).FindAsync(cancellationToken) is not { Pause: not null }
-            && await runner.RunUnattendedAsync(run => IdentitySwitch.For(run).SettleAsync(validator, cancellationToken), cancellationToken)
-                is { } mended
-        )
+        var isDue = hasLasted || fault.Kind == RecordFaultKind.TwoHolders;
+        if (!isDue || !MayRepair(fault, pair, validator, readOnly.Desired.Spec))
         {
-            var deed = mended.Kind == RecordFaultKind.TwoHolders ? "ended the older holder" : "put back the term";
-            tell(new(NewsKind.Mended, validator.Name, $"The daemon has {deed} of {validator.Name}. It found that {mended.Cause}."));
+            return;
         }
 
-        // Such a failover is closed when its holder votes, or else by a person.
-        async Task<bool> IsLeftByFailoverAsync() =>
-            fault.Kind == RecordFaultKind.LostTerm
-            && pair.Term > 0
-            && (await new SwitchHistory(look.Kubernetes).FindLastAsync(validator, cancellationToken))?.IsOpenFailoverTo(pair.Voter?.Node)
-                == true;
+        if (fault.Kind == RecordFaultKind.LostTerm && pair.Term > 0)
+        {
+            // An open failover raises the term when it is closed, which takes a vote of its holder or an operator.
+            var last = await new SwitchHistory(readOnly.Kubernetes).FindLastAsync(validator, cancellationToken);
+            if (last is not null && last.IsOpenFailoverTo(pair.Voter?.Node))
+            {
+                return;
+            }
+        }
+
+        if (await new DaemonRecords(readOnly.Kubernetes).FindAsync(cancellationToken) is { Pause: not null })
+        {
+            return;
+        }
+
+        var repaired = await runner.RunUnattendedAsync(
+            run => IdentitySwitch.For(run).SettleAsync(validator, cancellationToken),
+            cancellationToken
+        );
+        if (repaired is not null)
+        {
+            var action = repaired.Kind == RecordFaultKind.TwoHolders ? "ended the older holder" : "put back the term";
+            notify(new(NewsKind.Mended, validator.Name, $"The daemon has {action} of {validator.Name}. It found that {repaired.Cause}."));
+        }
     }
 
-    private static bool MayMend(RecordFault fault, PairObservation pair, ValidatorSpec validator, ClusterSpec spec) =>
-        pair.Members.All(member => Handover.IsAsInSpec(member, validator))
-        && pair.Voter is not { Pod.IsEnding: true }
-        && fault.Kind switch
+    private static bool MayRepair(RecordFault fault, PairObservation pair, ValidatorSpec validator, ClusterSpec spec)
+    {
+        var matchesSpec = pair.Members.All(member => Handover.IsAsInSpec(member, validator));
+        if (!matchesSpec || pair.Voter is { Pod.IsEnding: true })
+        {
+            return false;
+        }
+
+        return fault.Kind switch
         {
             RecordFaultKind.LostTerm => validator.Failover == FailoverMode.On || spec.Daemon.Policy != DaemonPolicy.Observe,
             RecordFaultKind.TwoHolders or RecordFaultKind.RevokedVoter => validator.Failover == FailoverMode.On,
             _ => false,
         };
+    }
 }

@@ -6,11 +6,12 @@ namespace Slipway.Core.Failover.Effects;
 /// <summary>Runs the daemon's changes of an identity.</summary>
 internal static class UnattendedRuns
 {
-    /// <summary>A switch that cannot go on ends after this long, and the daemon judges anew.</summary>
+    /// <summary>A blocked switch gives up after this long, and the daemon evaluates the pair again.</summary>
     private static readonly TimeSpan s_maxWait = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// The key in the spec is the approval. Neither another run nor a full disk under the journal may hold a failover up.
+    /// Runs a change without a prompt, because the spec's setting is the approval. Neither another run nor a full journal disk may delay a
+    /// failover.
     /// </summary>
     public static Task<T> RunUnattendedAsync<T>(
         this OperationRunner runner,

@@ -4,68 +4,69 @@ using Slipway.Core.Validators;
 namespace Slipway.Core.Failover.Effects;
 
 /// <summary>
-/// Tells people each change of one validator's state, and each deed of the daemon. It alone remembers what was told. The state follows
-/// every failover, so the last message always has the command that is right now.
+/// Notifies operators of each change in a validator's state, and of each action of the daemon. Only this class remembers what was sent. The
+/// state is reported again after every failover, so the last message always has the current advice.
 /// </summary>
-internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
+internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
 {
-    /// <summary>A message may have been lost in the very outage that it told of.</summary>
-    private static readonly TimeSpan s_reminder = TimeSpan.FromMinutes(30);
+    /// <summary>How often a fault is repeated. The outage that a message reports may also have kept it from arriving.</summary>
+    private static readonly TimeSpan s_reminderInterval = TimeSpan.FromMinutes(30);
 
-    /// <summary>One look may fall into a switch, or just before a client has caught up.</summary>
-    private static readonly TimeSpan s_lasting = TimeSpan.FromSeconds(10);
+    /// <summary>A single observation may happen during a switch, or just before a client has caught up.</summary>
+    private static readonly TimeSpan s_debounce = TimeSpan.FromSeconds(10);
 
-    /// <summary>The watch has waited 12 seconds before, so people hear half a minute after the last vote.</summary>
-    private static readonly TimeSpan s_doubt = TimeSpan.FromSeconds(18);
+    /// <summary>With the 12 seconds that the watch has already waited, operators are notified 30 seconds after the last vote.</summary>
+    private static readonly TimeSpan s_inDoubtDelay = TimeSpan.FromSeconds(18);
 
-    /// <summary>A holder that has just started is behind for a while, and needs nobody.</summary>
-    private static readonly TimeSpan s_catchingUp = TimeSpan.FromMinutes(1);
+    /// <summary>A holder that has just started lags for a while, which needs no operator.</summary>
+    private static readonly TimeSpan s_catchUpDelay = TimeSpan.FromMinutes(1);
 
-    /// <summary>The announcements of a failover that has not ended. An attempt that fails every minute does not repeat them.</summary>
+    /// <summary>The announcements of the current failover, so that its retries do not repeat them every minute.</summary>
     private readonly HashSet<ValidatorNews> _announced = [];
 
-    /// <summary>Null after a deed, which has outdated it.</summary>
-    private Gist? _told = Gist.Well;
-    private Moment? _toldAt;
-    private (Gist Gist, Moment Since)? _seen;
+    /// <summary>The state that was reported last; null if a later message has outdated it.</summary>
+    private Summary? _reported = Summary.Healthy;
+    private Moment? _reportedAt;
+    private TimedSummary? _observed;
 
-    /// <summary>People have heard that the votes stopped, and not yet that they are back.</summary>
-    private bool _owesResumption;
+    /// <summary>True if operators were notified that the votes stopped, but not yet that they resumed.</summary>
+    private bool _hasReportedOutage;
 
-    /// <summary>The validator is well, and people know that.</summary>
-    public bool IsCalm => _told == Gist.Well && _seen?.Gist == Gist.Well;
+    /// <summary>True if the validator is healthy, and no message has said otherwise since.</summary>
+    public bool IsCalm => _reported == Summary.Healthy && _observed?.Summary == Summary.Healthy;
 
-    public bool HasTold => _toldAt is not null;
+    public bool HasReported => _reportedAt is not null;
 
-    /// <summary>Tells of a trouble of the daemon itself. A state that has a command is told again after it.</summary>
+    /// <summary>Reports a problem of the daemon itself. A fault of the validator is reported again afterwards.</summary>
     public void TellAside(ValidatorNews news)
     {
-        if (_told != Gist.Well)
+        if (_reported != Summary.Healthy)
         {
-            _told = null;
+            _reported = null;
         }
 
-        tell(news);
+        notify(news);
     }
 
-    public void TellDeed(ValidatorNews deed)
+    public void ReportAction(ValidatorNews action)
     {
-        if (deed.Kind is not (NewsKind.FailingOver or NewsKind.CuttingPower))
+        var isAdvanceNotice = action.Kind is NewsKind.FailingOver or NewsKind.CuttingPower;
+        if (!isAdvanceNotice)
         {
             _announced.Clear();
         }
-        else if (!_announced.Add(deed))
+        else if (!_announced.Add(action))
         {
             return;
         }
 
-        _told = null;
-        _seen = null;
-        _owesResumption |= deed.Kind != NewsKind.Mended;
-        tell(deed);
+        _reported = null;
+        _observed = null;
+        _hasReportedOutage |= action.Kind != NewsKind.Mended;
+        notify(action);
     }
 
-    /// <summary>Tells the state once it has lasted, unless it is the one that was told last.</summary>
+    /// <summary>Reports the state once it has lasted long enough, unless operators already know it.</summary>
     public void NoteState(ValidatorCondition condition, Asked asked, NewsContext context)
     {
         if (condition.Votes && !context.HasNewVote)
@@ -73,44 +74,63 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
             return;
         }
 
-        var remark = condition.Fault is null ? null : context.Attempt?.Remark;
-        var gist = condition.Fault is { } fault
-            ? new Gist(ChooseKind(condition, context), condition.State, fault.Step.Command, HasRemark: remark is not null)
-            : Gist.Well;
-        if (_seen?.Gist != gist)
+        var summary = Summarize(condition, context);
+        if (_observed is null || _observed.Summary != summary)
         {
-            _seen = (gist, new Moment(time));
+            _observed = new(summary, new Moment(time));
         }
 
-        var resumes = condition.Votes && !condition.IsAtRisk && _owesResumption;
-
-        // The end of a remark is no news.
-        var isSame =
-            gist == _told
-            || (_told is { HasRemark: true } && !gist.HasRemark && (gist.State, gist.Command) == (_told.State, _told.Command));
-        var isKnown = isSame && !resumes && (gist == Gist.Well || condition.IsOnPurpose || _toldAt!.IsWithin(s_reminder));
-        if (isKnown || !asked.IsAfter(_seen!.Value.Since, FindDelay(condition, context, resumes)))
+        var resumes = condition.Votes && !condition.IsAtRisk && _hasReportedOutage;
+        var isNews = resumes || !WasReported(summary) || IsReminderDue(summary, condition);
+        if (isNews && asked.IsAfter(_observed.Since, FindDelay(condition, context, resumes)))
         {
-            return;
+            RememberReport(summary, condition, context, resumes);
+            notify(CreateMessage(condition, context, summary.Kind, resumes));
+        }
+    }
+
+    private static Summary Summarize(ValidatorCondition condition, NewsContext context)
+    {
+        if (condition.Fault is not { } fault)
+        {
+            return Summary.Healthy;
         }
 
-        _told = gist;
-        _toldAt = new Moment(time);
-        _owesResumption = !resumes && (_owesResumption || condition.State == VotingState.Silent);
-        if (resumes || context.Attempt?.End is not (AttemptEnd.Failed or AttemptEnd.BrokenOff))
+        return new(ChooseKind(condition, context), condition.State, fault.Step.Command, HasRemark: context.Attempt?.Remark is not null);
+    }
+
+    private bool WasReported(Summary summary)
+    {
+        // It is no news that the remark about the last attempt has expired.
+        if (_reported is { HasRemark: true } && !summary.HasRemark)
+        {
+            return summary.State == _reported.State && summary.Command == _reported.Command;
+        }
+
+        return summary == _reported;
+    }
+
+    private bool IsReminderDue(Summary summary, ValidatorCondition condition) =>
+        summary != Summary.Healthy && !condition.IsOnPurpose && !_reportedAt!.IsWithin(s_reminderInterval);
+
+    private void RememberReport(Summary summary, ValidatorCondition condition, NewsContext context, bool resumes)
+    {
+        _reported = summary;
+        _reportedAt = new Moment(time);
+        if (resumes)
+        {
+            _hasReportedOutage = false;
+        }
+        else if (condition.State == VotingState.Silent)
+        {
+            _hasReportedOutage = true;
+        }
+
+        var willRetry = context.Attempt?.End is AttemptEnd.Failed or AttemptEnd.BrokenOff;
+        if (resumes || !willRetry)
         {
             _announced.Clear();
         }
-
-        var name = condition.Name;
-        var warning =
-            condition.IsHolderUnseen && context.MayCutPower ? "If its votes stop now, a failover cuts the power of that machine." : null;
-        var news = new ValidatorNews(
-            resumes ? NewsKind.ResumedVoting : gist.Kind,
-            name,
-            Describe(condition, gist.Kind, resumes, remark ?? warning)
-        );
-        tell(condition.Fault is null ? news : news.With(condition.Fault.Step));
     }
 
     private static NewsKind ChooseKind(ValidatorCondition condition, NewsContext context) =>
@@ -122,54 +142,90 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
             _ => NewsKind.NeedsPerson,
         };
 
-    private static string Describe(ValidatorCondition condition, NewsKind kind, bool resumes, string? remark)
+    private static ValidatorNews CreateMessage(ValidatorCondition condition, NewsContext context, NewsKind kind, bool resumes)
     {
+        if (resumes)
+        {
+            kind = NewsKind.ResumedVoting;
+        }
+
         var name = condition.Name;
-        string?[] sentences =
-        [
-            kind switch
-            {
-                _ when resumes => $"{name} votes again.",
-                NewsKind.WellAgain => $"{name} is well again: {condition.StateText}.",
-                NewsKind.NeedsPerson => $"{name} needs a person.",
-                _ => null,
-            },
-            condition.Fault is { } fault ? $"{condition.Title}: {fault.Cause}." : null,
-            remark,
-        ];
-        return string.Join(' ', sentences.OfType<string>());
+        var headline = kind switch
+        {
+            NewsKind.ResumedVoting => $"{name} votes again.",
+            NewsKind.WellAgain => $"{name} is well again: {condition.StateText}.",
+            NewsKind.NeedsPerson => $"{name} needs a person.",
+            _ => null,
+        };
+        if (condition.Fault is not { } fault)
+        {
+            return new(kind, name, headline!);
+        }
+
+        var remark = context.Attempt?.Remark;
+        if (remark is null && condition.IsHolderUnseen && context.MayCutPower)
+        {
+            remark = "If its votes stop now, a failover cuts the power of that machine.";
+        }
+
+        string?[] sentences = [headline, $"{condition.Title}: {fault.Cause}.", remark];
+        return new ValidatorNews(kind, name, string.Join(' ', sentences.OfType<string>())).With(fault.Step);
     }
 
-    private TimeSpan FindDelay(ValidatorCondition condition, NewsContext context, bool resumes) =>
-        condition.State switch
-        {
-            VotingState.RunningTwice => TimeSpan.Zero,
-            VotingState.Silent when context.Attempt?.Remark is not null => _told?.State == VotingState.Silent ? s_lasting : TimeSpan.Zero,
-            VotingState.Silent when context.HasNewVote => s_catchingUp,
-            VotingState.Silent when context.IsInDoubt => s_doubt,
-            VotingState.Silent when _told?.State != VotingState.Silent => TimeSpan.Zero,
-            _ when (resumes || condition.Fault is null) && !condition.IsHolderUnseen => TimeSpan.Zero,
-            _ => s_lasting,
-        };
-
-    /// <summary>The part of a state whose change is news. A cause changes with every slot.</summary>
-    private sealed record Gist(NewsKind Kind, VotingState? State = null, AdvisedCommand? Command = null, bool HasRemark = false)
+    /// <summary>Decides how long a state must last before it is reported.</summary>
+    private TimeSpan FindDelay(ValidatorCondition condition, NewsContext context, bool resumes)
     {
-        public static Gist Well { get; } = new(NewsKind.WellAgain);
+        if (condition.State == VotingState.RunningTwice)
+        {
+            return TimeSpan.Zero;
+        }
+
+        if (condition.State == VotingState.Silent)
+        {
+            return FindOutageDelay(context);
+        }
+
+        var isGoodNews = resumes || condition.Fault is null;
+        return isGoodNews && !condition.IsHolderUnseen ? TimeSpan.Zero : s_debounce;
+    }
+
+    private TimeSpan FindOutageDelay(NewsContext context)
+    {
+        var mayPassByItself = context.Attempt?.Remark is null;
+        if (mayPassByItself && context.HasNewVote)
+        {
+            return s_catchUpDelay;
+        }
+
+        if (mayPassByItself && context.IsInDoubt)
+        {
+            return s_inDoubtDelay;
+        }
+
+        var isFirstReport = _reported?.State != VotingState.Silent;
+        return isFirstReport ? TimeSpan.Zero : s_debounce;
+    }
+
+    private sealed record TimedSummary(Summary Summary, Moment Since);
+
+    /// <summary>The part of a state whose change is worth a message. It omits the cause, which changes with every slot.</summary>
+    private sealed record Summary(NewsKind Kind, VotingState? State = null, AdvisedCommand? Command = null, bool HasRemark = false)
+    {
+        public static Summary Healthy { get; } = new(NewsKind.WellAgain);
     }
 }
 
-/// <summary>What the daemon knows beside the state of a validator.</summary>
+/// <summary>What the daemon knows in addition to the validator's state.</summary>
 internal sealed record NewsContext
 {
-    /// <summary>The last attempt at a failover, while it still counts.</summary>
+    /// <summary>The last failover attempt, while its backoff lasts.</summary>
     public AttemptResult? Attempt { get; init; }
 
     public bool HasNewVote { get; init; }
 
-    /// <summary>A node is out of reach, and a failover would run the fence for it.</summary>
+    /// <summary>True if a node is unreachable, and a failover would fence it.</summary>
     public bool MayCutPower { get; init; }
 
-    /// <summary>The state may pass without a person: a failover is about to begin, or the daemon has only lost sight of the pair.</summary>
+    /// <summary>True if no operator may be needed: a failover is about to begin, or the daemon merely cannot observe the pair.</summary>
     public bool IsInDoubt { get; init; }
 }

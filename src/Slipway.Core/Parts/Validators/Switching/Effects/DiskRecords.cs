@@ -2,13 +2,13 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Reads holders' records through Talos, which needs neither a container that runs nor Kubernetes.</summary>
+/// <summary>Reads holder records through the Talos API, which needs neither a running container nor Kubernetes.</summary>
 internal sealed class DiskRecords(ClusterSpec spec, ITalosFleet fleet)
 {
     public static DiskRecords For(RunContext run) => new(run.Desired.Spec, run.Ports.Fleet);
 
     /// <summary>Reads the records of a vote account on some nodes.</summary>
-    /// <returns>Only those whose disk could be read; one without a record is a spare's.</returns>
+    /// <returns>The records of the nodes whose disks could be read. A disk without a record counts as a spare's.</returns>
     public async Task<Dictionary<string, HolderRecord>> ReadAsync(
         IReadOnlyCollection<string> nodes,
         Func<NodeSpec, string> findLedger,

@@ -2,7 +2,7 @@ using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>This gatherer reads from pods who holds an identity, whatever the spec says. It changes nothing.</summary>
+/// <summary>Reads from the pods which node holds an identity, regardless of the spec. It changes nothing.</summary>
 internal sealed class HolderFacts(ClusterSpec spec, PairAccess pairs)
 {
     public static HolderFacts For(RunContext run) => new(run.Desired.Spec, PairAccess.For(run));
@@ -12,36 +12,47 @@ internal sealed class HolderFacts(ClusterSpec spec, PairAccess pairs)
     /// <returns>Null when the node may go down.</returns>
     public async Task<ChangeRefusal?> FindUnnamedHolderAsync(SetView set, bool isWiped, CancellationToken cancellationToken)
     {
-        if (set.Voter is not { Nodes: [var node] } runs)
+        if (set.Voter is not { Nodes: [var node] } deployed)
         {
             return null;
         }
 
-        var named = spec.ValidatorOn(node) is { } validator && validator.VoteAccount == runs.VoteAccount ? validator.Nodes : [];
-        if (named.Count > 0 && !isWiped)
+        var specNodes = spec.ValidatorOn(node) is { } validator && validator.VoteAccount == deployed.VoteAccount ? validator.Nodes : [];
+        if (specNodes.Count > 0 && !isWiped)
         {
             return null;
         }
 
-        var pair = await pairs.ObserveAsync(runs, cancellationToken);
+        var pair = await pairs.ObserveAsync(deployed, cancellationToken);
         if (pair.On(node) is not { } member || Handover.IsHeldWithout(member, pair))
         {
             return null;
         }
 
         var spare = pair.Members.FirstOrDefault(other => other != member && other.Pod is { IsUp: true })?.Node;
-        var hint = spare switch
+        if (spare is null && isWiped && specNodes.Count == 0)
         {
-            null when isWiped && named.Count == 0 => $"name {node} under the nodes of {runs.Name} until a spare has the identity. To stop "
-                + $"the validator for good, take it out of the spec and run: slipway validator remove {runs.Name}",
-            not null when !named.Contains(spare) && (isWiped || member.Identity is not null) =>
-                $"name {node} and {spare} under the nodes of {runs.Name}, with the voteAccount {runs.VoteAccount}, and run: "
-                    + $"slipway validator switch {runs.Name} --to {spare}",
-            _ => null,
-        };
-        var role = $"{(member == pair.Voter ? "is" : "may be")} the holder of {runs.Name}";
-        return hint is null
-            ? null
-            : new([node], $"it {role}, and the spec gives it no spare", "a node without a staked identity", $"{node} {role}", hint);
+            return Refuse(
+                $"name {node} under the nodes of {deployed.Name} until a spare has the identity. To stop "
+                    + $"the validator for good, take it out of the spec and run: slipway validator remove {deployed.Name}"
+            );
+        }
+
+        var isSpareMissingFromSpec = spare is not null && !specNodes.Contains(spare);
+        if (isSpareMissingFromSpec && (isWiped || member.Identity is not null))
+        {
+            return Refuse(
+                $"name {node} and {spare} under the nodes of {deployed.Name}, with the voteAccount {deployed.VoteAccount}, and run: "
+                    + $"slipway validator switch {deployed.Name} --to {spare}"
+            );
+        }
+
+        return null;
+
+        ChangeRefusal Refuse(string hint)
+        {
+            var role = $"{(member == pair.Voter ? "is" : "may be")} the holder of {deployed.Name}";
+            return new([node], $"it {role}, and the spec gives it no spare", "a node without a staked identity", $"{node} {role}", hint);
+        }
     }
 }

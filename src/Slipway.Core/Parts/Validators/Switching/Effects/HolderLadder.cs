@@ -4,12 +4,12 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Ends a member that has not let go: it kills the client, ends the pod, and cuts the power, each with a deadline, until one is seen to
-/// have worked. The caller holds the validator's lock.
+/// Terminates a member that has not released the identity. It escalates until a step has visibly worked: kill the client, delete the pod,
+/// fence the machine. Each step has a timeout. The caller holds the validator's lock.
 /// </summary>
 internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
-    /// <summary>This leaves time for the lock of the ledger's folder, and for a busy disk.</summary>
+    /// <summary>Long enough to lock the ledger folder, even on a busy disk.</summary>
     private static readonly TimeSpan s_killDeadline = TimeSpan.FromSeconds(8);
 
     /// <summary>
@@ -43,29 +43,30 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             await rights.ConfirmAsync(cancellationToken);
         }
 
-        var (sign, isRevoked) = member.IsOutOfReach ? (member.Kubelet, false) : await KillAsync(pair, member, cancellationToken);
-        if (isRevoked)
+        var kill = member.IsOutOfReach ? new KillResult(member.Kubelet) : await KillAsync(pair, member, cancellationToken);
+        if (kill.IsRevoked)
         {
             await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
             return HolderEnd.Killed;
         }
 
-        // A deletion cannot be taken back. A kubelet that gets it late would end a client that votes again by then.
-        if (await FindLossAsync(member, sign, rights, cancellationToken) is { } loss)
+        // A deletion cannot be undone, so a node with a lost kubelet is fenced first. If that kubelet received the deletion late, it would
+        // terminate a client that may be voting again by then.
+        if (await FindLossAsync(member, kill.Kubelet, rights, cancellationToken) is { } loss)
         {
             await CutPowerAsync(loss, isPodDeleted: member.Pod is { IsEnding: true });
             await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
             return HolderEnd.SwitchedOff;
         }
 
-        var deleted = await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
+        var deletedUid = await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
         var limit = rights.CutPowerAsync is null ? s_endBeforeGivingUp : s_endBeforePowerCut;
-        if (await AwaitEndAsync(member, deleted, limit, cancellationToken))
+        if (await AwaitEndAsync(member, deletedUid, limit, cancellationToken))
         {
             return HolderEnd.PodEnded;
         }
 
-        // A container that was between two starts may run by now, with the term that it had mounted.
+        // A container that was waiting to restart may be running by now, with the old term still mounted.
         if ((await KillAsync(pair, member, cancellationToken)).IsRevoked)
         {
             return HolderEnd.Killed;
@@ -110,61 +111,53 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             IUrgentPods.For(kubernetes).EndAsync(member.Set.PodId, cancellationToken)
         );
 
-    /// <returns>Unless its record is revoked, the client may run on or start again.</returns>
-    private async Task<(KubeletSign Sign, bool IsRevoked)> KillAsync(
-        PairObservation pair,
-        PairMember member,
-        CancellationToken cancellationToken
-    )
+    private async Task<KillResult> KillAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
-        var sign = KubeletSign.None;
-        var isRevoked = false;
+        var result = new KillResult(KubeletSign.None);
         if (HasStarted(member))
         {
-            await effects.StepAsync(member.Node, "kill its client, if one runs", TryAsync);
+            await effects.StepAsync(member.Node, "kill its client, if one runs", async () =>
+            {
+                result = await RunKillScriptAsync(pair, member, cancellationToken);
+            });
         }
 
-        return (sign, isRevoked);
+        return result;
+    }
 
-        async Task TryAsync()
+    private async Task<KillResult> RunKillScriptAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
+    {
+        var spareRecord = SwitchSteps.NewRecord(HolderRecord.Spare, term: 0);
+        var command = PodSteps.Command(HolderScripts.Kill, "kill", member, pair.VoteAccount!, [spareRecord.Text]);
+        var hasConnected = false;
+        try
         {
-            var command = PodSteps.Command(
-                HolderScripts.Kill,
-                "kill",
-                member,
-                pair.VoteAccount!,
-                [SwitchSteps.NewRecord(HolderRecord.Spare, 0).Text]
-            );
-            try
-            {
-                using var kill = await kubernetes.StartInClientAsync(member.Set, command, s_killDeadline, cancellationToken);
-                sign = KubeletSign.Answered;
+            using var kill = await kubernetes.StartInClientAsync(member.Set, command, s_killDeadline, cancellationToken);
+            hasConnected = true;
 
-                // The exit code tells nothing, because the command may end with its container.
-                var answer = await kill.FinishAsync("\n"u8.ToArray(), cancellationToken);
-                isRevoked = answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member);
-            }
-            catch (SlipwayException error)
-            {
-                if (sign == KubeletSign.None)
-                {
-                    sign = KubeletSigns.Read(error);
-                }
-            }
+            // The exit code is meaningless, because the command may die with its container.
+            var answer = await kill.FinishAsync("\n"u8.ToArray(), cancellationToken);
+            return new(KubeletSign.Answered, IsRevoked: answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member));
+        }
+        catch (SlipwayException error)
+        {
+            return new(hasConnected ? KubeletSign.Answered : KubeletSigns.Read(error));
         }
     }
 
     /// <summary>
-    /// A kubelet that runs no command may still hear Kubernetes. That is waited for, unless it was unreachable and the power can be cut.
+    /// Checks whether the kubelet would act on a pod deletion. A kubelet that runs no commands may still reach the API server, so this
+    /// waits for its next heartbeat, unless it was unreachable and the machine can be fenced.
     /// </summary>
-    /// <returns>Why its kubelet would not end the pod; null when it is alive.</returns>
+    /// <returns>Why the kubelet would not terminate the pod; null if it is alive.</returns>
     private async Task<string?> FindLossAsync(PairMember member, KubeletSign sign, LadderRights rights, CancellationToken cancellationToken)
     {
         var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
         var loss = KubeletSigns.FindLoss(sign, member.Node, node);
         var isAlive = sign == KubeletSign.Answered || (loss is null && !HasStarted(member));
         var isLost = KubeletSigns.IsUnheard(node) || KubeletSigns.LacksRuntime(node);
-        if (isAlive || isLost || (sign == KubeletSign.Missed && rights.CutPowerAsync is not null))
+        var fencesAtOnce = sign == KubeletSign.Missed && rights.CutPowerAsync is not null;
+        if (isAlive || isLost || fencesAtOnce)
         {
             return loss;
         }
@@ -173,7 +166,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         var last = (await kubernetes.ReadHeartbeatsAsync(cancellationToken)).GetValueOrDefault(member.Node);
         await foreach (var _ in time.AttemptsAsync(s_nextHeartbeat, s_poll * 4, cancellationToken))
         {
-            if ((await kubernetes.ReadHeartbeatsAsync(cancellationToken)).GetValueOrDefault(member.Node) is { } next && next != last)
+            var next = (await kubernetes.ReadHeartbeatsAsync(cancellationToken)).GetValueOrDefault(member.Node);
+            if (next is not null && next != last)
             {
                 await rights.ConfirmAsync(cancellationToken);
                 return null;
@@ -186,8 +180,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     private static bool HasStarted(PairMember member) => member.Pod is { ClientRuns: true } or { Phase: PodPhase.Running };
 
     /// <summary>
-    /// Raises the term, and deletes the pod that has mounted the old one. That also spares it kubelet's backoff, and keeps a pod of
-    /// 'validator manifest' from starting with the staked key when its machine boots.
+    /// Raises the term, and deletes the pod that has mounted the old term. The deletion also avoids kubelet's restart backoff, and keeps a
+    /// pod from 'validator manifest' from starting with the staked key when its machine boots.
     /// </summary>
     /// <returns>The uid of that pod; null when there was none.</returns>
     private async Task<string?> RevokeAndDeleteAsync(
@@ -199,14 +193,15 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     {
         await steps.RaiseTermAsync(pair, term, cancellationToken);
 
-        // A pod that has started since the last look has still read the old term.
+        // The pod is read again, because a pod that started after the last observation has the old term too.
         var pod = await kubernetes.FindPodAsync(member.Set.PodId, cancellationToken);
         await DeletePodAsync(member, cancellationToken);
         return pod?.Uid;
     }
 
     /// <summary>
-    /// Kubernetes forgets a pod of a StatefulSet only when its kubelet has ended it, or when its Node was deleted or put out of service.
+    /// Waits for proof that the pod has terminated. A StatefulSet's pod disappears only when its kubelet has terminated it, or when its
+    /// Node was deleted or tainted out-of-service. The last two cases prove nothing.
     /// </summary>
     private async Task<bool> AwaitEndAsync(PairMember member, string? uid, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -225,21 +220,24 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
 
     private void Report(PairMember member, string state, TimeSpan limit) =>
         log.Report(new NodeProgress(member.Node, state, null) { Time = time.GetUtcNow(), Timeout = limit });
+
+    /// <param name="IsRevoked">False if the client may still run, or start again with the identity.</param>
+    private sealed record KillResult(KubeletSign Kubelet, bool IsRevoked = false);
 }
 
-/// <summary>How far the ladder may go for one member.</summary>
+/// <summary>What <see cref="HolderLadder"/> may do to one member.</summary>
 internal sealed record LadderRights
 {
     /// <param name="cause">Why no milder step has ended the member.</param>
-    /// <param name="isPodDeleted">The client is bound to end, so votes that return are no reason to stop.</param>
+    /// <param name="isPodDeleted">True if the client will terminate anyway, so new votes are no reason to abort.</param>
     public delegate Task PowerCut(string cause, bool isPodDeleted, CancellationToken cancellationToken);
 
-    /// <summary>Returns when the machine is off for certain. Null where nobody can see to that.</summary>
+    /// <summary>Completes when the machine is certainly off. Null if it cannot be fenced.</summary>
     public PowerCut? CutPowerAsync { get; init; }
 
-    /// <summary>The member may be a holder that works, so the reason to end it is confirmed before the first step too.</summary>
+    /// <summary>True if the member may be a working holder, so <see cref="ConfirmAsync"/> also runs before the first step.</summary>
     public bool MayWork { get; init; }
 
-    /// <summary>Throws when the reason to end the member has passed during a wait.</summary>
+    /// <summary>Throws if the reason to terminate the member no longer applies.</summary>
     public Func<CancellationToken, Task> ConfirmAsync { get; init; } = _ => Task.CompletedTask;
 }

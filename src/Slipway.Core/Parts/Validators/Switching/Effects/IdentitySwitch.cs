@@ -1,9 +1,8 @@
 using Slipway.Core.Reporting;
-using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Every change of who holds a staked identity starts here, and is made under that validator's lock.</summary>
+/// <summary>The entry point for every change of a staked identity's holder. Each change takes the validator's lock.</summary>
 internal sealed class IdentitySwitch(
     PairAccess pairs,
     SwitchSteps steps,
@@ -32,7 +31,7 @@ internal sealed class IdentitySwitch(
         );
     }
 
-    /// <returns>False when it has found the identity at its place.</returns>
+    /// <returns>False if no node had to take the identity.</returns>
     public async Task<bool> MoveAsync(SwitchRequest request, CancellationToken cancellationToken)
     {
         var notes = new SwitchNotes(request, history, log, clock.Time);
@@ -41,7 +40,14 @@ internal sealed class IdentitySwitch(
         await using var loop = new SwitchLoop(request, course, moves, pairs, waits, obstacles, locks, notes, log, clock);
         try
         {
-            await (request.Failover?.SuperviseAsync(loop.RunAsync, cancellationToken) ?? loop.RunAsync(cancellationToken));
+            if (request.Failover is { } guard)
+            {
+                await guard.SuperviseAsync(loop.RunAsync, cancellationToken);
+            }
+            else
+            {
+                await loop.RunAsync(cancellationToken);
+            }
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested && !error.IsBusy)
         {
@@ -60,7 +66,7 @@ internal sealed class IdentitySwitch(
         return course.HasTaken;
     }
 
-    /// <summary>Gives an identity without a holder to a node. It waits for every member, and leaves a holder that shows up alone.</summary>
+    /// <summary>Gives a vacant identity to a node. It waits for unresponsive members, and accepts any holder that appears.</summary>
     public Task GiveAsync(ValidatorSpec validator, string target, CancellationToken cancellationToken) =>
         MoveAsync(
             new(validator, target)
@@ -77,15 +83,18 @@ internal sealed class IdentitySwitch(
     {
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
         var spare = pair.On(validator.Nodes.First(other => other != node));
-        if (Handover.Find(pair).Source?.Node != node || spare is null || (spare.Pod is not null && !Handover.ObeysRecord(spare)))
+        if (Handover.Find(pair).Source?.Node != node || spare is null)
         {
             return;
         }
 
-        if (
-            !clock.Options.Drain.RestartWindow.SkipCatchUp
-            || await pairs.FindRpc(pair, spare.Node).AskStatusAsync(cancellationToken) is { State: ValidatorState.CaughtUp }
-        )
+        if (spare.Pod is not null && !Handover.ObeysRecord(spare))
+        {
+            return;
+        }
+
+        var waitsForSpare = !clock.Options.Drain.RestartWindow.SkipCatchUp;
+        if (waitsForSpare || await pairs.HasCaughtUpAsync(pair, spare.Node, cancellationToken))
         {
             await MoveAsync(new(validator, spare.Node) { Reason = $"{node} was about to go down" }, cancellationToken);
         }
@@ -94,8 +103,8 @@ internal sealed class IdentitySwitch(
     public async Task<bool> IsHolderAsync(ValidatorSpec validator, string node, CancellationToken cancellationToken) =>
         (await pairs.ObserveAsync(validator, cancellationToken)).Voter?.Node == node;
 
-    /// <summary>Mends a <see cref="RecordFault"/>, and gives a record to a holder that 'validator manifest' has made.</summary>
-    /// <returns>The fault that it has mended; null for none.</returns>
+    /// <summary>Repairs a <see cref="RecordFault"/>, and writes a record for a holder that 'validator manifest' created.</summary>
+    /// <returns>The repaired fault, or null.</returns>
     public async Task<RecordFault?> SettleAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
@@ -106,17 +115,21 @@ internal sealed class IdentitySwitch(
             return null;
         }
 
-        await (
-            pair.Rival is { } rival
-                ? ladder.EndAsync(pair, rival, pair.NewestTerm, new(), cancellationToken)
-                : steps.RecordAsync(pair, cancellationToken)
-        );
+        if (pair.Rival is { } rival)
+        {
+            await ladder.EndAsync(pair, rival, pair.NewestTerm, new LadderRights(), cancellationToken);
+        }
+        else
+        {
+            await steps.RecordAsync(pair, cancellationToken);
+        }
+
         await ladder.UnblockHolderAsync(pair, cancellationToken);
         return fault;
     }
 
     /// <summary>
-    /// Closes the entry of a switch that did not end well, now that the validator works. Its holder may still lack a record.
+    /// Closes the history entry of an unsuccessful switch now that the validator works, and writes the holder's record if it is missing.
     /// </summary>
     /// <returns>The entry that it has closed; null for none.</returns>
     /// <exception cref="SlipwayException">The holder is not seen to work.</exception>
@@ -129,31 +142,34 @@ internal sealed class IdentitySwitch(
         }
 
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
-        var witness = Handover.ChooseTarget(pair, validator.Nodes);
-
-        // A client that catches up replays old votes.
-        if (
-            pair.IsSeenVacant
-            && await pairs.FindRpc(pair, witness).AskStatusAsync(cancellationToken) is { State: ValidatorState.CaughtUp }
-            && await waits.SeesVotesAsync(pair, witness, cancellationToken)
-        )
+        if (await VotesElsewhereAsync(validator, pair, cancellationToken))
         {
             await history.UpdateAsync(validator, last with { Result = SwitchResult.VotedElsewhere }, cancellationToken);
+            return null;
         }
-        else if (
-            pair.Voter?.Node is { } holder
-            && RecordFault.Find(pair) is null or { Kind: RecordFaultKind.LostTerm or RecordFaultKind.RevokedVoter }
-        )
+
+        var isUndisputed = RecordFault.Find(pair)?.Kind is null or RecordFaultKind.LostTerm or RecordFaultKind.RevokedVoter;
+        if (pair.Voter is not { } holder || !isUndisputed)
         {
-            await steps.RecordAsync(pair, cancellationToken);
-
-            // The vote that the caller has seen may have been the last one of the former holder.
-            await waits.AwaitVotesAsync(pair, holder, canGoBack: true, cancellationToken);
-            await history.UpdateAsync(validator, last with { HasRecovered = true }, cancellationToken);
-            return last;
+            return null;
         }
 
-        return null;
+        await steps.RecordAsync(pair, cancellationToken);
+
+        // The vote that the caller saw may have been the last vote of the previous holder.
+        await waits.AwaitVotesAsync(pair, holder.Node, failsFast: true, cancellationToken);
+        await history.UpdateAsync(validator, last with { HasRecovered = true }, cancellationToken);
+        return last;
+    }
+
+    /// <summary>Checks whether the identity votes although no member has it.</summary>
+    private async Task<bool> VotesElsewhereAsync(ValidatorSpec validator, PairObservation pair, CancellationToken cancellationToken)
+    {
+        // A client that is catching up replays old votes, so it cannot be the witness.
+        var witness = Handover.ChooseTarget(pair, validator.Nodes);
+        return pair.IsSeenVacant
+            && await pairs.HasCaughtUpAsync(pair, witness, cancellationToken)
+            && await waits.SeesVotesAsync(pair, witness, cancellationToken);
     }
 
     /// <summary>Revokes the records of all terms before this one, unless a switch has done so meanwhile.</summary>
@@ -163,7 +179,7 @@ internal sealed class IdentitySwitch(
         await steps.RaiseTermAsync(await pairs.ObserveAsync(validator, cancellationToken), term, cancellationToken);
     }
 
-    /// <summary>Takes the identity from all members for good. Those that cannot be asked are only revoked.</summary>
+    /// <summary>Takes the identity from all members permanently. An unreachable member only has its record revoked.</summary>
     public async Task RetireAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
@@ -174,89 +190,14 @@ internal sealed class IdentitySwitch(
         {
             try
             {
-                // The identity may run elsewhere from now on, so no term vouches for this vote history.
-                var (released, _) = await steps.ReleaseAsync(pair, member, member.Node, 0, null, cancellationToken);
+                // The identity may run elsewhere from now on, so term 0 marks this vote history as unusable.
+                var (released, _) = await steps.ReleaseAsync(pair, member, member.Node, term: 0, window: null, cancellationToken);
                 await steps.MarkSparesAsync(pair, [released], term, cancellationToken);
             }
             catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
             {
-                await ladder.EndAsync(pair with { Term = term }, member, term, new(), cancellationToken);
+                await ladder.EndAsync(pair with { Term = term }, member, term, new LadderRights(), cancellationToken);
             }
         }
     }
-}
-
-/// <summary>A request says where an identity is to go, and what the switch may do to get it there.</summary>
-/// <param name="Target">The name of a node of the validator.</param>
-internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
-{
-    /// <summary>The status page shows this.</summary>
-    public string Reason { get; init; } = "an operator asked for it";
-
-    /// <summary>This is null unless the daemon has started the switch by itself.</summary>
-    public IFailoverGuard? Failover { get; init; }
-
-    /// <summary>A holder that shows up by itself keeps the identity.</summary>
-    public bool AcceptsAnyHolder { get; init; }
-
-    /// <summary>A member that is silent is ended. Otherwise it is waited for, unless this switch has made a holder let go.</summary>
-    public bool EndsSilent { get; init; }
-
-    /// <summary>The plan has found these members silent, so they get no more time to answer.</summary>
-    public IReadOnlyList<PairMember> Silent { get; init; } = [];
-
-    /// <summary>When the plan found them so.</summary>
-    public Moment? PlannedAt { get; init; }
-
-    /// <summary>While nobody votes and the target is not ready, one of these nodes that is ready takes its place.</summary>
-    public IReadOnlyList<string> Alternatives { get; init; } = [];
-
-    /// <summary>An operator has confirmed that these machines are switched off.</summary>
-    public IReadOnlyList<string> SwitchedOff { get; init; } = [];
-
-    /// <summary>The plan has found that the target is <see cref="MemberState.Stuck"/>.</summary>
-    public bool IsTargetStuck { get; init; }
-
-    /// <summary>The plan has found that the target is the rightful holder, and is restarting or may be about to.</summary>
-    public bool IsTargetRestarting { get; init; }
-
-    /// <summary>The plan has found that the target is a spare whose client hangs.</summary>
-    public bool IsTargetHung { get; init; }
-
-    /// <summary>The plan has found that the holder answers, although its pod was deleted.</summary>
-    public bool LeavesEndingPod { get; init; }
-
-    /// <summary>For a switch by hand, the last step of the ladder is the operator's word.</summary>
-    public LadderRights FindRights(PairObservation pair, PairMember member) =>
-        Failover?.FindRights(pair, member)
-        ?? new() { CutPowerAsync = SwitchedOff.Contains(member.Node) ? (_, _, _) => Task.CompletedTask : null };
-}
-
-/// <summary>
-/// A failover does for a switch what an operator would: it judges that the holder does not work, and switches machines off.
-/// </summary>
-internal interface IFailoverGuard
-{
-    /// <summary>The node that the identity leaves; null when it is not known.</summary>
-    string? From { get; }
-
-    /// <inheritdoc cref="LookOptions.Suspects"/>
-    IReadOnlyList<string> Suspects { get; }
-
-    /// <summary>Runs the switch, and stops it when its target fails.</summary>
-    /// <exception cref="SlipwayException">The switch has failed, or was stopped.</exception>
-    Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken);
-
-    /// <summary>Checks each look before the first move, since another run may have had the lock meanwhile.</summary>
-    /// <exception cref="SlipwayException">The look does not show the outage.</exception>
-    void ThrowIfOver(PairObservation pair);
-
-    /// <summary>Announces the failover. The caller holds the validator's lock, and is about to make a move.</summary>
-    void Begin();
-
-    /// <summary>This check is the last thing before a member that may be the holder is ended or told to let go.</summary>
-    /// <exception cref="SlipwayException">The member is not seen to fail at this moment.</exception>
-    Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken);
-
-    LadderRights FindRights(PairObservation pair, PairMember member);
 }

@@ -1,16 +1,16 @@
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Looks at the pods of a validator of the spec, with one command for each. It changes nothing.</summary>
+/// <summary>Observes the pods of a validator, with one command in each pod. It changes nothing.</summary>
 internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, ValidatorRpcFinder clients, DiskRecords disks, TimeProvider time)
 {
-    /// <summary>A record has less than 40 characters, and travels in a URL.</summary>
-    private const int LongestRecord = 200;
+    /// <summary>A valid record has fewer than 40 characters. The length is limited because records are sent back in a URL.</summary>
+    private const int MaxRecordLength = 200;
 
-    /// <summary>A look may wait 10 seconds for the lock of a step.</summary>
-    private static readonly TimeSpan s_usualLook = TimeSpan.FromSeconds(15);
+    /// <summary>An observation may have to wait 10 seconds for a running step to release its lock.</summary>
+    private static readonly TimeSpan s_usualTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>A node that is taken for dead gets this long to answer. A look waits 2 seconds for a frozen client.</summary>
-    public static TimeSpan ShortLook { get; } = TimeSpan.FromSeconds(4);
+    /// <summary>The timeout for a node that is presumed dead. It includes the 2 seconds that a frozen client takes.</summary>
+    public static TimeSpan ShortTimeout { get; } = TimeSpan.FromSeconds(4);
 
     public static PairAccess For(RunContext run) =>
         new(run.Desired.Spec, run.Kubernetes, ValidatorRpcFinder.For(run), DiskRecords.For(run), run.Ports.Time);
@@ -22,11 +22,11 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     {
         var pair = await ObserveOnceAsync(validator, options, cancellationToken);
 
-        // One answer from before a switch and one from after it look like two holders.
+        // Two holders are confirmed by a second observation, because responses from before and after a switch look the same.
         return pair.Rival is null ? pair : await ObserveOnceAsync(validator, options with { Known = [] }, cancellationToken);
     }
 
-    /// <summary>Looks at some members again, and tells whether the record of one says that it is the holder.</summary>
+    /// <summary>Observes some members again, and checks whether any of them has a holder's record.</summary>
     public async Task<bool> AnyClaimsIdentityAsync(
         PairObservation pair,
         IEnumerable<PairMember> members,
@@ -38,8 +38,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     }
 
     /// <summary>
-    /// A small cluster stops when a switch is interrupted, and only the end of that switch lets it go on. One node that stands may be cut
-    /// off, so every member must stand.
+    /// Checks whether the Solana cluster has halted during an interrupted switch. A small cluster does that, and resumes only when the
+    /// switch finishes. Every member must have stalled, because a single stalled node may just be cut off.
     /// </summary>
     public async Task<bool> HasClusterStoppedAsync(PairObservation pair, CancellationToken cancellationToken)
     {
@@ -51,6 +51,15 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         var all = await Task.WhenAll(pair.Members.Select(member => FindRpc(pair, member.Node).AskStatusAsync(cancellationToken)));
         return all.All(status => status.WaitsForCluster) && ChainHalt.AreLevel([.. all.Select(one => one.Slot)]);
     }
+
+    public async Task<bool> HasCaughtUpAsync(PairObservation pair, string node, CancellationToken cancellationToken) =>
+        await FindRpc(pair, node).AskStatusAsync(cancellationToken) is { State: ValidatorState.CaughtUp };
+
+    /// <summary>
+    /// Checks that a member is neither down nor behind. Its client is queried only if the observation does not show that.
+    /// </summary>
+    public async Task<bool> IsReadyAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) =>
+        member.IsLevel || await FindRpc(pair, member.Node).AskStatusAsync(cancellationToken) is { IsDown: false };
 
     public ValidatorRpc FindRpc(PairObservation pair, string node) => clients.Find(pair, node);
 
@@ -85,26 +94,45 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     {
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
         var member = new PairMember(set.Node, set.Manifest, pod?.Json) { IsStopped = set.IsStoppedOnPurpose };
-        return pod switch
+        if (voteAccount is null)
         {
-            _ when voteAccount is null => member,
+            return member;
+        }
 
-            // Its pod may answer for another moment, and must not get the identity then.
-            _ when member.IsStopped => member with { Problem = StopMarks.Reason },
-            null => member with { Problem = "it has no pod" },
-            _ when options.Known.FirstOrDefault(known => known.Node == set.Node && known.Pod?.Uid == pod.Uid) is { } known => known,
-            { IsEnding: true } => await ObserveEndingAsync(member, voteAccount, options, cancellationToken),
+        // The pod of a stopped member may respond for another moment, but must not get the identity.
+        if (member.IsStopped)
+        {
+            return member with { Problem = StopMarks.Reason };
+        }
 
-            // The status of a container may be seconds old, so a pod that has started is always asked.
-            { ClientRuns: false, Phase: not PodPhase.Running } => member with
-            {
-                Problem = await ExplainPendingAsync(set, cancellationToken),
-            },
-            _ => await AskPodAsync(member, voteAccount, options, cancellationToken),
+        if (pod is null)
+        {
+            return member with { Problem = "it has no pod" };
+        }
+
+        if (options.Known.FirstOrDefault(known => known.Node == set.Node && known.Pod?.Uid == pod.Uid) is { } unchanged)
+        {
+            return unchanged;
+        }
+
+        if (pod.IsEnding)
+        {
+            return await ObserveEndingAsync(member, voteAccount, options, cancellationToken);
+        }
+
+        // A container's status may be seconds old, so a pod that has started is always queried.
+        if (pod.ClientRuns || pod.Phase == PodPhase.Running)
+        {
+            return await AskPodAsync(member, voteAccount, options, cancellationToken);
+        }
+
+        return member with
+        {
+            Problem = await ExplainPendingAsync(set, cancellationToken),
         };
     }
 
-    /// <summary>A pod that is ending can hand the identity over, but must not get it.</summary>
+    /// <summary>Observes a terminating pod, which can hand the identity over but must not receive it.</summary>
     private async Task<PairMember> ObserveEndingAsync(
         PairMember member,
         string voteAccount,
@@ -113,13 +141,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     )
     {
         var asked = options.AsksEndingPods ? await AskPodAsync(member, voteAccount, options, cancellationToken) : member;
-        return asked.Identity is { } key && key == asked.AccountIdentity
-            ? asked
-            : member with
-            {
-                Problem = "its pod is ending",
-                Kubelet = asked.Kubelet,
-            };
+        var hasStakedIdentity = asked.Identity is not null && asked.Identity == asked.AccountIdentity;
+        return hasStakedIdentity ? asked : member with { Problem = "its pod is ending", Kubelet = asked.Kubelet };
     }
 
     private async Task<PairMember> AskPodAsync(
@@ -130,15 +153,16 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     )
     {
         RpcQuestion[] questions = [RpcQuestion.Identity, RpcQuestion.Health, RpcQuestion.Clock, .. RpcQuestion.Votes(voteAccount)];
-        var rpc = RpcQuestion.Command(member.Pod?.RpcPort ?? spec.Policies.Rpc.First, options.IsPatient ? 5 : 2, questions);
+        var rpcTimeoutSeconds = options.IsPatient ? 5 : 2;
+        var rpc = RpcQuestion.Command(member.Pod?.RpcPort ?? spec.Policies.Rpc.First, rpcTimeoutSeconds, questions);
         var command = PodSteps.Command(HolderScripts.Show, "show", member, voteAccount, rpc);
-        var deadline = options.Suspects.Contains(member.Node) ? ShortLook : s_usualLook;
+        var deadline = options.Suspects.Contains(member.Node) ? ShortTimeout : s_usualTimeout;
         try
         {
             var result = await kubernetes.ExecInClientAsync(member.Set, command, deadline, cancellationToken);
             member = member with { Kubelet = KubeletSign.Answered };
             var output = PodSteps.ReadOutput(member.Node, "show", result);
-            if (output.Split('\n', 4) is not [{ Length: <= LongestRecord } record, var secret, var unstaked, var responses])
+            if (output.Split('\n', 4) is not [{ Length: <= MaxRecordLength } record, var secret, var unstaked, var responses])
             {
                 return member with { Problem = "its answer makes no sense" };
             }
@@ -162,16 +186,18 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         }
         catch (SlipwayException error)
         {
+            var hasTimedOut = error.Reason == FailureReason.TimedOut;
+            var detail = error.Found ?? error.Message;
             return member with
             {
-                Problem = error.Reason == FailureReason.TimedOut ? "a command in its pod has timed out" : error.Found ?? error.Message,
-                HasTimedOut = error.Reason == FailureReason.TimedOut,
+                Problem = hasTimedOut ? "a command in its pod has timed out" : detail,
+                HasTimedOut = hasTimedOut,
                 Kubelet = member.Kubelet == KubeletSign.None ? KubeletSigns.Read(error) : member.Kubelet,
             };
         }
     }
 
-    /// <summary>Adds what Kubernetes and Talos know of a member whose container could not be asked.</summary>
+    /// <summary>Adds what Kubernetes and Talos know of a member whose container could not be queried.</summary>
     private async Task<PairMember> AskNodeAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
         if (member.Problem is null)
@@ -182,7 +208,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         var loss = KubeletSigns.FindLoss(member.Kubelet, member.Node, await kubernetes.FindNodeAsync(member.Node, cancellationToken));
         member = member with { Loss = loss, Problem = member.Kubelet == KubeletSign.Missed ? loss : member.Problem };
 
-        // A dead machine would take a whole timeout, and the pod of one that was switched off is ending.
+        // Reading the disk of a dead machine would run into a timeout. A terminating pod may belong to a fenced machine.
         if (pair.Claimants.Count == 0 || member is { IsOutOfReach: true } or { Pod.IsEnding: true })
         {
             return member;
@@ -193,10 +219,12 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         return member with { DiskRecord = records.GetValueOrDefault(member.Node) };
     }
 
-    /// <summary>Asks slow clients again, because without the staked identity a holder would look like a failed take.</summary>
+    /// <summary>
+    /// Finds the vote account's identity, and asks slow clients again. Without it, a holder would look like a failed take.
+    /// </summary>
     private async Task<string?> FindAccountIdentityAsync(PairObservation pair, CancellationToken cancellationToken)
     {
-        var staked = pair.Members.Select(member => member.AccountIdentity).FirstOrDefault(told => told is not null);
+        var staked = pair.Members.Select(member => member.AccountIdentity).FirstOrDefault(identity => identity is not null);
         foreach (var member in pair.Members.Where(member => member.Identity is not null))
         {
             staked ??= (await FindRpc(pair, member.Node).FindVoteAccountAsync(pair.VoteAccount, "", cancellationToken))?.Identity;
@@ -212,21 +240,24 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     private static string? KeyOrNull(string text) => ValidatorAnswers.IsKey(text) ? text : null;
 }
 
-/// <summary>What the caller of a look knows already, and how long it can wait.</summary>
+/// <summary>What the caller of an observation already knows, and how long it can wait.</summary>
 internal sealed record LookOptions
 {
-    /// <summary>All validators of the cluster; null has them read.</summary>
+    /// <summary>All validators of the cluster; null to read them from Kubernetes.</summary>
     public IReadOnlyList<SetView>? Sets { get; init; }
 
-    /// <summary>These nodes may be dead, and get only <see cref="PairAccess.ShortLook"/>.</summary>
+    /// <summary>The nodes that may be dead. They get only <see cref="PairAccess.ShortTimeout"/> to respond.</summary>
     public IReadOnlyList<string> Suspects { get; init; } = [];
 
-    /// <summary>These members have just been silent, and are not waited for again while they have the same pod.</summary>
+    /// <summary>Members that were unresponsive a moment ago. They are not queried again while they have the same pod.</summary>
     public IReadOnlyList<PairMember> Known { get; init; } = [];
 
-    /// <summary>A client gets as long to answer as in a step, so that a slow new holder does not look dead.</summary>
+    /// <summary>True to give clients the longer RPC timeout of a step, so that a slow new holder does not appear dead.</summary>
     public bool IsPatient { get; init; }
 
-    /// <summary>A deleted pod runs on until its kubelet hears of that. Asking it costs a deadline if its machine is off.</summary>
+    /// <summary>
+    /// True to query terminating pods too. Such a pod runs until its kubelet learns of the deletion, but the query runs into a timeout if
+    /// the machine is off.
+    /// </summary>
     public bool AsksEndingPods { get; init; }
 }

@@ -17,8 +17,11 @@ internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
         var result = await kubernetes.ExecInClientAsync(step.Member.Set, Command(pair, step), s_deadline, cancellationToken);
         var lines = ReadOutput(step.Member.Node, step.Name, result).Split('\n')[..^1];
 
-        // The name becomes a path on the other node.
-        return lines.All(line => line.Split(' ') is [var name, [_, ..]] && HolderScripts.IsVoteHistory(name, pair.Identity!)) ? lines : [];
+        // The file names are checked, because they become paths on the other node.
+        return lines.All(IsVoteHistoryFile) ? lines : [];
+
+        bool IsVoteHistoryFile(string line) =>
+            line.Split(' ') is [var name, var content] && content.Length > 0 && HolderScripts.IsVoteHistory(name, pair.Identity!);
     }
 
     /// <summary>Starts a step that waits for a vote history.</summary>
@@ -42,15 +45,23 @@ internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
     /// <returns>The output of a step that has succeeded.</returns>
     public static string ReadOutput(string node, string step, CommandResult result)
     {
-        return (result.ExitCode, result.Error.Trim().Split('\n')[^1]) switch
+        if (result.ExitCode == 0)
         {
-            (0, _) => result.Output,
-            (ClientShell.TimedOut, _) => throw Failure($"it did not end within {MaxSeconds} s"),
-            (var code, "") => throw Failure($"exit code {code}"),
-            (_, var last) => throw Failure(Excerpt.Clean(last, 500)),
-        };
+            return result.Output;
+        }
 
-        SlipwayException Failure(string found) => SwitchFailures.StepFailed(node, step, result.ExitCode, found);
+        throw SwitchFailures.StepFailed(node, step, result.ExitCode, DescribeFailure(result));
+    }
+
+    private static string DescribeFailure(CommandResult result)
+    {
+        if (result.ExitCode == ClientShell.TimedOut)
+        {
+            return $"it did not end within {MaxSeconds} s";
+        }
+
+        var lastLine = result.Error.Trim().Split('\n')[^1];
+        return lastLine.Length == 0 ? $"exit code {result.ExitCode}" : Excerpt.Clean(lastLine, 500);
     }
 
     private string[] Command(PairObservation pair, HolderStep step) =>
@@ -63,7 +74,9 @@ internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
         );
 }
 
-/// <summary>A step of <see cref="HolderScripts.Step"/> changes a member's record, provided that it is still the observed one.</summary>
+/// <summary>
+/// A step of <see cref="HolderScripts.Step"/>. It changes a member's record only if that is unchanged since it was observed.
+/// </summary>
 internal sealed record HolderStep(string Name, PairMember Member, string? Identity, HolderRecord Next, SlotWindow? Window = null)
 {
     public string[] Arguments =>
@@ -75,12 +88,12 @@ internal sealed record HolderStep(string Name, PairMember Member, string? Identi
         ];
 }
 
-/// <summary>A step runs in its pod, and waits for the vote history. When it is disposed before, it changes nothing.</summary>
+/// <summary>A step that is waiting in its pod for the vote history. If it is disposed unfinished, it changes nothing.</summary>
 internal sealed class StartedStep(HolderStep step, IStartedCommand command) : IDisposable
 {
     public string Node => step.Member.Node;
 
-    /// <summary>This cannot be cancelled, because nobody votes until it is done.</summary>
+    /// <summary>Sends the vote history and completes the step. It cannot be cancelled, because nobody votes until it is done.</summary>
     public async Task FinishAsync(IReadOnlyList<string> history)
     {
         var input = Encoding.UTF8.GetBytes(string.Concat(history.Append("end").Select(line => $"{line}\n")));

@@ -15,8 +15,8 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     public SwitchMemory Memory { get; } =
         new(
             request.Silent.Select(member => member.Node),
-            request.IsTargetStuck ? request.Target : null,
-            request.IsTargetHung ? request.Target : null
+            stuck: request.IsTargetStuck ? request.Target : null,
+            hung: request.IsTargetHung ? request.Target : null
         );
 
     /// <summary>The node that was last seen to have the identity; null while none has.</summary>
@@ -29,13 +29,13 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 
     public Backoff Backoff { get; private set; } = clock.StartBackoff();
 
-    /// <summary>This node becomes the target when the present one fails. It is null until the switch has touched a holder.</summary>
+    /// <summary>The node that becomes the target if the current target fails; null before the first move.</summary>
     public string? Fallback { get; private set; }
 
     /// <summary>Why the switch first turned back; null while it has not.</summary>
     public SlipwayException? FirstFailure { get; private set; }
 
-    /// <summary>From its first move on, the switch goes on until a node has the identity.</summary>
+    /// <summary>True after the first move. From then on, the switch continues until a node has the identity.</summary>
     public bool HasBegun => Fallback is not null;
 
     /// <summary>True while the target is expected to come up with the identity by itself.</summary>
@@ -43,19 +43,25 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 
     public MemberState StateOf(PairObservation pair, PairMember? member) => Memory.StateOf(pair, member, Target);
 
+    /// <summary>Records that a move is about to change this node. A node other than the target becomes the fallback.</summary>
     public void NoteMove(string node)
     {
-        Fallback = node != Target ? node : Fallback ?? Target;
+        if (node != Target || Fallback is null)
+        {
+            Fallback = node;
+        }
+
         MovedAt = clock.Now;
         Backoff = clock.StartBackoff();
     }
 
-    /// <summary>A switch that is resumed can turn back to the node that has let go.</summary>
+    /// <summary>Lets a resumed switch turn back to the node that has released the identity.</summary>
     public void NoteSource(string node) => Fallback ??= node;
 
+    /// <summary>Drops the fallback, because a machine without power cannot take the identity back.</summary>
     public void NotePowerCut() => Fallback = Target;
 
-    /// <summary>Heads for a node that is as welcome as the target.</summary>
+    /// <summary>Changes the target to another node that the request accepts.</summary>
     public void Choose(string node)
     {
         if (Fallback == node)
@@ -67,11 +73,24 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     }
 
     /// <summary>
-    /// Counts a failure of the target. While a node has the identity, it goes back once at most, and never in a failover.
+    /// Counts a failure of the target, and decides whether to try the fallback. While a node has the identity, the switch turns back at
+    /// most once.
     /// </summary>
-    public bool AllowsAnotherAttempt() =>
-        HasBegun
-        && (Holder is not null ? FirstFailure is null && Fallback != Target && request.Failover is null : ++_failures < MaxAttempts);
+    public bool AllowsAnotherAttempt()
+    {
+        if (!HasBegun)
+        {
+            return false;
+        }
+
+        if (Holder is not null)
+        {
+            return request.Policy.MayTurnBackFromHolder && FirstFailure is null && Fallback != Target;
+        }
+
+        _failures++;
+        return _failures < MaxAttempts;
+    }
 
     public bool CanTurnBack(PairObservation pair) =>
         Fallback is { } node && node != Target && StateOf(pair, pair.On(node)) is MemberState.Spare or MemberState.Released;

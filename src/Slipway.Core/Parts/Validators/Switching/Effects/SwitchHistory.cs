@@ -6,7 +6,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Keeps a validator's last switches in a ConfigMap. It helps to choose a target, and never tells who the holder is.</summary>
+/// <summary>Stores a validator's latest switches in a ConfigMap. They help to choose a target, but never determine the holder.</summary>
 internal sealed class SwitchHistory(ICluster kubernetes)
 {
     private const string Key = "switches.json";
@@ -31,12 +31,13 @@ internal sealed class SwitchHistory(ICluster kubernetes)
         await ReadAsync(validator, cancellationToken) is [var last, ..] ? last : null;
 
     /// <summary>
-    /// Adds an entry. One attempt at a failover replaces the last, so that a night of attempts pushes out no other entry.
+    /// Adds an entry. A retried failover replaces its previous attempt, so that many retries do not push out other entries.
     /// </summary>
     public async Task AddAsync(ValidatorSpec validator, SwitchEntry entry, CancellationToken cancellationToken)
     {
-        var former = (await ReadAsync(validator, cancellationToken)).SkipWhile(last => entry.IsFailover && last.IsOpenFailoverTo(entry.To));
-        await WriteAsync(validator, former.Prepend(entry), cancellationToken);
+        var entries = await ReadAsync(validator, cancellationToken);
+        var kept = entries.SkipWhile(last => entry.IsFailover && last.IsOpenFailoverTo(entry.To));
+        await WriteAsync(validator, kept.Prepend(entry), cancellationToken);
     }
 
     /// <summary>Replaces the entry that has the same time.</summary>
@@ -66,12 +67,12 @@ internal sealed class SwitchHistory(ICluster kubernetes)
         };
 }
 
-/// <summary>Writes the entry of one switch. Only a failover depends on it, so any other switch goes on when it cannot be written.</summary>
+/// <summary>Writes the history entry of one switch.</summary>
 internal sealed class SwitchNotes(SwitchRequest request, SwitchHistory history, RunLog log, TimeProvider time)
 {
     private SwitchEntry? _entry;
 
-    /// <summary>This call comes before each move, and writes the entry before the first one that may move the identity.</summary>
+    /// <summary>Called before each move. Writes the entry before the first move that may affect the identity.</summary>
     public async Task BeginAsync(PairObservation pair, SwitchMove move, string target, CancellationToken cancellationToken)
     {
         if (_entry is not null || move == SwitchMove.Finish)
@@ -79,19 +80,31 @@ internal sealed class SwitchNotes(SwitchRequest request, SwitchHistory history, 
             return;
         }
 
-        var (source, unseen) = Handover.Find(pair);
-        var from = source?.Node ?? (unseen is [var first, ..] ? first.Node : request.Failover?.From);
-        _entry = new(time.GetUtcNow(), from, target, request.Reason, DaemonRecords.User) { IsFailover = request.Failover is not null };
+        var handover = Handover.Find(pair);
+        var from = handover.Source?.Node ?? handover.FirstUnseen?.Node ?? request.Failover?.From;
+        _entry = new(time.GetUtcNow(), from, target, request.Reason, DaemonRecords.User) { IsFailover = request.IsFailover };
         var adding = history.AddAsync(request.Validator, _entry, cancellationToken);
-        await (_entry.IsFailover ? adding : TryAsync(adding));
+        if (request.Policy.RequiresHistoryEntry)
+        {
+            await adding;
+        }
+        else
+        {
+            await WarnOnFailureAsync(adding);
+        }
     }
 
-    public Task EndAsync(SwitchResult result, string? holder, CancellationToken cancellationToken) =>
-        _entry is null
-            ? Task.CompletedTask
-            : TryAsync(history.UpdateAsync(request.Validator, _entry with { Result = result, Holder = holder }, cancellationToken));
+    public async Task EndAsync(SwitchResult result, string? holder, CancellationToken cancellationToken)
+    {
+        if (_entry is not null)
+        {
+            await WarnOnFailureAsync(
+                history.UpdateAsync(request.Validator, _entry with { Result = result, Holder = holder }, cancellationToken)
+            );
+        }
+    }
 
-    private async Task TryAsync(Task writing)
+    private async Task WarnOnFailureAsync(Task writing)
     {
         try
         {

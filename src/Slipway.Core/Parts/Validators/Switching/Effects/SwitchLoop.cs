@@ -5,7 +5,7 @@ namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
 /// Runs one switch: it observes the pair, looks the move up in <see cref="Handover.NextMove"/>, and makes it. No step is undone. When the
-/// target fails, the former holder becomes the target, and the same loop goes on.
+/// target fails, the previous holder becomes the target, and the same loop continues.
 /// </summary>
 internal sealed class SwitchLoop(
     SwitchRequest request,
@@ -20,15 +20,15 @@ internal sealed class SwitchLoop(
     RunClock clock
 ) : IAsyncDisposable
 {
-    /// <summary>A member gets this long to answer, and a target to get ready while nobody votes.</summary>
+    /// <summary>How long a member has to respond, and how long a target has to get ready while nobody votes.</summary>
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A former holder gets this long to get ready while the new one casts no votes.</summary>
-    private static readonly TimeSpan s_giveBack = TimeSpan.FromMinutes(1);
+    /// <summary>How long the previous holder has to get ready while the new holder does not vote.</summary>
+    private static readonly TimeSpan s_handBackTimeout = TimeSpan.FromMinutes(1);
 
     private IAsyncDisposable? _lock;
 
-    /// <summary>Members that have just been found silent. The next look does not wait for them again if it follows at once.</summary>
+    /// <summary>Members that were unresponsive a moment ago. An observation that follows immediately does not wait for them.</summary>
     private IReadOnlyList<PairMember> _silent = request.Silent;
 
     private Moment? _silentAt = request.PlannedAt;
@@ -43,32 +43,46 @@ internal sealed class SwitchLoop(
     {
         var started = clock.Now;
         _lock = await locks.AcquireAsync(Name, cancellationToken);
-        while (await clock.AskAsync(() => TryMoveAsync(cancellationToken)) is (not MoveResult.Finished and var result, var asked))
+        while (true)
         {
-            if (result is not MoveResult.Waiting(var reason))
+            var (result, asked) = await clock.AskAsync(() => TryMoveAsync(cancellationToken));
+            if (result is MoveResult.Finished)
             {
-                continue;
+                ThrowIfTurnedBack();
+                return;
             }
 
-            if (
-                asked.IsAfter(started, Timeout)
-                || (course.FirstFailure is not null && course.Holder is not null && asked.IsAfter(course.MovedAt, s_giveBack))
-            )
+            if (result is MoveResult.Waiting waiting)
             {
-                throw SwitchFailures.WithOutcome(course.FirstFailure ?? SwitchFailures.NotReady(Name, Target, reason), Name, course.Holder);
+                ThrowIfTimedOut(started, asked, waiting.Reason);
+                waits.Report(Target, $"waiting to take the identity of {Name}", Timeout, waiting.Reason);
+                await course.Backoff.WaitAsync(cancellationToken);
             }
-
-            waits.Report(Target, $"waiting to take the identity of {Name}", Timeout, reason);
-            await course.Backoff.WaitAsync(cancellationToken);
-        }
-
-        if (course.FirstFailure is not null && course.Holder != request.Target && !request.Alternatives.Contains(course.Holder))
-        {
-            throw SwitchFailures.WithOutcome(course.FirstFailure, Name, course.Holder);
         }
     }
 
     public ValueTask DisposeAsync() => UnlockAsync();
+
+    /// <summary>Reports the original failure if the identity has ended up on a node that the caller did not ask for.</summary>
+    private void ThrowIfTurnedBack()
+    {
+        var isRequestedHolder = course.Holder == request.Target || request.Alternatives.Contains(course.Holder);
+        if (course.FirstFailure is { } failure && !isRequestedHolder)
+        {
+            throw SwitchFailures.WithOutcome(failure, Name, course.Holder);
+        }
+    }
+
+    private void ThrowIfTimedOut(Moment started, Asked asked, string reason)
+    {
+        var isHandingBack = course.FirstFailure is not null && course.Holder is not null;
+        var hasHandBackTimedOut = isHandingBack && asked.IsAfter(course.MovedAt, s_handBackTimeout);
+        if (asked.IsAfter(started, Timeout) || hasHandBackTimedOut)
+        {
+            var failure = course.FirstFailure ?? SwitchFailures.NotReady(Name, Target, reason);
+            throw SwitchFailures.WithOutcome(failure, Name, course.Holder);
+        }
+    }
 
     private async Task<MoveResult> TryMoveAsync(CancellationToken cancellationToken)
     {
@@ -91,20 +105,26 @@ internal sealed class SwitchLoop(
     /// <returns>Null when the failure ends the switch.</returns>
     private async Task<MoveResult?> RecoverAsync(SlipwayException error)
     {
-        switch (SwitchFailures.KindOf(error), IsOfTarget: error.Node == Target)
+        switch (SwitchFailures.KindOf(error))
         {
-            case (SwitchFault.Postponed, _):
+            case SwitchFault.Postponed:
                 await UnlockAsync();
                 return new MoveResult.Waiting($"{error.Node}: {error.Found}");
-            case (SwitchFault.CallLost, _) when course.HasBegun:
+            case SwitchFault.CallLost when course.HasBegun:
                 return new MoveResult.Waiting(error.Found ?? error.Message);
-            case (SwitchFault.Refused, IsOfTarget: false):
+            case SwitchFault.Refused when error.Node != Target:
                 log.Notice($"{error.Message}: {error.Found}", warning: true);
-                return course.Memory.NoteRefusal(error.Node!) ? MoveResult.LookAgain : new MoveResult.Waiting(error.Found!);
-            case (SwitchFault.Refused or SwitchFault.CannotVote or SwitchFault.NotEnded, IsOfTarget: true):
-                return course.AllowsAnotherAttempt() ? TurnBack(error) : throw SwitchFailures.WithOutcome(error, Name, course.Holder);
-            case (SwitchFault.VotesElsewhere, _):
-                // Late renewals may have cost the lock, and then the votes are the work of the run that took it.
+                var isFirstRefusal = course.Memory.NoteRefusal(error.Node!);
+                return isFirstRefusal ? MoveResult.LookAgain : new MoveResult.Waiting(error.Found!);
+            case SwitchFault.Refused or SwitchFault.CannotVote or SwitchFault.NotEnded when error.Node == Target:
+                if (!course.AllowsAnotherAttempt())
+                {
+                    throw SwitchFailures.WithOutcome(error, Name, course.Holder);
+                }
+
+                return TurnBack(error);
+            case SwitchFault.VotesElsewhere:
+                // If a late renewal has lost the lock, the votes come from the switch of the run that took it over.
                 await locks.ThrowIfLostAsync();
                 return null;
             default:
@@ -114,18 +134,27 @@ internal sealed class SwitchLoop(
 
     private async Task<PairObservation> ObserveAsync(CancellationToken cancellationToken)
     {
-        var failingHolders = course.HasTaken ? null : request.Failover?.Suspects;
+        var suspects = request.Silent.Where(member => member.IsOutOfReach).Select(member => member.Node).ToList();
+        if (!course.HasTaken)
+        {
+            suspects.AddRange(request.Failover?.Suspects ?? []);
+        }
+
         var options = new LookOptions
         {
             IsPatient = course.HasTaken,
-            Suspects = [.. request.Silent.Where(member => member.IsOutOfReach).Select(member => member.Node), .. failingHolders ?? []],
+            Suspects = suspects,
             AsksEndingPods = request.LeavesEndingPod && !course.HasBegun,
             Known = _silentAt?.IsWithin(s_answerTimeout) == true ? _silent : [],
         };
         var pair = await pairs.ObserveAsync(request.Validator, options, cancellationToken);
         course.Holder = pair.Voter?.Node;
         _silentAt = null;
-        course.Choose(request.AcceptsAnyHolder && !course.HasTaken ? course.Holder ?? Target : Target);
+        if (request.AcceptsAnyHolder && !course.HasTaken && course.Holder is { } holder)
+        {
+            course.Choose(holder);
+        }
+
         course.Memory.NoteLook(pair, Target);
         return pair;
     }
@@ -133,18 +162,7 @@ internal sealed class SwitchLoop(
     private async Task<MoveResult> MoveAsync(PairObservation pair, Asked asked, CancellationToken cancellationToken)
     {
         request.Failover?.ThrowIfOver(pair);
-        var target = pair.On(Target) ?? throw SwitchFailures.NotAsInSpec(Name);
-        var other = pair.Members.Where(member => member != target).MaxBy(member => course.StateOf(pair, member));
-        if (
-            !course.HasTaken
-            && request.Alternatives.Contains(other?.Node)
-            && await obstacles.IsReadyFirstAsync(pair, other!, target, cancellationToken)
-        )
-        {
-            course.Choose(other!.Node);
-            (target, other) = (other, target);
-        }
-
+        var (target, other) = await ChooseMembersAsync(pair, cancellationToken);
         var move = Handover.NextMove(course.StateOf(pair, target), course.StateOf(pair, other));
         if (course.AwaitsRestart && await CheckRestartAsync(move, pair, target, cancellationToken) is { } pending)
         {
@@ -152,37 +170,20 @@ internal sealed class SwitchLoop(
             return pending;
         }
 
-        // The daemon has seen its target replay, and so does a take that must watch for votes. Then one look is enough here.
-        var replays = request.Failover is not null || (move == SwitchMove.Take && Handover.Find(pair).Source is null);
-        var obstacle = move switch
-        {
-            SwitchMove.Wait => await obstacles.ExplainSilenceAsync(pair, target, cancellationToken),
-
-            // Ending the target would also revoke the record with which the holder is starting.
-            SwitchMove.EndTarget when other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null } =>
-                await obstacles.ExplainSilenceAsync(pair, target, cancellationToken),
-            SwitchMove.EndTarget => FindReasonToDelayEnd(pair, asked, target),
-            SwitchMove.EndOther => FindReasonToDelayEnd(pair, asked, other!),
-            SwitchMove.DisplaceOther => FindReasonToDelayEnd(pair, asked, other!)
-                ?? await obstacles.FindObstacleAsync(pair, target, replays, cancellationToken),
-            SwitchMove.HandOver or SwitchMove.Take => await obstacles.FindObstacleAsync(pair, target, replays, cancellationToken),
-            SwitchMove.Free => await obstacles.FindKeyObstacleAsync(pair, target, cancellationToken),
-            _ => null,
-        };
-        if (obstacle is not null)
+        if (await FindObstacleAsync(move, pair, asked, target, other, cancellationToken) is { } obstacle)
         {
             return await WaitOrTurnBackAsync(pair, obstacle, cancellationToken);
         }
 
         if (_lock is null)
         {
-            if (request.Failover is not null)
+            if (request.Policy.TimeoutProvesSilence)
             {
                 _silent = [.. pair.Members.Where(member => member.HasTimedOut)];
                 _silentAt = clock.Now;
             }
 
-            // Another run may have changed the pair since this look, so the next look decides.
+            // Another run may change the pair before the lock is acquired, so the move needs a new observation.
             _lock = await locks.AcquireAsync(Name, cancellationToken);
             return MoveResult.LookAgain;
         }
@@ -191,6 +192,54 @@ internal sealed class SwitchLoop(
         await notes.BeginAsync(pair, move, Target, cancellationToken);
         var result = await moves.MakeAsync(move, pair, target, other, cancellationToken);
         return result is MoveResult.Waiting(var reason) ? await WaitOrTurnBackAsync(pair, reason, cancellationToken) : result;
+    }
+
+    /// <summary>Finds the target, and the member that is most in its way. They swap roles if that member may take over sooner.</summary>
+    private async Task<(PairMember Target, PairMember? Other)> ChooseMembersAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        var target = pair.On(Target) ?? throw SwitchFailures.NotAsInSpec(Name);
+        var other = pair.Members.Where(member => member != target).MaxBy(member => course.StateOf(pair, member));
+        var maySwap = !course.HasTaken && request.Alternatives.Contains(other?.Node);
+        if (maySwap && await obstacles.IsReadyFirstAsync(pair, other!, target, cancellationToken))
+        {
+            course.Choose(other!.Node);
+            return (Target: other, Other: target);
+        }
+
+        return (target, other);
+    }
+
+    /// <returns>Why the move has to wait; null if it can be made now.</returns>
+    private async Task<string?> FindObstacleAsync(
+        SwitchMove move,
+        PairObservation pair,
+        Asked asked,
+        PairMember target,
+        PairMember? other,
+        CancellationToken cancellationToken
+    )
+    {
+        // Terminating the target would also revoke the record with which the holder is starting.
+        var isHolderStarting = other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null };
+        if (isHolderStarting && move is SwitchMove.EndTarget or SwitchMove.RestartHungTarget)
+        {
+            move = SwitchMove.Wait;
+        }
+
+        // A take without a vote history first watches for votes, which also shows that the target replays.
+        var watchesFirst = move == SwitchMove.Take && Handover.Find(pair).Source is null;
+        var isReplayWatched = request.Policy.HasSeenTargetReplay || watchesFirst;
+        return move switch
+        {
+            SwitchMove.Wait => await obstacles.ExplainSilenceAsync(pair, target, cancellationToken),
+            SwitchMove.EndTarget => FindReasonToDelayEnd(pair, asked, target),
+            SwitchMove.EndOther => FindReasonToDelayEnd(pair, asked, other!),
+            SwitchMove.DisplaceOther => FindReasonToDelayEnd(pair, asked, other!)
+                ?? await obstacles.FindObstacleAsync(pair, target, isReplayWatched, cancellationToken),
+            SwitchMove.HandOver or SwitchMove.Take => await obstacles.FindObstacleAsync(pair, target, isReplayWatched, cancellationToken),
+            SwitchMove.Free => await obstacles.FindKeyObstacleAsync(pair, target, cancellationToken),
+            _ => null,
+        };
     }
 
     /// <summary>Lets the rightful holder finish its start. Ending it would discard its progress and its vote history.</summary>
@@ -228,11 +277,10 @@ internal sealed class SwitchLoop(
         return hasCaughtUp ? null : new MoveResult.Waiting($"its validator {status.Reason}");
     }
 
-    /// <returns>Why a member is not ended yet. One lost answer is no reason to end a validator.</returns>
+    /// <returns>Why the member is not terminated yet, or null. A single lost response is no reason to terminate it.</returns>
     private string? FindReasonToDelayEnd(PairObservation pair, Asked asked, PairMember member)
     {
-        // A failover has the missing votes as a second sign.
-        var isProven = course.Memory.IsSilentSincePlan(member) || (request.Failover is not null && member.HasTimedOut);
+        var isProven = course.Memory.IsSilentSincePlan(member) || (request.Policy.TimeoutProvesSilence && member.HasTimedOut);
         if (course.StateOf(pair, member) != MemberState.Silent || isProven)
         {
             return null;
@@ -246,10 +294,12 @@ internal sealed class SwitchLoop(
         return course.Memory.HasStayedSilent(member, asked, s_answerTimeout) ? null : $"the validator of {member.Node} does not answer";
     }
 
-    /// <summary>A wait gives the lock up, so that it never holds up a rescue.</summary>
+    /// <summary>
+    /// Turns back if the fallback is ready sooner. Otherwise it releases the lock, so that waiting never blocks a rescue.
+    /// </summary>
     private async Task<MoveResult> WaitOrTurnBackAsync(PairObservation pair, string reason, CancellationToken cancellationToken)
     {
-        // Slow answers count against the target too: nobody votes meanwhile.
+        // The time for slow responses counts against the target too, because nobody votes meanwhile.
         if (
             course.CanTurnBack(pair)
             && !course.MovedAt.IsWithin(s_answerTimeout)

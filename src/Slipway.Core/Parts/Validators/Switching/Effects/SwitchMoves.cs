@@ -19,14 +19,14 @@ internal sealed class SwitchMoves(
     /// <summary>Each of two nodes may be ended twice.</summary>
     private const int MaxEnds = 4;
 
-    /// <summary>Nobody starts the identity elsewhere this soon after its holder was seen to have it.</summary>
-    private static readonly TimeSpan s_shortGap = TimeSpan.FromSeconds(30);
+    /// <summary>For this long after a release, the switch assumes that nobody has started the identity elsewhere.</summary>
+    private static readonly TimeSpan s_freshReleaseAge = TimeSpan.FromSeconds(30);
 
-    private Moment? _letGoAt;
-    private Moment? _firstLetGoAt;
+    private Moment? _releasedAt;
+    private Moment? _firstReleasedAt;
 
-    /// <summary>The last watch for votes, with the term and the target's record. Any change of holder changes one of the two.</summary>
-    private ((long Term, HolderRecord? Record) State, Vacancy? Vacancy) _watched;
+    /// <summary>The last check that nobody votes with the vacant identity.</summary>
+    private Watch? _lastWatch;
 
     private string Target => course.Target;
 
@@ -39,7 +39,8 @@ internal sealed class SwitchMoves(
     ) =>
         move switch
         {
-            SwitchMove.EndTarget => RestartAsync(pair, other, cancellationToken),
+            SwitchMove.RestartHungTarget => TerminateAsync(pair, target, pair.Term, cancellationToken),
+            SwitchMove.EndTarget => EndTargetAsync(pair, other, cancellationToken),
             SwitchMove.EndOther => EndAsync(pair, other!, cancellationToken),
             SwitchMove.DisplaceOther => DisplaceAsync(pair, other!, cancellationToken),
             SwitchMove.Free => FreeAsync(pair, target, cancellationToken),
@@ -53,15 +54,15 @@ internal sealed class SwitchMoves(
     {
         var term = steps.NextTerm(pair);
 
-        // A rescue goes on without the term, since a holder that lets go needs no revoking.
-        if (request.Failover is null && !course.HasBegun)
+        // A rescue skips this check, because a holder that releases the identity needs no revocation.
+        if (request.Policy.ChecksTermBeforeHandover && !course.HasBegun)
         {
             await steps.CheckTermAsync(pair, term, cancellationToken);
         }
 
         await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, holder, Target), term, cancellationToken);
         var target = await steps.PrepareAsync(pair, pair.On(Target)!, term, cancellationToken);
-        var isUrgent = course.FirstFailure is not null || request.Failover is not null;
+        var isUrgent = course.FirstFailure is not null || request.Policy.UsesShortLeaderMargin;
         var (window, obstacle) = await waits.AwaitWindowAsync(pair, Target, isUrgent, cancellationToken);
         if (window is null)
         {
@@ -69,25 +70,25 @@ internal sealed class SwitchMoves(
         }
 
         using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
-        await ConfirmAsync(pair, holder, cancellationToken);
+        await ConfirmOutageAsync(pair, holder, cancellationToken);
 
         // From here on nobody votes, so Ctrl-C must not come between the two steps.
         cancellationToken.ThrowIfCancellationRequested();
-        _letGoAt = clock.Now;
+        _releasedAt = clock.Now;
         if (!course.HasBegun)
         {
-            _firstLetGoAt = clock.Now;
+            _firstReleasedAt = clock.Now;
         }
 
         course.NoteMove(holder.Node);
         var (_, history) = await steps.ReleaseAsync(pair, holder, Target, term, window.ForRelease(), CancellationToken.None);
         course.Holder = null;
 
-        // Without a vote history of its identity the target must watch first, which is the move Take.
+        // Without a vote history for its identity, the target must watch for votes first. The next move, Take, does that.
         if (history.Count > 0 && pair.IdentityFor(target) == pair.Identity)
         {
             course.HasTaken = true;
-            await steps.TakeAsync(pair, take, history, _firstLetGoAt);
+            await steps.TakeAsync(pair, take, history, _firstReleasedAt);
         }
 
         return MoveResult.LookAgain;
@@ -95,12 +96,11 @@ internal sealed class SwitchMoves(
 
     private async Task<MoveResult> TakeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
-        var silentSince = _watched.State == (pair.Term, target.Record) ? _watched.Vacancy?.SilentSince : null;
+        var silentSince = FindProvenSilence(pair, target);
 
-        // A switch that is resumed keeps its term: that is what ties the two records together.
+        // A resumed switch keeps its term, which ties the records of the source and the target together.
         var source = Handover.Find(pair).Source;
         var term = source?.Record?.Term ?? steps.NextTerm(pair);
-        var history = (IReadOnlyList<string>)[];
         pair = pair with { Identity = pair.IdentityFor(target) };
         await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, source, Target), term, cancellationToken);
         if (source != target)
@@ -108,33 +108,29 @@ internal sealed class SwitchMoves(
             target = await steps.PrepareAsync(pair, target, term, cancellationToken);
         }
 
+        IReadOnlyList<string> history = [];
         if (source is not null)
         {
             course.NoteSource(source.Node);
-            (source, history) = await steps.ReleaseAsync(pair, source, Target, term, null, cancellationToken);
+            (source, history) = await steps.ReleaseAsync(pair, source, Target, term, window: null, cancellationToken);
             if (source.Node == Target)
             {
                 target = source;
             }
         }
 
-        // A source may have let go only after the target was asked.
-        var vacancy = new Vacancy(
-            history.Count > 0,
-            _letGoAt?.IsWithin(s_shortGap) == true,
-            source is null && target.IsLevel ? target.Votes : null
-        )
-        {
-            SilentSince = silentSince,
-        };
-        _watched = ((pair.Term, target.Record), vacancy);
+        // The watch starts at the observed slot only if there is no source, which may have voted after that observation.
+        var watchStart = source is null && target.IsLevel ? target.Votes : null;
+        var wasJustReleased = _releasedAt?.IsWithin(s_freshReleaseAge) == true;
+        var vacancy = new Vacancy(HasHistory: history.Count > 0, IsFresh: wasJustReleased, Since: watchStart) { SilentSince = silentSince };
+        _lastWatch = new(pair.Term, target.Record, vacancy);
         var (window, obstacle) = await waits.AwaitVacancyAsync(pair, Target, vacancy, cancellationToken);
         if (obstacle is not null)
         {
             return new MoveResult.Waiting(obstacle);
         }
 
-        // A kubelet whose copy of the ConfigMap lags may have started an ended member with the identity again.
+        // A kubelet with a stale copy of the ConfigMap may have restarted a terminated member with the identity.
         var ended = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
         if (await pairs.AnyClaimsIdentityAsync(pair, ended, cancellationToken))
         {
@@ -144,18 +140,30 @@ internal sealed class SwitchMoves(
         using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
         course.NoteMove(target.Node);
         course.HasTaken = true;
-        await steps.TakeAsync(pair, take, history, _firstLetGoAt);
+        await steps.TakeAsync(pair, take, history, _firstReleasedAt);
         return MoveResult.LookAgain;
+    }
+
+    /// <summary>Returns the slot since which the last watch saw no vote, unless the identity may have had a holder since.</summary>
+    private long? FindProvenSilence(PairObservation pair, PairMember target)
+    {
+        // Every change of holder changes the term or the target's record.
+        if (_lastWatch is null || _lastWatch.Term != pair.Term || _lastWatch.TargetRecord != target.Record)
+        {
+            return null;
+        }
+
+        return _lastWatch.Vacancy.SilentSince;
     }
 
     private async Task<MoveResult> FreeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
         var term = steps.NextTerm(pair);
-        await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, null, Target), term, cancellationToken);
+        await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, source: null, Target), term, cancellationToken);
         course.NoteMove(target.Node);
         try
         {
-            await steps.ReleaseAsync(pair, target, Target, term, null, cancellationToken);
+            await steps.ReleaseAsync(pair, target, Target, term, window: null, cancellationToken);
             return MoveResult.LookAgain;
         }
         catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
@@ -167,27 +175,29 @@ internal sealed class SwitchMoves(
     private async Task<MoveResult> DisplaceAsync(PairObservation pair, PairMember other, CancellationToken cancellationToken)
     {
         await steps.PrepareAsync(pair, pair.On(Target)!, steps.NextTerm(pair), cancellationToken);
-        if (
-            request.Failover is null
-            && !course.HasBegun
-            && other.IsOutOfSight
-            && await waits.KeepsVotingAsync(pair, Target, cancellationToken) is not false and var votes
-        )
+        if (request.Policy.WatchesVotesOfUnreachableHolder && !course.HasBegun && other.IsOutOfSight)
         {
-            return votes is null
-                ? new MoveResult.Waiting($"its validator does not tell whether {other.Node} still votes")
-                : throw SwitchFailures.SilentButVoting(pair.Name, other, Target);
+            var keepsVoting = await waits.KeepsVotingAsync(pair, Target, cancellationToken);
+            if (keepsVoting is null)
+            {
+                return new MoveResult.Waiting($"its validator does not tell whether {other.Node} still votes");
+            }
+
+            if (keepsVoting.Value)
+            {
+                throw SwitchFailures.SilentButVoting(pair.Name, other, Target);
+            }
         }
 
         return await EndAsync(pair, other, cancellationToken);
     }
 
-    private async Task<MoveResult> RestartAsync(PairObservation pair, PairMember? other, CancellationToken cancellationToken)
+    private async Task<MoveResult> EndTargetAsync(PairObservation pair, PairMember? other, CancellationToken cancellationToken)
     {
         var target = pair.On(Target)!;
         if (course.StateOf(pair, target) == MemberState.Silent)
         {
-            await ConfirmAsync(pair, target, cancellationToken);
+            await ConfirmOutageAsync(pair, target, cancellationToken);
             if (!course.HasBegun)
             {
                 await waits.ThrowIfVotingAsync(pair, target, other, cancellationToken);
@@ -197,6 +207,7 @@ internal sealed class SwitchMoves(
         return await EndAsync(pair, target, cancellationToken);
     }
 
+    /// <summary>Terminates a member that may have the identity, and revokes its record with a newer term.</summary>
     private async Task<MoveResult> EndAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
         if (course.Memory.Ends == MaxEnds)
@@ -204,16 +215,22 @@ internal sealed class SwitchMoves(
             throw SwitchFailures.KeepsFailing(pair.Name, member.Node);
         }
 
-        // A spare that hangs has no record to revoke, and its end touches no holder.
-        var term = pair.Term;
-        if (!Handover.IsSilentSpare(pair, member) || member.Node != Target)
+        if (member == pair.Rival)
         {
             // A rival had no right to the identity, so the switch must never turn back to it.
-            course.NoteMove(member == pair.Rival ? Target : member.Node);
-            term = member == pair.Rival ? pair.NewestTerm : steps.NextTerm(pair);
+            course.NoteMove(Target);
+            return await TerminateAsync(pair, member, pair.NewestTerm, cancellationToken);
         }
 
-        var rights = request.FindRights(pair, member) with { MayWork = course.StateOf(pair, member) != MemberState.Taking };
+        course.NoteMove(member.Node);
+        return await TerminateAsync(pair, member, steps.NextTerm(pair), cancellationToken);
+    }
+
+    /// <param name="term">Records of earlier terms are revoked.</param>
+    private async Task<MoveResult> TerminateAsync(PairObservation pair, PairMember member, long term, CancellationToken cancellationToken)
+    {
+        var mayWork = course.StateOf(pair, member) is not (MemberState.Taking or MemberState.Hung);
+        var rights = request.FindRights(pair, member) with { MayWork = mayWork };
         var end = await ladder.EndAsync(pair, member, term, rights, cancellationToken);
         course.Memory.NoteEnd(member, term, end);
         if (end == HolderEnd.SwitchedOff)
@@ -226,15 +243,14 @@ internal sealed class SwitchMoves(
             await ladder.UnblockHolderAsync(pair, cancellationToken);
         }
 
-        if (
-            pair.Voter is { } voter
-            && voter.Node != member.Node
-            && course.StateOf(pair, voter) == MemberState.Holder
-            && PairObservation.TermOf(voter) < term
-        )
+        // The new term may also have revoked the record of a holder that keeps running.
+        if (pair.Voter is { } voter && voter.Node != member.Node)
         {
-            // The new term has revoked its record too.
-            await steps.RecordInTermAsync(pair, voter, term, cancellationToken);
+            var isRevoked = PairObservation.TermOf(voter) < term;
+            if (isRevoked && course.StateOf(pair, voter) == MemberState.Holder)
+            {
+                await steps.RecordInTermAsync(pair, voter, term, cancellationToken);
+            }
         }
 
         return MoveResult.LookAgain;
@@ -250,17 +266,15 @@ internal sealed class SwitchMoves(
         await steps.RecordAsync(pair, cancellationToken);
         if (course.HasTaken)
         {
-            await waits.AwaitVotesAsync(
-                pair,
-                Target,
-                canGoBack: request.Failover is not null || course.CanTurnBack(pair),
-                cancellationToken
-            );
+            var failsFast = request.Policy.FailsFastWithoutVotes || course.CanTurnBack(pair);
+            await waits.AwaitVotesAsync(pair, Target, failsFast, cancellationToken);
         }
 
         return new MoveResult.Finished();
     }
 
-    private Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) =>
+    private Task ConfirmOutageAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) =>
         request.Failover?.ConfirmAsync(pair, member, cancellationToken) ?? Task.CompletedTask;
+
+    private sealed record Watch(long Term, HolderRecord? TargetRecord, Vacancy Vacancy);
 }

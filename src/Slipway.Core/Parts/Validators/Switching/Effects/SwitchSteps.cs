@@ -11,13 +11,13 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
 {
     public long NextTerm(PairObservation pair) => Handover.NextTerm(pair, time.GetUtcNow());
 
-    /// <summary>Tries all that a take needs, while a failure still costs nothing: the key, the disk and the admin socket.</summary>
+    /// <summary>Tests what a take needs while a failure is still harmless: the key, the disk and the admin socket.</summary>
     /// <returns>The target with its new record.</returns>
     public async Task<PairMember> PrepareAsync(PairObservation pair, PairMember target, long term, CancellationToken cancellationToken)
     {
         if (pair.Identity != pair.AccountIdentity && pair.Identity != pair.LastIdentity)
         {
-            // Once the holder has let go, nothing else would tell the former identity of the vote account.
+            // After the release, nothing else would show the vote account's previous identity.
             await WriteTermAsync(pair, pair.Term, "note the identity that votes", cancellationToken);
         }
 
@@ -26,7 +26,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         return target with { Record = step.Next };
     }
 
-    /// <summary>A new record also stops a take that is still on its way to that member.</summary>
+    /// <summary>Records members as spares. The new record also invalidates any take that is still in flight to them.</summary>
     public async Task MarkSparesAsync(PairObservation pair, IEnumerable<PairMember> members, long term, CancellationToken cancellationToken)
     {
         foreach (var member in members)
@@ -40,7 +40,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         }
     }
 
-    /// <summary>Makes a member let go. One that has done so only tells its vote history again.</summary>
+    /// <summary>Makes a member release the identity. A member that already has released it only returns its vote history.</summary>
     public async Task<(PairMember Member, IReadOnlyList<string> History)> ReleaseAsync(
         PairObservation pair,
         PairMember member,
@@ -81,11 +81,11 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
             cancellationToken
         );
 
-    /// <param name="letGoAt">When the first holder was told to let go; null if the switch has begun otherwise.</param>
-    public async Task TakeAsync(PairObservation pair, StartedStep take, IReadOnlyList<string> history, Moment? letGoAt)
+    /// <param name="releasedAt">When the first holder was told to release the identity; null if the switch began otherwise.</param>
+    public async Task TakeAsync(PairObservation pair, StartedStep take, IReadOnlyList<string> history, Moment? releasedAt)
     {
         await effects.StepAsync(take.Node, "take the staked identity", () => take.FinishAsync(history));
-        var gap = letGoAt is { } since
+        var gap = releasedAt is { } since
             ? string.Create(CultureInfo.InvariantCulture, $", after at most {since.Age.TotalSeconds:0.00} s without one")
             : "";
         log.Notice($"{take.Node} is the holder of {pair.Name}{gap}");
@@ -114,13 +114,15 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
             cancellationToken
         );
 
-    /// <summary>Tries in a dry run to raise the term, since a client that was ended for a term that is refused has no successor.</summary>
+    /// <summary>
+    /// Raises the term in a dry run. If Kubernetes refused the term after a client was terminated, no node could take over.
+    /// </summary>
     public async Task CheckTermAsync(PairObservation pair, long term, CancellationToken cancellationToken)
     {
         var map = ValidatorObjects.Term(pair.Name, pair.Namespace, term);
         try
         {
-            // A missing ConfigMap takes no patch, and to every reader the term 0 is a missing one.
+            // A missing ConfigMap cannot be patched. Creating it is harmless, because all readers treat term 0 as missing.
             if (pair.Term == 0)
             {
                 await WriteTermAsync(pair, 0, "create the ConfigMap of the term", cancellationToken);

@@ -6,7 +6,7 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Watches the slots and the votes for a switch, until its next step is safe. It changes nothing.</summary>
 internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog log, RunClock clock)
 {
-    /// <summary>After this many slots, the vote account shows any vote that is too new to be a former holder's.</summary>
+    /// <summary>After this many slots, the vote account shows any vote that is too new to be a previous holder's.</summary>
     public const int WatchedSlots = 24;
 
     /// <summary>
@@ -19,7 +19,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     private static readonly TimeSpan s_round = TimeSpan.FromSeconds(10);
 
     /// <summary>A new holder's first vote shows within 4 seconds.</summary>
-    private static readonly TimeSpan s_firstVote = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_firstVoteTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan s_waitTimeout = TimeSpan.FromMinutes(2);
 
@@ -32,7 +32,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 
     /// <summary>Waits until the target has replayed the identity's last leader slots, and the next ones are far enough.</summary>
     /// <param name="isUrgent">The holder is known not to work.</param>
-    /// <returns>The slots for the take, or else why there are none yet.</returns>
+    /// <returns>Either the slots for the take, or why there are none yet.</returns>
     public async Task<(SlotWindow? Window, string? Obstacle)> AwaitWindowAsync(
         PairObservation pair,
         string target,
@@ -48,16 +48,17 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         while (true)
         {
             var before = replayed;
-            var (obstacle, asked) = await clock.AskAsync(() => PollAsync(FindAsync, s_round, cancellationToken));
+            var (obstacle, asked) = await clock.AskAsync(() => PollAsync(FindWindowAsync, s_round, cancellationToken));
 
-            // Leader slots and their margins may outlast a round. Without a holder, the take must follow them at once.
-            if (obstacle is null || pair.Voter is not null || replayed == before || asked.IsAfter(began, s_waitTimeout))
+            // Leader slots and their margins may outlast a round. Without a holder, polling continues so that no time is lost.
+            var mayKeepWaiting = pair.Voter is null && replayed != before && !asked.IsAfter(began, s_waitTimeout);
+            if (obstacle is null || !mayKeepWaiting)
             {
                 return (window, obstacle);
             }
         }
 
-        async Task<string?> FindAsync(CancellationToken token)
+        async Task<string?> FindWindowAsync(CancellationToken token)
         {
             if (await rpc.FindOutlookAsync(pair.Identity!, measures: false, token) is not { Slot: var slot, Schedule: var schedule })
             {
@@ -72,10 +73,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             }
 
             // A holder that is starting, or far behind, makes no blocks that a longer wait would save.
-            if (
-                margin == LeaderMargin.Full
-                && slot - await pairs.FindRpc(pair, pair.Voter?.Node ?? target).AskSlotAsync(token) > QuietSlots
-            )
+            if (margin == LeaderMargin.Full && await IsFarBehindAsync(pair, pair.Voter?.Node ?? target, slot, token))
             {
                 margin = LeaderMargin.Least;
             }
@@ -84,8 +82,14 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         }
     }
 
+    private async Task<bool> IsFarBehindAsync(PairObservation pair, string node, long slot, CancellationToken cancellationToken)
+    {
+        var replayed = await pairs.FindRpc(pair, node).AskSlotAsync(cancellationToken);
+        return slot - replayed > QuietSlots;
+    }
+
     /// <summary>Waits until an identity that no member has can be taken: nobody votes with it, and no leader slot is near.</summary>
-    /// <returns>Neither a window nor an obstacle on a cluster that has stopped: no slot is about to begin there.</returns>
+    /// <returns>A window or an obstacle. Both are null on a halted cluster, where no leader slot can begin.</returns>
     public async Task<(SlotWindow? Window, string? Obstacle)> AwaitVacancyAsync(
         PairObservation pair,
         string target,
@@ -93,28 +97,46 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         CancellationToken cancellationToken
     )
     {
-        // The schedule is fetched while the slots pass, so that the take follows the last of them at once.
-        var isWatched = vacancy is not { HasHistory: true, IsFresh: true };
-        var outlook = isWatched
-            ? await pairs.FindRpc(pair, target).FindOutlookAsync(pair.Identity!, measures: false, cancellationToken)
-            : null;
-        var (slot, stall) = isWatched ? await AwaitSilenceAsync(pair, target, vacancy, cancellationToken) : default;
-        if (stall is null && outlook is { Schedule: var schedule } && LeaderMargin.Least.FindObstacle(slot, schedule) is null)
+        var needsWatch = !vacancy.HasHistory || !vacancy.IsFresh;
+        var (window, obstacle) = needsWatch
+            ? await AwaitSilenceAndWindowAsync(pair, target, vacancy, cancellationToken)
+            : await AwaitWindowAsync(pair, target, isUrgent: true, cancellationToken);
+        if (obstacle is not null && vacancy.HasHistory && await pairs.HasClusterStoppedAsync(pair, cancellationToken))
         {
-            return (LeaderMargin.Least.WindowAt(slot, schedule), null);
+            return (Window: null, Obstacle: null);
         }
 
-        var (window, obstacle) = stall is null ? await AwaitWindowAsync(pair, target, isUrgent: true, cancellationToken) : (null, stall);
-        return obstacle is not null && vacancy.HasHistory && await pairs.HasClusterStoppedAsync(pair, cancellationToken)
-            ? (null, null)
-            : (window, obstacle);
+        return (window, obstacle);
+    }
+
+    private async Task<(SlotWindow? Window, string? Obstacle)> AwaitSilenceAndWindowAsync(
+        PairObservation pair,
+        string target,
+        Vacancy vacancy,
+        CancellationToken cancellationToken
+    )
+    {
+        // The schedule is fetched first, so that the take can follow the last watched slot immediately.
+        var outlook = await pairs.FindRpc(pair, target).FindOutlookAsync(pair.Identity!, measures: false, cancellationToken);
+        var (slot, stall) = await AwaitSilenceAsync(pair, target, vacancy, cancellationToken);
+        if (stall is not null)
+        {
+            return (Window: null, Obstacle: stall);
+        }
+
+        if (outlook is not null && LeaderMargin.Least.FindObstacle(slot, outlook.Schedule) is null)
+        {
+            return (LeaderMargin.Least.WindowAt(slot, outlook.Schedule), Obstacle: null);
+        }
+
+        return await AwaitWindowAsync(pair, target, isUrgent: true, cancellationToken);
     }
 
     /// <summary>
-    /// Watches the vote account for a number of slots: time alone shows nothing to a node whose replay stalls. Without a vote history it
-    /// also waits until all slots are final that a former holder could have voted on.
+    /// Watches the vote account for a number of slots, because a node with a stalled replay sees no votes however long it waits. Without a
+    /// vote history, it also waits until every slot that a previous holder could have voted on is final.
     /// </summary>
-    /// <returns>The slot that the target has replayed. The problem is null when nobody votes, and else says why it cannot tell.</returns>
+    /// <returns>The target's replayed slot. The problem is null if nobody votes, and otherwise says why that is unknown.</returns>
     /// <exception cref="SlipwayException">Unsafe: somebody votes with the identity.</exception>
     private async Task<(long Slot, string? Problem)> AwaitSilenceAsync(
         PairObservation pair,
@@ -124,21 +146,28 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     )
     {
         var rpc = pairs.FindRpc(pair, target);
-        var first = vacancy.SilentSince ?? (vacancy.Since is { } seen ? Math.Max(seen.Slot, seen.Newest) : null);
+        var firstSlot = vacancy.SilentSince;
+        if (firstSlot is null && vacancy.Since is { } observed)
+        {
+            firstSlot = NewestSlot(observed);
+        }
+
         var began = clock.Now;
         var replayed = 0L;
-        Report(target, "making sure that nobody else votes with the identity", s_waitTimeout, null);
+        Report(target, "making sure that nobody else votes with the identity", s_waitTimeout, detail: null);
         while (true)
         {
             var before = replayed;
-            var (problem, asked) = await clock.AskAsync(() => WatchSlotsAsync(WatchAsync, () => first, s_round, cancellationToken));
+            var (problem, asked) = await clock.AskAsync(() =>
+                WatchSlotsAsync(WatchAsync, hasStarted: () => firstSlot is not null, s_round, cancellationToken)
+            );
             if (problem is null)
             {
-                vacancy.SilentSince = first;
+                vacancy.SilentSince = firstSlot;
                 return (replayed, null);
             }
 
-            if (replayed <= Math.Max(before, first ?? 0))
+            if (replayed <= Math.Max(before, firstSlot ?? 0))
             {
                 return (replayed, $"its replay does not advance, so it cannot see whether the identity votes elsewhere: {problem}");
             }
@@ -156,19 +185,35 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
                 return "its validator does not tell its slots and the last vote";
             }
 
-            first = first ?? Math.Max(votes.Slot, votes.Newest);
+            firstSlot ??= NewestSlot(votes);
             replayed = votes.Slot;
-            return votes switch
-            {
-                _ when votes.LastVote > first + CatchUp.LateVoteSlots => throw SwitchFailures.VotesElsewhere(pair, votes.LastVote),
-                _ when votes.Slot < first + WatchedSlots => $"it has not replayed slot {first + WatchedSlots}",
-                _ when !vacancy.HasHistory && votes.Final <= first + QuietSlots => $"slot {first + QuietSlots + 1} is not final yet",
-                _ => null,
-            };
+            return CheckSilence(pair, votes, firstSlot.Value, vacancy.HasHistory);
         }
     }
 
-    /// <summary>Tells whether a member sees votes that are too new to be the last ones of a former holder.</summary>
+    /// <returns>Null if the watch since <paramref name="firstSlot"/> is complete; otherwise what it still waits for.</returns>
+    /// <exception cref="SlipwayException">Another validator votes with the identity.</exception>
+    private static string? CheckSilence(PairObservation pair, VoteProgress votes, long firstSlot, bool hasHistory)
+    {
+        if (HasVotedSince(votes, firstSlot))
+        {
+            throw SwitchFailures.VotesElsewhere(pair, votes.LastVote);
+        }
+
+        if (votes.Slot < firstSlot + WatchedSlots)
+        {
+            return $"it has not replayed slot {firstSlot + WatchedSlots}";
+        }
+
+        if (!hasHistory && votes.Final <= firstSlot + QuietSlots)
+        {
+            return $"slot {firstSlot + QuietSlots + 1} is not final yet";
+        }
+
+        return null;
+    }
+
+    /// <summary>Checks whether a member sees votes that are too new to be the last ones of a previous holder.</summary>
     public async Task<bool> SeesVotesAsync(PairObservation pair, string witness, CancellationToken cancellationToken)
     {
         try
@@ -182,38 +227,44 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         }
     }
 
-    /// <summary>A holder whose RPC hangs may still vote. Ending it only to give it the identity again costs minutes of votes.</summary>
+    /// <summary>Refuses to restart a holder that still votes although its RPC hangs, because the restart costs minutes of votes.</summary>
     public async Task ThrowIfVotingAsync(PairObservation pair, PairMember silent, PairMember? other, CancellationToken cancellationToken)
     {
-        if (
-            other is not { Identity: not null, Node: var witness }
-            || (await pairs.FindRpc(pair, witness).AskStatusAsync(cancellationToken)).State != ValidatorState.CaughtUp
-        )
+        if (other?.Identity is null || !await pairs.HasCaughtUpAsync(pair, other.Node, cancellationToken))
         {
             SwitchFailures.ThrowIfOnlyUnreachable(silent);
             return;
         }
 
-        if (await SeesVotesAsync(pair, witness, cancellationToken))
+        if (await SeesVotesAsync(pair, other.Node, cancellationToken))
         {
-            throw SwitchFailures.SilentButVoting(pair.Name, silent, witness);
+            throw SwitchFailures.SilentButVoting(pair.Name, silent, other.Node);
         }
     }
 
-    /// <summary>Tells whether the votes of a holder that does not answer go on. Votes that have stopped cost no watch.</summary>
-    /// <returns>Null when the witness does not tell.</returns>
+    /// <summary>
+    /// Checks whether an unresponsive holder still votes. Unlike <see cref="SeesVotesAsync"/>, it returns immediately if the last vote is
+    /// old.
+    /// </summary>
+    /// <returns>Null if the witness gives no clear result in time.</returns>
     public async Task<bool?> KeepsVotingAsync(PairObservation pair, string witness, CancellationToken cancellationToken)
     {
-        long? first = null;
-        await foreach (var _ in clock.Time.AttemptsAsync(s_firstVote, s_poll, cancellationToken))
+        long? firstSlot = null;
+        await foreach (var _ in clock.Time.AttemptsAsync(s_firstVoteTimeout, s_poll, cancellationToken))
         {
             var votes = await pairs.FindRpc(pair, witness).FindVotesAsync(pair.VoteAccount!, cancellationToken);
-            if (votes?.SlotsSinceVote > CatchUp.MaxSlotsMissed)
+            if (votes is null)
+            {
+                continue;
+            }
+
+            if (votes.SlotsSinceVote > CatchUp.MaxSlotsMissed)
             {
                 return false;
             }
 
-            if (votes is not null && votes.LastVote > (first ??= Math.Max(votes.Slot, votes.Newest)) + CatchUp.LateVoteSlots)
+            firstSlot ??= NewestSlot(votes);
+            if (HasVotedSince(votes, firstSlot.Value))
             {
                 return true;
             }
@@ -222,19 +273,19 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         return null;
     }
 
-    /// <summary>Waits until the holder votes and its replay advances. One that stands still votes too.</summary>
-    /// <param name="canGoBack">Another member could vote meanwhile, or a person must be called, so the wait is short.</param>
-    public async Task AwaitVotesAsync(PairObservation pair, string holder, bool canGoBack, CancellationToken cancellationToken)
+    /// <summary>Waits until the holder votes and its replay advances. Both are needed, because a stalled holder votes too.</summary>
+    /// <param name="failsFast">True for a short wait, because another member could take over or an operator must be alerted.</param>
+    public async Task AwaitVotesAsync(PairObservation pair, string holder, bool failsFast, CancellationToken cancellationToken)
     {
         var rpc = pairs.FindRpc(pair, holder);
-        long? first = null;
+        long? firstSlot = null;
         var hasStake = true;
-        var stands = false;
-        var limit = canGoBack ? s_firstVote : s_waitTimeout;
-        Report(holder, "waiting until the cluster counts its votes", limit, null);
-        if (await WatchSlotsAsync(WatchAsync, () => first, limit, cancellationToken) is { } problem)
+        var isStalled = false;
+        var limit = failsFast ? s_firstVoteTimeout : s_waitTimeout;
+        Report(holder, "waiting until the cluster counts its votes", limit, detail: null);
+        if (await WatchSlotsAsync(WatchAsync, hasStarted: () => firstSlot is not null, limit, cancellationToken) is { } problem)
         {
-            throw SwitchFailures.NoVotes(pair, holder, problem, stands);
+            throw SwitchFailures.NoVotes(pair, holder, problem, isStalled);
         }
 
         if (!hasStake)
@@ -249,48 +300,71 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         {
             if (await rpc.FindVotesAsync(pair.VoteAccount!, token) is not { } votes)
             {
-                // This throws while the Kubernetes API is away, which says nothing about the holder.
+                // Throws if the Kubernetes API is down, so that the holder is not blamed for that.
                 await kubernetes.NodesAsync(token);
                 return "its validator does not tell the last vote";
             }
 
-            first ??= Math.Max(votes.Slot, votes.Newest);
+            firstSlot ??= NewestSlot(votes);
             hasStake = votes.HasStake;
-            stands = votes.Slot <= first + CatchUp.LateVoteSlots;
-            return votes switch
+            isStalled = votes.Slot <= firstSlot + CatchUp.LateVoteSlots;
+            if (!hasStake)
             {
-                { HasStake: false } => null,
-                _ when stands => $"its replay stands at slot {votes.Slot}",
-                _ when votes.LastVote <= first + CatchUp.LateVoteSlots =>
-                    $"the last vote is for slot {votes.LastVote}, and it is at slot {votes.Slot}",
-                _ => null,
-            };
+                return null;
+            }
+
+            if (isStalled)
+            {
+                return $"its replay stands at slot {votes.Slot}";
+            }
+
+            return HasVotedSince(votes, firstSlot.Value)
+                ? null
+                : $"the last vote is for slot {votes.LastVote}, and it is at slot {votes.Slot}";
         }
     }
 
     public void Report(string node, string state, TimeSpan limit, string? detail) =>
         log.Report(new NodeProgress(node, state, detail) { Time = clock.Time.GetUtcNow(), Timeout = limit });
 
-    /// <summary>This poll counts its limit anew from the first answer, which sets the slot that later answers must pass.</summary>
+    private static long NewestSlot(VoteProgress votes) => Math.Max(votes.Slot, votes.Newest);
+
+    /// <summary>Checks for a vote that is too new to have been in flight at the given slot.</summary>
+    private static bool HasVotedSince(VoteProgress votes, long slot) => votes.LastVote > slot + CatchUp.LateVoteSlots;
+
+    /// <summary>Polls until the watch knows its starting slot, and then with a fresh time limit until the watch is complete.</summary>
+    /// <inheritdoc cref="PollAsync"/>
     private async Task<string?> WatchSlotsAsync(
         Func<CancellationToken, Task<string?>> watch,
-        Func<long?> firstSlot,
+        Func<bool> hasStarted,
         TimeSpan limit,
         CancellationToken cancellationToken
-    ) =>
-        await PollAsync(async token => await watch(token) is var why && firstSlot() is null ? why : null, limit, cancellationToken)
-        ?? await PollAsync(watch, limit, cancellationToken);
+    )
+    {
+        if (await PollAsync(StartAsync, limit, cancellationToken) is { } noResponse)
+        {
+            return noResponse;
+        }
 
-    /// <returns>Null when it is done; else the last reason.</returns>
+        return await PollAsync(watch, limit, cancellationToken);
+
+        async Task<string?> StartAsync(CancellationToken token)
+        {
+            var problem = await watch(token);
+            return hasStarted() ? null : problem;
+        }
+    }
+
+    /// <returns>Null on success; otherwise the last reason to keep waiting.</returns>
     private Task<string?> PollAsync(Func<CancellationToken, Task<string?>> ask, TimeSpan limit, CancellationToken cancellationToken) =>
         clock.Time.AttemptsAsync(limit, s_poll, cancellationToken).UntilAsync(ask, cancellationToken);
 }
 
 /// <summary>What is known of an identity that no member has.</summary>
-/// <param name="IsFresh">This run has just seen the holder let go.</param>
-/// <param name="Since">A reading of the cluster's newest slot from after the last holder's end; null takes a new one.</param>
+/// <param name="IsFresh">True if this run has just seen the holder release the identity.</param>
+/// <param name="Since">The chain's progress, read after the last holder was terminated; null to read it now.</param>
 internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Since = null)
 {
-    /// <summary>A whole watch has seen no vote since this slot, so the next one need not begin anew.</summary>
+    /// <summary>The slot since which a completed watch saw no vote, so that the next watch need not start over.</summary>
     public long? SilentSince { get; set; }
 }

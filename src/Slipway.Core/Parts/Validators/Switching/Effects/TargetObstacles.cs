@@ -6,46 +6,60 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
     private readonly TroubleWatch _troubles = new(kubernetes);
 
     /// <exception cref="SlipwayException">The member's pod will not start by itself.</exception>
-    public static string DescribeSilence(PairObservation pair, PairMember member) =>
-        member switch
+    public static string DescribeSilence(PairObservation pair, PairMember member)
+    {
+        if (member.IsStopped)
         {
-            { IsStopped: true } => throw SwitchFailures.Stopped(pair.Name, member.Node),
-            { Pod: null } when member.Set.IsScaledToZero => throw SwitchFailures.DoesNotStart(
-                pair.Name,
-                member.Node,
-                "its StatefulSet is scaled to 0",
-                new("to start it again, run", AdvisedCommand.Up)
-            ),
-            _ when PodTrouble.Find(member.Pod) is { } trouble => throw SwitchFailures.DoesNotStart(
-                pair.Name,
-                member.Node,
-                trouble.Cause,
-                trouble.Step
-            ),
-            _ => $"the validator of {member.Node} does not answer: {member.Problem ?? "it may be starting"}",
-        };
+            throw SwitchFailures.Stopped(pair.Name, member.Node);
+        }
 
-    /// <summary>Says why the target does not answer, with the next step if there is one.</summary>
-    /// <exception cref="SlipwayException">It will not answer by itself.</exception>
+        if (member.Pod is null && member.Set.IsScaledToZero)
+        {
+            var step = new NextStep("to start it again, run", AdvisedCommand.Up);
+            throw SwitchFailures.DoesNotStart(pair.Name, member.Node, "its StatefulSet is scaled to 0", step);
+        }
+
+        if (PodTrouble.Find(member.Pod) is { } trouble)
+        {
+            throw SwitchFailures.DoesNotStart(pair.Name, member.Node, trouble.Cause, trouble.Step);
+        }
+
+        return $"the validator of {member.Node} does not answer: {member.Problem ?? "it may be starting"}";
+    }
+
+    /// <summary>Says why the target does not respond, with the next step if there is one.</summary>
+    /// <exception cref="SlipwayException">The target will not recover by itself.</exception>
     public async Task<string> ExplainSilenceAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
         var node = target.Node;
         var silence = DescribeSilence(pair, target);
-        var (trouble, asked) = await clock.AskAsync(async () =>
-            pair.Voter is not null && target.Loss is { } loss
-                ? SwitchFailures.LostSpare(pair.Name, node, loss)
-                : await _troubles.FindAsync(node, cancellationToken)
-        );
+        var (trouble, asked) = await clock.AskAsync(() => FindTroubleAsync(pair, target, cancellationToken));
         if (trouble is not null)
         {
-            return _troubles.Lasts(node, trouble, asked)
-                ? throw SwitchFailures.DoesNotStart(pair.Name, node, trouble.Cause, trouble.Step)
-                : trouble.Cause;
+            if (_troubles.Lasts(node, trouble, asked))
+            {
+                throw SwitchFailures.DoesNotStart(pair.Name, node, trouble.Cause, trouble.Step);
+            }
+
+            return trouble.Cause;
         }
 
-        return pair is { Voter: null, Recorded.Node: var holder } && holder != node
-            ? $"{silence}; if {holder} hangs, 'slipway validator switch {pair.Name} --to {holder}' restarts it"
-            : silence;
+        if (pair.Voter is null && pair.Recorded?.Node is { } holder && holder != node)
+        {
+            return $"{silence}; if {holder} hangs, 'slipway validator switch {pair.Name} --to {holder}' restarts it";
+        }
+
+        return silence;
+    }
+
+    private async Task<Advice?> FindTroubleAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
+    {
+        if (pair.Voter is not null && target.Loss is { } loss)
+        {
+            return SwitchFailures.LostSpare(pair.Name, target.Node, loss);
+        }
+
+        return await _troubles.FindAsync(target.Node, cancellationToken);
     }
 
     /// <summary>Checks whether a holder that does not respond is still starting, rather than hung, crash-looping or unreachable.</summary>
@@ -71,7 +85,7 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         return !status.IsDown || status.WaitsForCluster;
     }
 
-    /// <summary>Tells whether a rescue would be faster with another member than with its target.</summary>
+    /// <summary>Checks whether a rescue would be faster with another member than with its target.</summary>
     public async Task<bool> IsReadyFirstAsync(
         PairObservation pair,
         PairMember other,
@@ -79,24 +93,35 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         CancellationToken cancellationToken
     )
     {
-        return pair is { Voter: null, HasHadHolder: true } && !target.IsLevel && await IsReadyAsync(other) && !await IsReadyAsync(target);
+        var isRescue = pair.Voter is null && pair.HasHadHolder;
+        if (!isRescue || target.IsLevel)
+        {
+            return false;
+        }
 
-        async Task<bool> IsReadyAsync(PairMember member) =>
+        return await IsReadySpareAsync(other) && !await IsReadySpareAsync(target);
+
+        async Task<bool> IsReadySpareAsync(PairMember member) =>
             Handover.StateOf(pair, member) is MemberState.Spare or MemberState.Released
-            && (member.IsLevel || !(await pairs.FindRpc(pair, member.Node).AskStatusAsync(cancellationToken)).IsDown);
+            && await pairs.IsReadyAsync(pair, member, cancellationToken);
     }
 
-    /// <param name="replays">The caller sees by itself whether the target's replay advances.</param>
-    /// <returns>Why a target that answers cannot take the identity yet; null when it can.</returns>
+    /// <param name="isReplayWatched">True if the caller itself checks that the target's replay advances.</param>
+    /// <returns>Why a target that responds cannot take the identity yet; null when it can.</returns>
     /// <exception cref="SlipwayException">Waiting would not help.</exception>
-    public async Task<string?> FindObstacleAsync(PairObservation pair, PairMember target, bool replays, CancellationToken cancellationToken)
+    public async Task<string?> FindObstacleAsync(
+        PairObservation pair,
+        PairMember target,
+        bool isReplayWatched,
+        CancellationToken cancellationToken
+    )
     {
         if (!Handover.ObeysRecord(target) && target.Record?.State != HolderRecord.Released)
         {
             throw SwitchFailures.IgnoresRecord(target.Node);
         }
 
-        if (replays && target.IsLevel)
+        if (isReplayWatched && target.IsLevel)
         {
             return await FindKeyObstacleAsync(pair, target, cancellationToken);
         }
@@ -104,24 +129,33 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         var rpc = pairs.FindRpc(pair, target.Node);
         var (status, asked) = await clock.AskAsync(() => rpc.AskStatusAsync(cancellationToken));
 
-        // An identity without a holder is worth the wait, unless the wait is for a restart of the cluster, which takes hours.
-        if (_troubles.HaltLasts(target.Node, status, asked) && (pair.Voter is not null || status.Halt == HaltSign.Supermajority))
+        // Without a holder, the switch waits for a halt to end, unless it is a cluster restart, which takes hours.
+        var waitsOutHalt = pair.Voter is null && status.Halt != HaltSign.Supermajority;
+        if (_troubles.HaltLasts(target.Node, status, asked) && !waitsOutHalt)
         {
             throw SwitchFailures.ClusterHalted(pair.Name, target.Node, status.Reason);
         }
 
-        // By getHealth alone, which tells no distance, it may be 128 slots behind: more than any margin of a switch.
+        // A client that only passes getHealth may be 128 slots behind, which exceeds every leader margin.
         var isReady = status.State == ValidatorState.CaughtUp && (status.SlotsBehind is not null || clock.Options.Drain.RestartWindow.Skip);
-        if (!isReady && !(status.WaitsForCluster && await pairs.HasClusterStoppedAsync(pair, cancellationToken)))
+        if (!isReady && status.WaitsForCluster)
+        {
+            isReady = await pairs.HasClusterStoppedAsync(pair, cancellationToken);
+        }
+
+        if (!isReady)
         {
             return $"its validator {status.Reason}";
         }
 
         if (pair.AccountIdentity is null)
         {
-            return await rpc.FindVoteAccountAsync(pair.VoteAccount, target.Identity!, cancellationToken) is { Identity: null }
-                ? throw SwitchFailures.NoVoteAccount(pair)
-                : "its validator does not tell the identity of the vote account";
+            if (await rpc.FindVoteAccountAsync(pair.VoteAccount, target.Identity!, cancellationToken) is { Identity: null })
+            {
+                throw SwitchFailures.NoVoteAccount(pair);
+            }
+
+            return "its validator does not tell the identity of the vote account";
         }
 
         return await FindKeyObstacleAsync(pair, target, cancellationToken);
@@ -137,12 +171,18 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
             return null;
         }
 
-        var rpc = pairs.FindRpc(pair, target.Node);
-        return await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken) switch
+        // The target would take a new identity, which cannot vote before the old identity has stopped.
+        var votes = await pairs.FindRpc(pair, target.Node).FindVotesAsync(pair.VoteAccount!, cancellationToken);
+        if (votes is null)
         {
-            null => "its validator does not tell the last vote",
-            var votes when votes.SlotsSinceVote <= SwitchWaits.WatchedSlots => throw SwitchFailures.OldIdentityVotes(pair),
-            _ => null,
-        };
+            return "its validator does not tell the last vote";
+        }
+
+        if (votes.SlotsSinceVote <= SwitchWaits.WatchedSlots)
+        {
+            throw SwitchFailures.OldIdentityVotes(pair);
+        }
+
+        return null;
     }
 }

@@ -1,0 +1,43 @@
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Failover.Effects;
+
+/// <summary>Delays the next failover attempt, depending on how the last attempt ended.</summary>
+internal sealed class AttemptBackoff(TimeProvider time)
+{
+    private Attempt? _last;
+    private int _unreachableNodes;
+
+    /// <summary>The result of the last attempt while its backoff lasts; null when another attempt may start.</summary>
+    public AttemptResult? Current => _last is not null && _last.EndedAt.IsWithin(_last.Delay) ? _last.Result : null;
+
+    public void Start(AttemptResult result)
+    {
+        var seconds = result.End switch
+        {
+            AttemptEnd.Failed => 60,
+
+            // A pause after the second aborted attempt in a row leaves time to notify the operators.
+            AttemptEnd.BrokenOff when _last?.Result.End == AttemptEnd.BrokenOff => 15,
+            AttemptEnd.Declined or AttemptEnd.Reported => 5,
+            _ => 0,
+        };
+        _last = new(result, new Moment(time), TimeSpan.FromSeconds(seconds));
+    }
+
+    public void Reset() => _last = null;
+
+    /// <summary>Ends the backoff when a node becomes reachable again, because a failover then no longer depends on fencing it.</summary>
+    public void ResetIfNodeReturned(PairObservation pair)
+    {
+        var unreachableNodes = pair.Members.Count(member => member.IsOutOfReach);
+        if (unreachableNodes < _unreachableNodes)
+        {
+            Reset();
+        }
+
+        _unreachableNodes = unreachableNodes;
+    }
+
+    private sealed record Attempt(AttemptResult Result, Moment EndedAt, TimeSpan Delay);
+}

@@ -1,0 +1,97 @@
+using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
+
+namespace Slipway.Core.Failover.Effects;
+
+/// <summary>Asks each client of a validator for its <see cref="Pulse"/>, and adds the responses to the tally.</summary>
+internal sealed class PulsePoll(ValidatorSpec validator, RunContext readOnly, VoteTally tally, TimeProvider time)
+{
+    private const int TimeoutSeconds = 3;
+
+    /// <summary>The polling interval while an outage may be beginning.</summary>
+    public static TimeSpan FastInterval { get; } = TimeSpan.FromSeconds(0.5);
+
+    /// <returns>The validator's StatefulSets; null if the Kubernetes API does not respond.</returns>
+    public async Task<List<SetView>?> RunAsync(CancellationToken cancellationToken)
+    {
+        var sets = await FindSetsAsync(cancellationToken);
+        await PollClientsAsync(sets ?? [], cancellationToken);
+        return sets;
+    }
+
+    private async Task<List<SetView>?> FindSetsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var deployed = await readOnly.Kubernetes.ValidatorsAsync(cancellationToken);
+            return [.. deployed.Where(set => set.Pair == validator.Name)];
+        }
+        catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    private async Task PollClientsAsync(List<SetView> sets, CancellationToken cancellationToken)
+    {
+        using var pending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var requests = sets.DistinctBy(set => set.Node).ToDictionary(set => set, set => ReadPulseAsync(set, pending.Token));
+        var firstRound = Task.WhenAll(requests.Values);
+
+        // The request to a dead holder runs into its timeout. Meanwhile the spare is polled again, so that the count continues.
+        while (await Task.WhenAny(firstRound, Task.Delay(FastInterval, time, pending.Token)) != firstRound)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var responder = requests.Keys.FirstOrDefault(set => requests[set].IsCompleted);
+            if (responder is null || await requests[responder] is not { IsHolder: false } sparePulse)
+            {
+                continue;
+            }
+
+            tally.Add(new Dictionary<string, Pulse> { [responder.Node] = sparePulse });
+            if (tally.IsSilent)
+            {
+                await pending.CancelAsync();
+                return;
+            }
+
+            requests[responder] = ReadPulseAsync(responder, pending.Token);
+            await requests[responder];
+        }
+
+        await pending.CancelAsync();
+        var pulses = new Dictionary<string, Pulse>();
+        foreach (var (set, pulse) in requests.Keys.Zip(await Task.WhenAll(requests.Values)))
+        {
+            if (pulse is not null)
+            {
+                pulses.Add(set.Node, pulse);
+            }
+        }
+
+        tally.Add(pulses);
+    }
+
+    /// <returns>Null if the client does not respond.</returns>
+    private async Task<Pulse?> ReadPulseAsync(SetView set, CancellationToken cancellationToken)
+    {
+        var shell = ClientShell.ForWitness(readOnly.Kubernetes, set, TimeoutSeconds);
+        await shell.ReadPodAsync(cancellationToken);
+
+        // The slot is requested before the last vote. Otherwise a slow response would look like missing votes.
+        var rpc = new ValidatorRpc(shell, readOnly.Desired.Spec.Policies, time);
+        var accountQuestion = RpcQuestion.Account(validator.VoteAccount);
+        var answers = await rpc.AskAllAsync([RpcQuestion.Epoch, accountQuestion, RpcQuestion.Identity], cancellationToken);
+        var epoch = answers.Read(RpcQuestion.Epoch).Value;
+        var account = answers.Read(accountQuestion).Value;
+        if (epoch is null || account is null)
+        {
+            return null;
+        }
+
+        return new(epoch.AbsoluteSlot, account.LastVote ?? 0, HasStake: account.HasStake && account.LastVote is not null)
+        {
+            IsHolder = account.Identity is { } staked && answers.Read(RpcQuestion.Identity).Value == staked,
+        };
+    }
+}
