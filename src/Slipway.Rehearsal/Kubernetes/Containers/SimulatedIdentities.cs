@@ -8,10 +8,10 @@ using Slipway.Core.Validators;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Voting validators as far as their identity goes: the ledger disks with record and vote history, the scripts of their pods, and the
-/// cluster's last vote. As the real client, it refuses neither a second holder nor a stale vote history. Not safe for several threads.
+/// Simulates the identity of voting validators: the ledger disks with record and vote history, the scripts in their pods, and the cluster's
+/// last vote. Like the real client, it rejects neither a second holder nor a stale vote history. Not thread-safe.
 /// </summary>
-/// <param name="harm">Told of what would get an identity banned, or make its client panic or stand.</param>
+/// <param name="harm">Called for anything that would get an identity banned, or make its client panic or stall.</param>
 internal sealed class SimulatedIdentities(Action<string> harm)
 {
     /// <summary>A validator votes to the end of the leader's four slots.</summary>
@@ -34,11 +34,11 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
     public Func<long, bool> IsLeaderSlot { get; set; } = _ => false;
 
-    /// <summary>Tells how far a node's replay is behind the cluster.</summary>
+    /// <summary>Returns how many slots a node's replay is behind the cluster.</summary>
     public Func<string, long> SlotsBehind { get; set; } = _ => 0;
 
     /// <summary>Lets the holders vote up to this slot, and then starts and ends validators.</summary>
-    /// <param name="containers">Those that run now.</param>
+    /// <param name="containers">The containers that are running now.</param>
     public void Advance(long slot, IEnumerable<VotingContainer> containers)
     {
         _slot = slot;
@@ -55,7 +55,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         starting.ForEach(Start);
     }
 
-    /// <summary>Tells whether the node's container waits for a term, and has started no client.</summary>
+    /// <summary>Checks whether the node's container waits for a term, and has started no client.</summary>
     public bool IsWaiting(string node) => _running.GetValueOrDefault(node)?.IsWaiting == true;
 
     public bool IsHolder(string node) => _running.GetValueOrDefault(node)?.IsStaked == true;
@@ -67,21 +67,27 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     public string? ReadRecord(string key) => _ledgers.GetValueOrDefault(key)?.Record;
 
     /// <summary>Changes a record as empty.sh does.</summary>
-    public void Empty(string key) =>
-        _ledgers
-            .GetValueOrDefault(key)
-            ?.Record = HolderRecord.Parse(ReadRecord(key) ?? "") switch
-            {
-                { State: HolderRecord.Holder, Term: var term } => $"{HolderRecord.Released} {term} emptied",
-                { State: HolderRecord.Released, IsEmptiedHolder: false } => $"{HolderRecord.Spare} 0 emptied",
-                var other => other?.Text,
-            };
+    public void Empty(string key)
+    {
+        if (!_ledgers.TryGetValue(key, out var ledger))
+        {
+            return;
+        }
+
+        var record = HolderRecord.Parse(ledger.Record ?? "");
+        ledger.Record = record switch
+        {
+            { State: HolderRecord.Holder } => $"{HolderRecord.Released} {record.Term} emptied",
+            { State: HolderRecord.Released, IsEmptiedHolder: false } => $"{HolderRecord.Spare} 0 emptied",
+            _ => record?.Text,
+        };
+    }
 
     public void ReplaceDisk(string node, string voteAccount) => _ledgers.Remove(HolderScripts.KeyOf(node, voteAccount));
 
     public bool Has(string node, ClientFaults faults) => _running.GetValueOrDefault(node)?.Has(faults) == true;
 
-    /// <summary>The faults end with the container that runs now.</summary>
+    /// <summary>Injects faults, which last until the node's container restarts.</summary>
     public void Inflict(string node, ClientFaults faults)
     {
         if (_running.TryGetValue(node, out var client))
@@ -95,7 +101,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         }
     }
 
-    /// <summary>A call that hung is carried out now, although its caller has gone.</summary>
+    /// <summary>Removes faults. A hung set-identity call now takes effect, although its caller has gone.</summary>
     public void Cure(string node, ClientFaults faults)
     {
         if (_running.TryGetValue(node, out var client))
@@ -104,7 +110,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
             if (client.LateCall is { } staked)
             {
                 client.LateCall = null;
-                _ = SetIdentity(client, staked, 0);
+                _ = SetIdentity(client, staked, seconds: 0);
             }
         }
     }
@@ -113,8 +119,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     public long? FindStandingSlot(string node) => IsHolder(node) && Has(node, ClientFaults.LacksOwnBlock) ? _running[node].StandsAt : null;
 
     /// <summary>Does what <see cref="HolderScripts.Step"/> does.</summary>
-    /// <param name="words">Its arguments.</param>
-    /// <param name="identity">The one that the validator tells; null while its RPC does not answer.</param>
+    /// <param name="words">The script's arguments.</param>
+    /// <param name="identity">The identity that the client reports; null while its RPC does not respond.</param>
     /// <param name="secretKey">The public key in its Secret; null for the one that each step expects.</param>
     public CommandResult Step(string node, IReadOnlyList<string> words, string input, string? identity, string? secretKey = null)
     {
@@ -128,15 +134,31 @@ internal sealed class SimulatedIdentities(Action<string> harm)
             secretKey = OtherKey;
         }
 
-        var unstakedKey = IsHolder(node) ? OtherKey : identity;
-        return (words[0], _running.GetValueOrDefault(node)) switch
+        var client = _running.GetValueOrDefault(node);
+        var arguments = new ScriptArguments(words);
+        if (arguments.Step == "kill")
         {
-            (not "kill", _) when Has(node, ClientFaults.Locked) => Postpone($"could not lock {words[1]}"),
-            ("show", _) => new(0, $"{ReadRecord(words[2])}\n{secretKey}\n{unstakedKey}\n", ""),
-            ("kill", var client) => new(0, client is { IsWaiting: false } && Kill(client, words[3]) ? HolderScripts.Revoked : "", ""),
-            (_, null) => Postpone("its RPC does not answer"),
-            (_, var client) => Change(client, words, input, identity, secretKey) ?? new(0, "", ""),
-        };
+            var isRevoked = client is { IsWaiting: false } && Kill(client, arguments.RecordAfterKill);
+            return Succeed(isRevoked ? HolderScripts.Revoked : "");
+        }
+
+        if (Has(node, ClientFaults.Locked))
+        {
+            return Postpone($"could not lock {arguments.LedgerFolder}");
+        }
+
+        if (arguments.Step == "show")
+        {
+            var unstakedKey = IsHolder(node) ? OtherKey : identity;
+            return Succeed($"{ReadRecord(arguments.RecordKey)}\n{secretKey}\n{unstakedKey}\n");
+        }
+
+        if (client is null)
+        {
+            return Postpone("its RPC does not answer");
+        }
+
+        return new StepScript(this, client, arguments, input, identity, secretKey).Run();
     }
 
     /// <returns>Whether it has written the record.</returns>
@@ -151,90 +173,6 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         }
 
         return canWrite;
-    }
-
-    /// <summary>Each part returns null to go on, or the result that ends the step.</summary>
-    private CommandResult? Change(Client client, IReadOnlyList<string> words, string input, string? identity, string? secretKey)
-    {
-        var ledger = client.Ledger;
-        var staked = words[4];
-        var file = $"vote_history-{staked}.bin";
-        return words[0] switch
-        {
-            "record" => Begin() ?? NeedAnswer() ?? NeedStake() ?? Commit(),
-            "spare" => Begin() ?? NeedNoStake() ?? Commit() ?? Shelve(),
-            "prepare" => NeedKey()
-                ?? Begin()
-                ?? NeedAnswer()
-                ?? NeedNoStake()
-                ?? NeedOwnKey()
-                ?? SetIdentity(client, false, 10)
-                ?? Commit()
-                ?? Shelve(),
-            "release" => Begin()
-                ?? NeedAnswer()
-                ?? NeedOwnKey()
-                ?? NeedWindow()
-                ?? Commit()
-                ?? LetGo()
-                ?? Rest()
-                ?? Shelve()
-                ?? PrintHistory(),
-            "take" => NeedKey() ?? NeedInput() ?? Begin() ?? NeedAnswer() ?? NeedNoStake() ?? NeedWindow() ?? Commit() ?? TakeOver(),
-            var step => throw new NotSupportedException($"there is no step '{step}'"),
-        };
-
-        CommandResult? Begin() =>
-            (ledger.Record ?? HolderScripts.NoRecord) == words[5] ? null : Postpone("its record of the holder has changed meanwhile");
-        CommandResult? NeedAnswer() => identity is null ? Postpone("its RPC does not answer") : null;
-        CommandResult? NeedStake() => identity == staked ? null : Postpone($"it does not run as {staked}");
-        CommandResult? NeedNoStake() => identity == staked ? Postpone("it has the identity already") : null;
-        CommandResult? NeedKey() => (secretKey ?? staked) == staked ? null : Fail($"identity.json in its Secret is not {staked}");
-        CommandResult? NeedInput() =>
-            input.EndsWith("end\n", StringComparison.Ordinal) ? null : Postpone("the vote history did not arrive whole");
-        CommandResult? NeedOwnKey() => client.Has(ClientFaults.NoKeygen) ? Fail($"it cannot make an unstaked key in {words[1]}") : null;
-        CommandResult? LetGo() => identity == staked ? SetIdentity(client, false, 5) ?? Confirm(!client.IsStaked, "let go of") : null;
-        CommandResult? Rest() => client.Has(ClientFaults.KeepsVoting) ? Fail("its vote history keeps changing") : null;
-        CommandResult? Confirm(bool isDone, string verb) => isDone ? null : Fail($"it was not seen to {verb} {staked}");
-
-        CommandResult? NeedWindow() =>
-            words.Skip(7).Select(word => long.Parse(word, CultureInfo.InvariantCulture)).ToList() switch
-            {
-                [var first, _] when _slot - SlotsBehind(client.Container.Node) < first => Postpone("it has fallen behind"),
-                [_, var last] when _slot > last => Postpone("a leader slot is about to begin"),
-                _ => null,
-            };
-
-        CommandResult? Commit()
-        {
-            if (client.Has(ClientFaults.DiskFull))
-            {
-                return Fail($"it cannot write to {words[1]}");
-            }
-
-            ledger.Record = words[6];
-            return null;
-        }
-
-        CommandResult? Shelve()
-        {
-            ledger.Released = ledger.History ?? ledger.Released;
-            ledger.History = null;
-            return null;
-        }
-
-        CommandResult PrintHistory() =>
-            new(0, ledger.Released is null ? "" : $"{file} {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{ledger.Released}"))}\n", "");
-
-        CommandResult? TakeOver()
-        {
-            ledger.Released = null;
-            ledger.History =
-                input.Split(' ', '\n') is [var name, var content, "end", ""] && name == file
-                    ? long.Parse(Convert.FromBase64String(content), CultureInfo.InvariantCulture)
-                    : null;
-            return SetIdentity(client, true, 10) ?? Confirm(client.IsStaked, "take");
-        }
     }
 
     private CommandResult? SetIdentity(Client client, bool staked, int seconds)
@@ -263,7 +201,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         else
         {
             client.IsStaked = false;
-            client.Faults = client.Faults & ~ClientFaults.LacksOwnBlock;
+            client.Faults &= ~ClientFaults.LacksOwnBlock;
         }
 
         return null;
@@ -287,6 +225,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
             first <= last && Enumerable.Range(0, (int)(last - first + 1)).Any(i => IsLeaderSlot(first + i));
     }
 
+    private static CommandResult Succeed(string output) => new(0, output, "");
+
     private static CommandResult Fail(string reason) => new(1, "", reason);
 
     private static CommandResult Postpone(string reason) => new(HolderScripts.Postponed, "", reason);
@@ -294,7 +234,9 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     private void Start(VotingContainer container)
     {
         var key = HolderScripts.KeyOf(container.Node, container.VoteAccount);
-        var client = _running[container.Node] = new(container, _ledgers.GetValueOrDefault(key) ?? (_ledgers[key] = new()));
+        _ledgers.TryAdd(key, new());
+        var client = new Client(container, _ledgers[key]);
+        _running[container.Node] = client;
         var record = HolderRecord.Parse(client.Ledger.Record ?? "");
         if (container is { ObeysRecord: true, Term: 0 } && record?.State == HolderRecord.Holder)
         {
@@ -318,9 +260,13 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         {
             harm($"an identity has two holders: {other.Container.Node} and {node}");
         }
-        else if (FindLastVote(account) is { } last && (client.Ledger.History is { } known ? known < last : _slot <= last))
+        else if (client.Ledger.History is null && _slot <= FindLastVote(account))
         {
-            harm(client.Ledger.History is null ? $"{node} votes again on old slots" : $"{node} starts from a stale vote history");
+            harm($"{node} votes again on old slots");
+        }
+        else if (client.Ledger.History < FindLastVote(account))
+        {
+            harm($"{node} starts from a stale vote history");
         }
 
         client.IsStaked = true;
@@ -331,11 +277,151 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     {
         if (!holder.Has(NoVotes))
         {
-            holder.Ledger.History = _lastVotes[holder.Container.VoteAccount] = _slot + VotesAhead;
+            var vote = _slot + VotesAhead;
+            holder.Ledger.History = vote;
+            _lastVotes[holder.Container.VoteAccount] = vote;
         }
     }
 
-    /// <summary>A vote history is the last slot in it.</summary>
+    /// <summary>The positional arguments of the scripts in <see cref="HolderScripts"/>.</summary>
+    private sealed class ScriptArguments(IReadOnlyList<string> words)
+    {
+        public string Step => words[0];
+
+        public string LedgerFolder => words[1];
+
+        public string RecordKey => words[2];
+
+        public string RecordAfterKill => words[3];
+
+        public string StakedIdentity => words[4];
+
+        public string ExpectedRecord => words[5];
+
+        public string NextRecord => words[6];
+
+        /// <summary>The first and the last slot in which the step may run; empty if it may run at any time.</summary>
+        public long[] ParseWindow() => [.. words.Skip(7).Select(word => long.Parse(word, CultureInfo.InvariantCulture))];
+    }
+
+    /// <summary>One run of a step that changes a record. Each stage returns null to continue, or the result that ends the step.</summary>
+    private sealed class StepScript(
+        SimulatedIdentities cluster,
+        Client client,
+        ScriptArguments arguments,
+        string input,
+        string? identity,
+        string? secretKey
+    )
+    {
+        private string Staked => arguments.StakedIdentity;
+
+        private string HistoryFile => $"vote_history-{Staked}.bin";
+
+        public CommandResult Run()
+        {
+            Func<CommandResult?>[] stages = arguments.Step switch
+            {
+                "record" => [CheckRecord, CheckRpc, CheckStaked, WriteRecord],
+                "spare" => [CheckRecord, CheckUnstaked, WriteRecord, ArchiveHistory],
+                "prepare" => [CheckSecret, CheckRecord, CheckRpc, CheckUnstaked, CreateKey, TryAdminSocket, WriteRecord, ArchiveHistory],
+                "release" => [CheckRecord, CheckRpc, CreateKey, CheckWindow, WriteRecord, Release, CheckIdle, ArchiveHistory, PrintHistory],
+                "take" => [CheckSecret, CheckInput, CheckRecord, CheckRpc, CheckUnstaked, CheckWindow, WriteRecord, TakeOver],
+                _ => throw new NotSupportedException($"there is no step '{arguments.Step}'"),
+            };
+            foreach (var stage in stages)
+            {
+                if (stage() is { } result)
+                {
+                    return result;
+                }
+            }
+
+            return Succeed("");
+        }
+
+        private CommandResult? CheckRecord()
+        {
+            var current = client.Ledger.Record ?? HolderScripts.NoRecord;
+            return current == arguments.ExpectedRecord ? null : Postpone("its record of the holder has changed meanwhile");
+        }
+
+        private CommandResult? CheckRpc() => identity is null ? Postpone("its RPC does not answer") : null;
+
+        private CommandResult? CheckStaked() => identity == Staked ? null : Postpone($"it does not run as {Staked}");
+
+        private CommandResult? CheckUnstaked() => identity == Staked ? Postpone("it has the identity already") : null;
+
+        private CommandResult? CheckSecret() =>
+            secretKey is null || secretKey == Staked ? null : Fail($"identity.json in its Secret is not {Staked}");
+
+        private CommandResult? CheckInput() =>
+            input.EndsWith("end\n", StringComparison.Ordinal) ? null : Postpone("the vote history did not arrive whole");
+
+        private CommandResult? CheckIdle() => client.Has(ClientFaults.KeepsVoting) ? Fail("its vote history keeps changing") : null;
+
+        private CommandResult? CheckWindow() =>
+            arguments.ParseWindow() switch
+            {
+                [var first, _] when cluster._slot - cluster.SlotsBehind(client.Container.Node) < first => Postpone("it has fallen behind"),
+                [_, var last] when cluster._slot > last => Postpone("a leader slot is about to begin"),
+                _ => null,
+            };
+
+        private CommandResult? CreateKey() =>
+            client.Has(ClientFaults.NoKeygen) ? Fail($"it cannot make an unstaked key in {arguments.LedgerFolder}") : null;
+
+        private CommandResult? TryAdminSocket() => cluster.SetIdentity(client, staked: false, seconds: 10);
+
+        private CommandResult? WriteRecord()
+        {
+            if (client.Has(ClientFaults.DiskFull))
+            {
+                return Fail($"it cannot write to {arguments.LedgerFolder}");
+            }
+
+            client.Ledger.Record = arguments.NextRecord;
+            return null;
+        }
+
+        private CommandResult? Release()
+        {
+            if (identity != Staked)
+            {
+                return null;
+            }
+
+            return cluster.SetIdentity(client, staked: false, seconds: 5) ?? Confirm(!client.IsStaked, "let go of");
+        }
+
+        private CommandResult? ArchiveHistory()
+        {
+            client.Ledger.Released = client.Ledger.History ?? client.Ledger.Released;
+            client.Ledger.History = null;
+            return null;
+        }
+
+        private CommandResult PrintHistory() =>
+            client.Ledger.Released is { } history
+                ? Succeed($"{HistoryFile} {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{history}"))}\n")
+                : Succeed("");
+
+        private CommandResult? TakeOver()
+        {
+            client.Ledger.Released = null;
+            client.Ledger.History = null;
+            if (input.Split(' ', '\n') is [var name, var content, "end", ""] && name == HistoryFile)
+            {
+                client.Ledger.History = long.Parse(Convert.FromBase64String(content), CultureInfo.InvariantCulture);
+            }
+
+            return cluster.SetIdentity(client, staked: true, seconds: 10) ?? Confirm(client.IsStaked, "take");
+        }
+
+        private CommandResult? Confirm(bool isDone, string verb) => isDone ? null : Fail($"it was not seen to {verb} {Staked}");
+    }
+
+    /// <summary>A ledger disk. A vote history is represented by its last slot.</summary>
     private sealed class Ledger
     {
         public string? Record { get; set; }
@@ -363,7 +449,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 }
 
 /// <param name="Run">Changes whenever the container starts again.</param>
-/// <param name="Term">In the ConfigMap that its pod mounts.</param>
+/// <param name="Term">The term in the ConfigMap that the pod mounts.</param>
 internal sealed record VotingContainer(string Node, string Run, string VoteAccount, bool ObeysRecord, long Term)
 {
     /// <param name="findMap">Gives the ConfigMap of this name in the pod's namespace, or null.</param>
