@@ -61,7 +61,7 @@ public sealed class FailoverSafetyTests
     [InlineData("term 5", "Report", "")]
     [InlineData("term 5, paused", "On", "")]
     [InlineData("term 5, old manifest", "On", "")]
-    [InlineData("w1 records holder 5, w1 terminating", "On", "")]
+    [InlineData("w2 records released 5, w1 terminating", "On", "")]
     [InlineData("w1 records holder 5", "On", "term")]
     [InlineData("w1 records holder 5", "On", "", 2, true)]
     [InlineData("w1 records holder 5", "Off", "")]
@@ -150,6 +150,23 @@ public sealed class FailoverSafetyTests
 
         Assert.StartsWith(reason, error?.Message, StringComparison.Ordinal);
         Assert.Equal("prepare w2", bench.ChangeLog);
+    }
+
+    [Theory]
+    [InlineData("Failed", "On", true, true)]
+    [InlineData("Failed", "On", false, false)]
+    [InlineData("Failed", "Report", true, false)]
+    [InlineData("VotedElsewhere", "On", true, false)]
+    public async Task New_votes_let_the_leader_close_a_failed_failover(string result, string mode, bool leads, bool isClosed)
+    {
+        using var bench = PairBench.Create("");
+        var history = new SwitchHistory(bench.Context.Kubernetes);
+        var last = new SwitchEntry(default, "w2", "w1", "test", "test") { IsFailover = true, Result = Enum.Parse<SwitchResult>(result) };
+        await history.AddAsync(PairBench.Validator, last, Cancel);
+
+        await WatchAsync(bench, mode, leads);
+
+        Assert.Equal(isClosed, (await history.FindLastAsync(PairBench.Validator, Cancel))!.HasRecovered);
     }
 
     [Fact]

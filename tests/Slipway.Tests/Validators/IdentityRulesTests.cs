@@ -7,7 +7,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Tests.Validators;
 
-/// <summary>Checks each condition of the rules that decide who may hold the identity. The rows use <see cref="PairBench.Arrange"/>.</summary>
+/// <summary>Checks the rules that decide who may hold the identity. The rows use <see cref="PairBench.Arrange"/>.</summary>
 public sealed class IdentityRulesTests
 {
     [Theory]
@@ -197,6 +197,19 @@ public sealed class IdentityRulesTests
         memory.NoteLook(pair, "w2");
 
         Assert.False(memory.IsSilentSincePlan(pair.On("w1")!));
+    }
+
+    [Fact]
+    public async Task A_hung_spare_counts_as_starting_after_its_restart()
+    {
+        var pair = await ObserveAsync("w2 Frozen, term 2");
+        var memory = new SwitchMemory([], stuck: null, hung: "w2");
+        Assert.Equal(MemberState.Hung, memory.StateOf(pair, pair.On("w2"), "w2"));
+
+        memory.NoteEnd(pair.On("w2")!, term: 1, HolderEnd.Killed);
+        memory.NoteLook(pair, "w2");
+
+        Assert.Equal(MemberState.Starting, memory.StateOf(pair, pair.On("w2"), "w2"));
     }
 
     [Fact]

@@ -31,6 +31,7 @@ internal sealed partial class PairBench
     private string? _immutableMap;
     private bool _hasVoteHistory = true;
     private bool _reportsBlockTime;
+    private bool _reportsShreds = true;
     private long _lastFinalSlot = long.MaxValue;
 
     /// <summary>Each step that ran in a pod, each deletion and each write of the term, in order.</summary>
@@ -107,6 +108,10 @@ internal sealed partial class PairBench
             case ["new", "identity"]:
                 AccountIdentity = SimulatedKeys.Key("new");
                 SecretKey = AccountIdentity;
+                break;
+            case ["only", "getHealth"]:
+                _reportsBlockTime = false;
+                _reportsShreds = false;
                 break;
             case ["exec", "fails"]:
                 ExecFails = true;

@@ -418,7 +418,8 @@ internal sealed partial class PairBench : IDisposable
             "getSlot" => $"{Math.Min(slot, _lastFinalSlot)}",
             "getAccountInfo" when _reportsBlockTime && Slot < HaltsAt =>
                 $$"""{"value": {"data": {"parsed": {"info": {"slot": {{slot}}, "unixTimestamp": {{blockTime}} } } } } }""",
-            "getMaxShredInsertSlot" => $"{Slot}",
+            "getMaxShredInsertSlot" when _reportsShreds => $"{Slot}",
+            "getMaxShredInsertSlot" => """null, "error": {"code": -32601, "message": "Method not found"}""",
             "getEpochInfo" => $$"""{"slotIndex": {{slot}}, "absoluteSlot": {{slot}}, "slotsInEpoch": 432000}""",
             "getLeaderSchedule" => $$"""{"{{SecretKey}}": [{{string.Join(',', leads)}}]}""",
             "getBlockProduction" when BlocksPerWindow is { } blocks =>

@@ -272,7 +272,7 @@ public sealed class SwitchSafetyTests
 
     [Theory]
     [InlineData("w1 released, w2 records spare 1", 0, true)]
-    [InlineData("w1 released, w2 records spare 1", 500, false)]
+    [InlineData("w1 released, w2 records spare 1", 9, false)]
     [InlineData("w1 released", 0, false)]
     [InlineData("", 0, false)]
     public async Task A_halt_is_blamed_on_an_interrupted_switch_only_if_all_members_agree(string situation, int lag, bool expected)
@@ -282,6 +282,14 @@ public sealed class SwitchSafetyTests
         bench.Stall = (bench.Slot - lag, long.MaxValue);
 
         Assert.Equal(expected, await PairAccess.For(bench.Context).HasClusterStoppedAsync(await bench.ObserveAsync(), Cancel));
+    }
+
+    [Fact]
+    public async Task A_running_cluster_has_not_halted()
+    {
+        using var bench = PairBench.Create("w1 released, w2 records spare 1");
+
+        Assert.False(await PairAccess.For(bench.Context).HasClusterStoppedAsync(await bench.ObserveAsync(), Cancel));
     }
 
     [Fact]
