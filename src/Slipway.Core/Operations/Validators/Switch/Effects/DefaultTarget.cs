@@ -5,7 +5,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>Chooses the target of a switch without --to: the target of an interrupted switch, or else the best spare.</summary>
+/// <summary>Chooses the target of a switch without --to: the target of a killed switch, or else the best spare.</summary>
 internal sealed class DefaultTarget(RunContext run, ValidatorSpec validator)
 {
     /// <summary>The file in a switch's journal folder that names the validator and the target.</summary>
@@ -46,7 +46,7 @@ internal sealed class DefaultTarget(RunContext run, ValidatorSpec validator)
     }
 
     /// <summary>
-    /// Returns the target of the last run if that was an interrupted switch of this validator. Without it, repeating a switch that was
+    /// Returns the target of the last run if that was a killed switch of this validator. Without it, repeating a switch that was
     /// killed after its last step would move the identity back.
     /// </summary>
     public string? FindUnfinished()

@@ -219,7 +219,7 @@ internal sealed class SwitchLoop(
         CancellationToken cancellationToken
     )
     {
-        // Terminating the target would also revoke the record with which the holder is starting.
+        // Terminating the target could also revoke the record with which the holder is starting.
         var isHolderStarting = other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null };
         if (isHolderStarting && move is SwitchMove.EndTarget or SwitchMove.RestartHungTarget)
         {
