@@ -107,6 +107,9 @@ internal sealed class DeployedPair : IDisposable
 
     public string? IdentityLockOwner => IdentityLease.LeaseAsync(Cancel).Result.Holder;
 
+    private static Dictionary<string, Manifest> PairSets { get; } =
+        Spec.Workers.ToDictionary(node => node.Name, node => ValidatorObjects.StatefulSet(Spec, Validator, node, ValidatorMemory.Default));
+
     private long Slot => 1000 + (long)(World.Time.Elapsed.TotalSeconds * 4);
 
     public static NodeSpec FindNode(string name) => Spec.Nodes.First(node => node.Name == name);
@@ -213,9 +216,6 @@ internal sealed class DeployedPair : IDisposable
         Assert.True(text.Contains(expected, StringComparison.Ordinal), text);
         Assert.Equal(before, await DescribeStateAsync());
     }
-
-    private static Dictionary<string, Manifest> PairSets { get; } =
-        Spec.Workers.ToDictionary(node => node.Name, node => ValidatorObjects.StatefulSet(Spec, Validator, node, ValidatorMemory.Default));
 
     private async Task<string> DescribeStateAsync()
     {

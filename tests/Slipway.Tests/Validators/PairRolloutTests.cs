@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slipway.Cli.Input;
 using Slipway.Core.Failures;
 using Slipway.Core.Operating;
@@ -144,6 +145,83 @@ public sealed class PairRolloutTests
         pair.SwitchToW2();
 
         await pair.AssertRefusedAsync("it has lost the identity to w2", () => trial);
+    }
+
+    [Theory]
+    [InlineData(Healthy, "w2 votes again with the old ones", "w2")]
+    [InlineData(Behind, "w2 keeps the old ones", "w1")]
+    public async Task Trial_fails_when_the_container_restarts_and_only_a_ready_spare_takes_over(PairNode w2, string outcome, string holder)
+    {
+        using var pair = new DeployedPair(Healthy, w2 | OldSettings);
+        await SetRestartsAsync(0);
+        var trial = HolderTrial.For(await pair.ObserveAsync()).RunIfDueAsync(Validator, W2, Cancel);
+
+        await Task.Delay(TimeSpan.FromSeconds(5.5), pair.World.Time, Cancel);
+        await SetRestartsAsync(1);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => trial);
+        Assert.EndsWith(outcome, error.Message, StringComparison.Ordinal);
+        Assert.Equal(holder, pair.Holder);
+
+        Task SetRestartsAsync(int count)
+        {
+            var patch = JsonNode.Parse($$"""{"status": {"containerStatuses": [{"name": "validator", "restartCount": {{count}} }]} }""");
+            return pair.World.PatchAsync(CreateSet("w1").PodId, patch!.AsObject(), dryRun: false, Cancel);
+        }
+    }
+
+    [Fact]
+    public async Task Trial_fails_when_the_holder_stops_responding_twice()
+    {
+        using var pair = new DeployedPair(Healthy, OldSettings | Behind);
+        var trial = HolderTrial.For(await pair.ObserveAsync()).RunIfDueAsync(Validator, W2, Cancel);
+
+        PairNode[] states = [ExecFails, Healthy, ExecFails, Healthy];
+        foreach (var state in states)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(2.1), pair.World.Time, Cancel);
+            pair.Deploy("w1", state);
+        }
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => trial);
+        Assert.Equal("its client has stopped answering twice", error.Found);
+    }
+
+    [Fact]
+    public async Task Restart_checks_the_next_pod_again_after_waiting_at_the_gate()
+    {
+        using var pair = new DeployedPair(Healthy, OldSettings);
+        var restart = pair.RunAsync(Restart(W2));
+
+        await Task.Delay(TimeSpan.FromSeconds(10.5), pair.World.Time, Cancel);
+        await pair.World.DeleteAsync(ValidatorObjects.SecretOf(Validator), Cancel);
+
+        await pair.AssertRefusedAsync("main-keys is missing", () => restart);
+    }
+
+    [Theory]
+    [InlineData(Healthy, Crashing, "is back, but its validator will not recover by itself")]
+    [InlineData(Healthy, Behind, "is back, but its validator did not catch up")]
+    [InlineData(Behind, Behind, "is back, but its validator did not catch up")]
+    public async Task Restart_fails_when_the_validator_does_not_recover(PairNode before, PairNode after, string failure)
+    {
+        using var pair = new DeployedPair(Healthy, before);
+        pair.World.OnDeleted = _ => pair.Deploy("w2", after);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => pair.RunAsync(Restart(W2)));
+
+        Assert.Contains(failure, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Up_fails_when_the_holder_does_not_vote()
+    {
+        using var pair = new DeployedPair(Crashing);
+        var phase = new PhaseDefinition(PhaseIds.Identities, "Votes", (_, _) => [], VoteConditions.For);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => pair.RunAsync(new RunPhases(phase)));
+
+        Assert.Equal(FailureReason.Unfit, error.Reason);
     }
 
     [Fact]

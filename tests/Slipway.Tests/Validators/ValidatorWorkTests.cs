@@ -178,6 +178,16 @@ public sealed class ValidatorWorkTests
     }
 
     [Fact]
+    public async Task Empty_refuses_a_node_with_two_StatefulSets()
+    {
+        using var pair = new DeployedPair(Stopped);
+        var running = CreateSet("w1");
+        await pair.World.ApplyAsync(new(running.Id with { Name = "copy" }, running.Manifest.Content), Cancel);
+
+        await pair.AssertRefusedAsync("cannot find the validator of w1", () => pair.PlanAsync(WorkOperations.Empty([W1])));
+    }
+
+    [Fact]
     public async Task Run_masks_URLs_in_its_plan()
     {
         using var pair = new DeployedPair(Stopped);
