@@ -3,11 +3,11 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>This watch tells a gate or a switch when a validator that is down will not come back by itself.</summary>
+/// <summary>Detects, for a gate or a switch, that a validator is down and will not recover by itself.</summary>
 internal sealed class TroubleWatch(ICluster kubernetes)
 {
     /// <summary>Kubelet repeats a failed pull or start after 10 seconds, and a pod's status may be older than its node's boot.</summary>
-    private static readonly TimeSpan s_secondLook = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_confirmationDelay = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<(string Node, string Hint), Streak> _troubles = [];
 
@@ -15,16 +15,16 @@ internal sealed class TroubleWatch(ICluster kubernetes)
 
     public static TroubleWatch For(RunContext run) => new(run.Kubernetes);
 
-    /// <summary>A trouble lasts when it is seen again some seconds later. It may be absent in between, as in a crash loop.</summary>
+    /// <summary>True if a problem is intentional, or is seen again after a delay. It may vanish in between, as in a crash loop.</summary>
     public bool Lasts(string node, Advice trouble, Asked asked) =>
-        trouble.Cause == StopMarks.Reason || _troubles.GetOrAdd((node, trouble.Hint), _ => new(s_secondLook)).HasHeld(asked);
+        trouble.IsIntentional || _troubles.GetOrAdd((node, trouble.Hint), _ => new(s_confirmationDelay)).HasHeld(asked);
 
-    /// <summary>Tells when a wait for slots must end. A client that has just started may look halted until its first shreds come.</summary>
+    /// <summary>True if a halt is confirmed. A client that has just started may look halted until it receives shreds.</summary>
     public bool HaltLasts(string node, ValidatorStatus status, Asked asked) =>
         status.Halt == HaltSign.Supermajority
         || _halts.GetOrAdd(node, _ => new(ChainHalt.MinDuration)).HasHeld(asked, status.Halt is not null);
 
-    /// <returns>Null when none is seen, also while Kubernetes does not answer.</returns>
+    /// <returns>Null if no problem is visible, or the Kubernetes API is unreachable.</returns>
     public async Task<Advice?> FindAsync(string node, CancellationToken cancellationToken)
     {
         try
@@ -37,7 +37,7 @@ internal sealed class TroubleWatch(ICluster kubernetes)
 
             if (set.IsStoppedOnPurpose)
             {
-                return new(StopMarks.Reason, StopMarks.StartHint(node));
+                return new(StopMarks.Reason, StopMarks.StartHint(node)) { IsIntentional = true };
             }
 
             var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
