@@ -90,11 +90,16 @@ internal sealed class RpcAnswers(RpcQuestion[] asked, Answer<string> output)
     public VoteProgress? ReadVotes(string address)
     {
         var received = Read(RpcQuestion.Received).Value?.Slots;
-        return
-            (Read(RpcQuestion.Epoch).Value?.AbsoluteSlot, Read(RpcQuestion.Final).Value?.Slots, Read(RpcQuestion.Account(address)).Value)
-                is ({ } slot, { } final, { LastVote: { } vote } account)
-            ? new(slot, received - slot <= CatchUp.HealthyBehind ? received!.Value : slot, final, vote, account.HasStake)
-            : null;
+        var replayed = Read(RpcQuestion.Epoch).Value?.AbsoluteSlot;
+        var final = Read(RpcQuestion.Final).Value?.Slots;
+        var account = Read(RpcQuestion.Account(address)).Value;
+        if (replayed is not { } slot || final is null || account?.LastVote is not { } lastVote)
+        {
+            return null;
+        }
+
+        var newest = received - slot <= CatchUp.HealthyBehind ? received!.Value : slot;
+        return new(slot, newest, final.Value, lastVote, account.HasStake);
     }
 
     /// <returns>The age of the newest block that it has replayed; null when the client does not tell.</returns>

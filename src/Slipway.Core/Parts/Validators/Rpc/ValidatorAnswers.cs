@@ -29,22 +29,34 @@ internal static class ValidatorAnswers
 
     public static string? Identity(string body) => JsonAnswer.Read(body, answer => Key(answer["result"]["identity"]));
 
-    public static NodeHealth? Health(string body) =>
-        JsonAnswer.Read(body, answer =>
-            (answer["result"].Text ?? answer["error"]["message"].Text) is { } text
-                ? new NodeHealth(text, answer["error"]["data"]["numSlotsBehind"].Number is >= 0 and var slots ? slots : null)
-                : null
-        );
+    public static NodeHealth? Health(string body) => JsonAnswer.Read(body, answer =>
+        {
+            var text = answer["result"].Text ?? answer["error"]["message"].Text;
+            if (text is null)
+            {
+                return null;
+            }
 
-    public static EpochPosition? Epoch(string body) =>
-        JsonAnswer.Read(body, answer =>
-            (answer["result"]["slotIndex"].Number, answer["result"]["slotsInEpoch"].Number) is (>= 0 and var slot, > 0 and var slots)
-            && slot < slots
-            && slots <= MaxSlots
-            && answer["result"]["absoluteSlot"].Number - slot is >= 0 and <= MaxAbsoluteSlot and var first
-                ? new EpochPosition(slot, slots, first)
-                : null
-        );
+            var slotsBehind = answer["error"]["data"]["numSlotsBehind"].Number;
+            return new NodeHealth(text, slotsBehind >= 0 ? slotsBehind : null);
+        });
+
+    public static EpochPosition? Epoch(string body) => JsonAnswer.Read(body, answer =>
+        {
+            var result = answer["result"];
+            if (result["slotIndex"].Number is not { } index || result["slotsInEpoch"].Number is not { } length)
+            {
+                return null;
+            }
+
+            if (index < 0 || index >= length || length > MaxSlots)
+            {
+                return null;
+            }
+
+            var firstSlot = result["absoluteSlot"].Number - index;
+            return firstSlot is >= 0 and <= MaxAbsoluteSlot ? new EpochPosition(index, length, firstSlot.Value) : null;
+        });
 
     /// <returns>Empty for a validator that is never leader in this epoch: Agave 4.4 and newer answer with an error.</returns>
     public static IReadOnlyList<long>? LeaderSlots(string body, string identity) =>
@@ -91,9 +103,9 @@ internal static class ValidatorAnswers
             var own = current.Items.Concat(delinquent.Items).Where(IsOwn).Where(IsAdmitted).Max(account => account["lastVote"].Number);
             var others = current.Items.Where(account => !IsOwn(account)).Select(account => account["lastVote"].Number).Order().ToList();
             var lag = (others.ElementAtOrDefault(others.Count / 2) ?? own) - own;
-            return current.IsList
-                ? new VoteRecord(lag, own is null && !delinquent.Items.Any(IsOwn) ? null : !current.Items.Any(IsOwn))
-                : null;
+            var hasVoteAccount = own is not null || delinquent.Items.Any(IsOwn);
+            bool? isDelinquent = hasVoteAccount ? !current.Items.Any(IsOwn) : null;
+            return current.IsList ? new VoteRecord(lag, isDelinquent) : null;
 
             bool IsOwn(JsonAnswer account) => account["nodePubkey"].Text == identity;
         });

@@ -172,11 +172,12 @@ public sealed record ValidatorReport
 
     internal ValidatorReport WithRecords(PairObservation pair, DateTimeOffset now)
     {
-        var isUnending = Identity is null && pair.On(Node)?.Pod?.IsOverdue(now) == true;
+        var isStuckTerminating = Identity is null && pair.On(Node)?.Pod?.IsOverdue(now) == true;
+        var kubeletLoss = isStuckTerminating ? $"the kubelet of {Node} does not end the pod that was deleted" : null;
         var claims = pair.Claimants.Any(member => member.Node == Node);
         return this with
         {
-            Loss = Loss ?? (isUnending ? $"the kubelet of {Node} does not end the pod that was deleted" : null),
+            Loss = Loss ?? kubeletLoss,
             ClaimsIdentity = claims,
             HasHadHolder = pair.HasHadHolder,
             RecordFault = claims ? RecordFault.Find(pair) : null,

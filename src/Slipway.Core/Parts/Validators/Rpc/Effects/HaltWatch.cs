@@ -61,8 +61,20 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
     private async Task<ReplaySigns?> ReadAsync(ValidatorRpc? witness, ReplaySigns? last, CancellationToken cancellationToken)
     {
         var other = witness is null ? null : (await witness.ReadSlotsAsync(cancellationToken)).Value;
-        return (await rpc.ReadSlotsAsync(cancellationToken)).Value is { } now
-            ? new(last?.Before ?? now, now) { Witness = other is null ? null : new(last?.Witness?.Before ?? other, other) }
-            : null;
+        if ((await rpc.ReadSlotsAsync(cancellationToken)).Value is not { } now)
+        {
+            return null;
+        }
+
+        var signs = new ReplaySigns(last?.Before ?? now, now);
+        if (other is null)
+        {
+            return signs;
+        }
+
+        return signs with
+        {
+            Witness = new(last?.Witness?.Before ?? other, other),
+        };
     }
 }

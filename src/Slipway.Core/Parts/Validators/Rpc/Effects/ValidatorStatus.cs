@@ -1,6 +1,6 @@
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>This is the judgement of a validator.</summary>
+/// <summary>The state of a validator client, and the evidence for it.</summary>
 /// <param name="Reason">It follows "its validator" in a sentence.</param>
 internal sealed record ValidatorStatus(ValidatorState State, string Reason)
 {
@@ -39,23 +39,23 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     /// <summary>True when its slot stands still although it has replayed what it received.</summary>
     public bool WaitsForCluster { get; init; }
 
-    /// <summary>This sign shows that its whole cluster stands still; null without one.</summary>
+    /// <summary>Evidence that the whole Solana cluster has halted; null if there is none.</summary>
     public HaltSign? Halt { get; init; }
 
     public bool HasStoppedVoting { get; private init; }
 
     public bool IsStarting { get; init; }
 
-    /// <summary>Its RPC takes a question, and does not answer it.</summary>
+    /// <summary>The RPC accepts a request, but does not respond.</summary>
     public bool Hangs { get; init; }
 
     /// <summary>This is a stage of <see cref="StartProgress"/>; null when the client does not tell.</summary>
     public string? StartStage { get; init; }
 
-    /// <summary>Its replay stands while the cluster goes on.</summary>
+    /// <summary>Replay has stalled while the Solana cluster advances.</summary>
     public bool IsStuck { get; init; }
 
-    /// <summary>It stands until it runs with another identity.</summary>
+    /// <summary>The client lacks a block that its identity produced, and stalls until it runs with another identity.</summary>
     public bool LacksOwnBlock { get; init; }
 
     /// <summary>The newest slot that it has replayed.</summary>
@@ -64,6 +64,9 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     public long? SlotsBehind { get; init; }
 
     public bool? IsDelinquent { get; init; }
+
+    /// <summary>True if replay is current. This includes a holder that counts as behind only because its votes have stopped.</summary>
+    public bool KeepsUp => State == ValidatorState.CaughtUp || HasStoppedVoting;
 
     public bool IsDown => State is ValidatorState.Stopped or ValidatorState.Silent or ValidatorState.Behind;
 }

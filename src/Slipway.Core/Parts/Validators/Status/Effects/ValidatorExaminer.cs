@@ -9,80 +9,47 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
     /// <summary>Validators mostly share a namespace, whose pods are listed once.</summary>
     private readonly ConcurrentDictionary<string, Lazy<Task<IReadOnlyList<ClusterPod>>>> _pods = [];
 
-    /// <param name="isWhole">False asks only what tells whether it conflicts with another validator.</param>
-    public async Task<ValidatorReport> ExamineAsync(NodeSpec node, ValidatorRpc rpc, bool isWhole, CancellationToken cancellationToken)
+    /// <summary>Creates the full report, with progress, leader schedule, disks and balances.</summary>
+    public async Task<ValidatorReport> ExamineAsync(NodeSpec node, ValidatorRpc rpc, CancellationToken cancellationToken)
     {
-        var set = sets.WantedOn(node).FirstOrDefault();
-        var pod = set is null ? null : await FindPodAsync(set, cancellationToken);
-        var status =
-            cluster.NodeFor(node) is null ? ValidatorStatus.Absent
-            : isWhole ? await rpc.AskStatusAsync(cancellationToken)
-            : await rpc.IdentifyAsync(cancellationToken);
-        if (status.State == ValidatorState.Absent && pod is not null)
+        var seen = await ObserveAsync(node, rpc.AskStatusAsync, cancellationToken);
+        if (ReportIfStoppedOnPurpose(seen) is { } stopped)
         {
-            status = pod.State == "ready" ? ValidatorStatus.OnOtherPorts : ValidatorStatus.Stopped;
+            return stopped with { Disks = await FindDisksAsync(node, cancellationToken) };
         }
 
-        var stopped = sets.FirstOrDefault(one => one.Node == node.Name && one.IsStoppedOnPurpose);
-        if (set is null && stopped is not null && status.Identity is null)
+        if (seen.Status.Identity is not { } identity)
         {
-            return ValidatorSurvey.Report(node.Name, ValidatorStatus.StoppedOnPurpose) with
-            {
-                StoppedOnPurpose = true,
-                Pair = stopped.Pair,
-                Disks = isWhole ? await FindDisksAsync(node, cancellationToken) : null,
-            };
+            return await WithDisksAsync(CreateReport(seen, rpc, outlook: null), seen, rpc, cancellationToken);
         }
 
-        var gossip = isWhole && status.Identity is not null ? await rpc.FindInGossipAsync(status.Identity, cancellationToken) : null;
-        var outlook = isWhole && status.Identity is { } key ? await rpc.FindOutlookAsync(key, !status.IsDown, cancellationToken) : null;
-        var loss = status.Identity is null ? KubeletSigns.FindLoss(rpc.Kubelet, node.Name, cluster.NodeFor(node)) : null;
-        var report = ValidatorSurvey.Report(node.Name, status, outlook) with
+        var gossip = await rpc.FindInGossipAsync(identity, cancellationToken);
+        var outlook = await rpc.FindOutlookAsync(identity, measures: !seen.Status.IsDown, cancellationToken);
+        var report = CreateReport(seen, rpc, outlook) with
         {
-            Pod = pod,
-            Loss = loss,
-            PendingPod =
-                set is not null && status.State == ValidatorState.Stopped ? PendingPod.Explain(set, rpc.Pod, cluster.NodeFor(node)) : null,
-            IsEnding = status.Identity is not null && rpc.IsEnding,
             Client = gossip?.Client,
             Version = gossip?.Version,
             BamConnected = rpc.HasBamUrl || gossip?.IsBamConnected == true ? gossip?.IsBamConnected : null,
-            SecondHolder = set is null ? null : SecondHolders.Find(set, sets),
-            Pair = set?.Pair,
-            Disks =
-                isWhole && status.State != ValidatorState.Absent && rpc.Kubelet != KubeletSign.Missed
-                    ? await FindDisksAsync(node, cancellationToken)
-                    : null,
         };
-        var named = set?.VoteAccount;
-
-        // The arguments may name a file in the place of the address.
-        var address = named is not null && ValidatorAnswers.IsKey(named) ? named : null;
-        var mayVote = named is not null || status.IsDelinquent is not null;
-        if (
-            status.Identity is not { } identity
-            || !mayVote
-            || (!isWhole && report.Pair is null)
-            || await rpc.FindVoteAccountAsync(address, identity, cancellationToken) is not { } account
-        )
-        {
-            return report with { VoteAccount = address };
-        }
-
-        var role = ValidatorRoles.Find(identity, account, isInPair: named is not null && report.Pair is not null);
-        // A holder whose votes have stopped counts as behind, by the age of its last vote.
-        var keepsUp = status.State == ValidatorState.CaughtUp || status.HasStoppedVoting;
-        report = report.WithVoteAge(keepsUp ? status.Slot - account.LastVote : null) with
-        {
-            Role = role,
-            VoteAccount = account.Address,
-            AccountIdentity = account.Identity,
-            Delinquent = role == ValidatorRoles.Spare ? null : report.Delinquent,
-        };
-        return isWhole && role == ValidatorRoles.Holder ? await WithAccountsAsync(report, identity, rpc, cancellationToken) : report;
+        report = await WithDisksAsync(report, seen, rpc, cancellationToken);
+        report = await WithRoleAsync(report, seen, rpc, cancellationToken);
+        return report.Role == ValidatorRoles.Holder ? await WithAccountsAsync(report, identity, rpc, cancellationToken) : report;
     }
 
-    /// <returns>Null also when the Secret cannot be read; the state of the pod then tells of Kubernetes' trouble.</returns>
+    /// <summary>Creates a report with only what is needed to detect a conflict with another validator.</summary>
+    public async Task<ValidatorReport> ExamineBrieflyAsync(NodeSpec node, ValidatorRpc rpc, CancellationToken cancellationToken)
+    {
+        var seen = await ObserveAsync(node, rpc.IdentifyAsync, cancellationToken);
+        if (ReportIfStoppedOnPurpose(seen) is { } stopped)
+        {
+            return stopped;
+        }
+
+        var report = CreateReport(seen, rpc, outlook: null);
+        return report.Pair is null ? report : await WithRoleAsync(report, seen, rpc, cancellationToken);
+    }
+
+    /// <returns>Null also if the Secret cannot be read; the pod's state then reports the Kubernetes error.</returns>
     public async Task<Advice?> FindMissingIdentityAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
@@ -106,6 +73,108 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         }
 
         return WithAccountsAsync(report with { Role = ValidatorRoles.Holder }, report.Identity!, rpc, cancellationToken);
+    }
+
+    private async Task<Observation> ObserveAsync(
+        NodeSpec node,
+        Func<CancellationToken, Task<ValidatorStatus>> askClient,
+        CancellationToken cancellationToken
+    )
+    {
+        var set = sets.WantedOn(node).FirstOrDefault();
+        var pod = set is null ? null : await FindPodAsync(set, cancellationToken);
+        var status = cluster.NodeFor(node) is null ? ValidatorStatus.Absent : await askClient(cancellationToken);
+        if (status.State == ValidatorState.Absent && pod is not null)
+        {
+            status = pod.State == "ready" ? ValidatorStatus.OnOtherPorts : ValidatorStatus.Stopped;
+        }
+
+        return new(node, set, pod, status);
+    }
+
+    private ValidatorReport? ReportIfStoppedOnPurpose(Observation seen)
+    {
+        var stopped = sets.FirstOrDefault(set => set.Node == seen.Node.Name && set.IsStoppedOnPurpose);
+        if (stopped is null || seen.Set is not null || seen.Status.Identity is not null)
+        {
+            return null;
+        }
+
+        var report = ValidatorSurvey.Report(seen.Node.Name, ValidatorStatus.StoppedOnPurpose);
+        return report with { StoppedOnPurpose = true, Pair = stopped.Pair };
+    }
+
+    private ValidatorReport CreateReport(Observation seen, ValidatorRpc rpc, LeaderOutlook? outlook)
+    {
+        var (node, set, pod, status) = seen;
+        var report = ValidatorSurvey.Report(node.Name, status, outlook) with
+        {
+            Pod = pod,
+            Loss = status.Identity is null ? KubeletSigns.FindLoss(rpc.Kubelet, node.Name, cluster.NodeFor(node)) : null,
+            IsEnding = status.Identity is not null && rpc.IsEnding,
+        };
+        if (set is null)
+        {
+            return report;
+        }
+
+        return report with
+        {
+            PendingPod = status.State == ValidatorState.Stopped ? PendingPod.Explain(set, rpc.Pod, cluster.NodeFor(node)) : null,
+            SecondHolder = SecondHolders.Find(set, sets),
+            Pair = set.Pair,
+            // The arguments may name a keypair file instead of the address.
+            VoteAccount = set.VoteAccount is { } account && ValidatorAnswers.IsKey(account) ? account : null,
+        };
+    }
+
+    private async Task<ValidatorReport> WithDisksAsync(
+        ValidatorReport report,
+        Observation seen,
+        ValidatorRpc rpc,
+        CancellationToken cancellationToken
+    )
+    {
+        if (seen.Status.State == ValidatorState.Absent || rpc.Kubelet == KubeletSign.Missed)
+        {
+            return report;
+        }
+
+        return report with
+        {
+            Disks = await FindDisksAsync(seen.Node, cancellationToken),
+        };
+    }
+
+    /// <summary>Adds the role and the vote age, if the client knows the validator's vote account.</summary>
+    private static async Task<ValidatorReport> WithRoleAsync(
+        ValidatorReport report,
+        Observation seen,
+        ValidatorRpc rpc,
+        CancellationToken cancellationToken
+    )
+    {
+        var status = seen.Status;
+        var namesVoteAccount = seen.Set?.VoteAccount is not null;
+        var mayVote = namesVoteAccount || status.IsDelinquent is not null;
+        if (!mayVote || status.Identity is not { } identity)
+        {
+            return report;
+        }
+
+        if (await rpc.FindVoteAccountAsync(report.VoteAccount, identity, cancellationToken) is not { } account)
+        {
+            return report;
+        }
+
+        var role = ValidatorRoles.Find(identity, account, isInPair: namesVoteAccount && report.Pair is not null);
+        return report.WithVoteAge(status.KeepsUp ? status.Slot - account.LastVote : null) with
+        {
+            Role = role,
+            VoteAccount = account.Address,
+            AccountIdentity = account.Identity,
+            Delinquent = role == ValidatorRoles.Spare ? null : report.Delinquent,
+        };
     }
 
     private static async Task<ValidatorReport> WithAccountsAsync(
@@ -174,4 +243,6 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
         return pod is not { IsFromManifest: false } || pod.Checksum != set.Template.Checksum;
     }
+
+    private sealed record Observation(NodeSpec Node, SetView? Set, ValidatorPodStatus? Pod, ValidatorStatus Status);
 }

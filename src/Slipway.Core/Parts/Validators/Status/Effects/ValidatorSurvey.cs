@@ -22,14 +22,14 @@ public static class ValidatorSurvey
         }
 
         var cluster = run.Facts.Cluster;
-        var sets = (IReadOnlyList<SetView>)[];
+        IReadOnlyList<SetView> sets = [];
         var gap = cluster.Gaps.Kubernetes;
         try
         {
-            sets =
-                gap is not null ? []
-                : cluster.AreStatefulSetsRead ? cluster.Validators
-                : await run.Kubernetes.ValidatorsAsync(cancellationToken);
+            if (gap is null)
+            {
+                sets = cluster.AreStatefulSetsRead ? cluster.Validators : await run.Kubernetes.ValidatorsAsync(cancellationToken);
+            }
         }
         catch (SlipwayException error)
         {
@@ -42,19 +42,14 @@ public static class ValidatorSurvey
             return [.. chosen.Select(node => Report(node.Name, new(ValidatorState.Silent, $"cannot be looked up: {gap}")))];
         }
 
-        // An identity may run twice, and a holder be missing, also when somebody asks about one node.
+        // Other nodes are examined too, so that a duplicate identity or a missing holder is found when only one node is named.
         var others = run.Desired.Spec.Nodes.Where(node =>
             !chosen.Exists(one => one.Name == node.Name) && DeployedValidator.MayRunOn(node, cluster, sets)
         );
         var pairs = chosen.SelectMany(sets.WantedOn).Select(set => set.Pair).OfType<string>().ToList();
         var examiner = new ValidatorExaminer(run.Kubernetes, run.Ports.Fleet, cluster, sets);
         var clients = ValidatorRpcFinder.For(run);
-        var seen = await InParallel.SelectAsync(
-            chosen.Concat(others).ToList(),
-            async (node, token) => await examiner.ExamineAsync(node, await clients.FindAsync(node, sets, token), IsWhole(node), token),
-            cancellationToken,
-            AtOnce
-        );
+        var seen = await InParallel.SelectAsync(chosen.Concat(others).ToList(), ExamineAsync, cancellationToken, AtOnce);
         var reports = seen.ToList();
         foreach (var validator in run.Desired.Spec.Validators.Where(one => one.VoteAccount is not null))
         {
@@ -63,7 +58,7 @@ public static class ValidatorSurvey
 
         foreach (var (index, node) in chosen.Index())
         {
-            // A key that votes stays in the cluster: the Secret is read only while no holder runs with it.
+            // To keep an active key inside the cluster, the Secret is read only while no holder runs with it.
             var report = reports[index];
             if (!reports.Exists(one => one.Role == ValidatorRoles.Holder && (one.Pair ?? one.Node) == (report.Pair ?? report.Node)))
             {
@@ -73,11 +68,16 @@ public static class ValidatorSurvey
 
         return [.. ValidatorRoles.JudgeAll(run.Desired.Spec.Validators, reports).Take(chosen.Count)];
 
-        bool IsWhole(NodeSpec node) => chosen.Contains(node) || sets.WantedOn(node).Any(set => pairs.Contains(set.Pair!));
+        async Task<ValidatorReport> ExamineAsync(NodeSpec node, CancellationToken token)
+        {
+            var rpc = await clients.FindAsync(node, sets, token);
+            var needsFullReport = chosen.Contains(node) || sets.WantedOn(node).Any(set => pairs.Contains(set.Pair!));
+            return needsFullReport ? await examiner.ExamineAsync(node, rpc, token) : await examiner.ExamineBrieflyAsync(node, rpc, token);
+        }
     }
 
-    /// <summary>Makes the reports of a pair from one look, for the daemon, which cannot wait for a survey.</summary>
-    /// <param name="stands">Tells whether a node has told this slot before.</param>
+    /// <summary>Creates the reports of a pair from one observation, for the daemon, which cannot wait for a survey.</summary>
+    /// <param name="stands">Returns true if a node has already reported this slot, which means that its replay has stalled.</param>
     internal static Task<ValidatorReport[]> ReportLookAsync(
         RunContext run,
         PairObservation pair,
@@ -85,13 +85,7 @@ public static class ValidatorSurvey
         CancellationToken cancellationToken
     )
     {
-        var isHalted =
-            pair.Members.Count > 1
-            && pair.Members.All(member => ChainHalt.IsOld(member.BlockAge))
-            && pair.Members.All(member =>
-                member is { IsLevel: false, IsHealthy: true, Votes: { Newest: > 0 } votes } && stands(member.Node, votes.Slot)
-            )
-            && ChainHalt.AreLevel([.. pair.Members.SelectMany(member => (long?[])[member.Votes!.Slot, member.Votes.Newest])]);
+        var isHalted = IsChainHalted(pair, stands);
         return Task.WhenAll(pair.Members.Select(ReportAsync));
 
         async Task<ValidatorReport> ReportAsync(PairMember member)
@@ -101,42 +95,70 @@ public static class ValidatorSurvey
                 { IsStopped: true } => ValidatorStatus.StoppedOnPurpose,
                 { Votes: { } votes } => JudgeReplay(pair, member, votes, stands(member.Node, votes.Slot)),
                 { Identity: not null } => ValidatorStatus.NoAnswer("it tells no slots"),
-                { Problem: null } => await ValidatorRpcFinder.For(run).FindBriefly(member).IdentifyAsync(cancellationToken) switch
-                {
-                    { Hangs: true } hung => hung,
-                    { State: ValidatorState.Absent } => ValidatorStatus.Stopped,
-                    _ => ValidatorStatus.Loading,
-                },
+                { Problem: null } => await ClassifyUnresponsiveClientAsync(run, member, cancellationToken),
                 { Pod: null or { IsUp: false }, IsOutOfReach: false } => new(
                     ValidatorState.Stopped,
                     $"does not run: {PodTrouble.Find(member.Pod)?.Cause ?? member.Problem}"
                 ),
                 _ => ValidatorStatus.NoAnswer(member.Problem),
             };
-            var keepsUp = status.State == ValidatorState.CaughtUp || status.HasStoppedVoting;
-            var role = pair.IsStaked(member) ? ValidatorRoles.Holder : ValidatorRoles.Spare;
-            var report = Report(member.Node, status).WithVoteAge(keepsUp ? member.Votes!.SlotsSinceVote : null) with
+            var report = ReportMember(pair, member, status) with { ClusterHalted = isHalted };
+            if (status.State == ValidatorState.Stopped)
             {
-                Pair = pair.Name,
-                VoteAccount = pair.VoteAccount,
-                Identity = member.Identity,
-                AccountIdentity = member.AccountIdentity,
-                Role = member.Identity is null ? null : role,
-                Loss = member.Loss,
-                PendingPod =
-                    status.State == ValidatorState.Stopped
-                        ? PendingPod.Explain(member.Set, member.Pod, await run.Kubernetes.FindNodeAsync(member.Node, cancellationToken))
-                        : null,
-                IsEnding = member is { Identity: not null, Pod.IsEnding: true },
-                StoppedOnPurpose = member.IsStopped,
-                ClusterHalted = isHalted,
-                MissingIdentity =
-                    pair.Voter is null && member.SecretKey is null && !member.IsOutOfReach
-                        ? await run.Kubernetes.FindMissingIdentityAsync(member.Set, cancellationToken)
-                        : null,
-            };
+                var node = await run.Kubernetes.FindNodeAsync(member.Node, cancellationToken);
+                report = report with { PendingPod = PendingPod.Explain(member.Set, member.Pod, node) };
+            }
+
+            if (pair.Voter is null && member.SecretKey is null && !member.IsOutOfReach)
+            {
+                report = report with { MissingIdentity = await run.Kubernetes.FindMissingIdentityAsync(member.Set, cancellationToken) };
+            }
+
             return report.WithRecords(pair, run.Ports.Time.GetUtcNow());
         }
+    }
+
+    /// <summary>True if all members are healthy, and have stalled at about the same old block.</summary>
+    private static bool IsChainHalted(PairObservation pair, Func<string, long, bool> hasStalledAt)
+    {
+        return pair.Members.Count > 1
+            && pair.Members.All(member => ChainHalt.IsOld(member.BlockAge))
+            && pair.Members.All(IsHealthyButStalled)
+            && ChainHalt.AreLevel([.. pair.Members.SelectMany(member => (long?[])[member.Votes!.Slot, member.Votes.Newest])]);
+
+        bool IsHealthyButStalled(PairMember member) =>
+            member is { IsLevel: false, IsHealthy: true, Votes: { Newest: > 0 } votes } && hasStalledAt(member.Node, votes.Slot);
+    }
+
+    private static async Task<ValidatorStatus> ClassifyUnresponsiveClientAsync(
+        RunContext run,
+        PairMember member,
+        CancellationToken cancellationToken
+    )
+    {
+        var status = await ValidatorRpcFinder.For(run).FindBriefly(member).IdentifyAsync(cancellationToken);
+        return status switch
+        {
+            { Hangs: true } => status,
+            { State: ValidatorState.Absent } => ValidatorStatus.Stopped,
+            _ => ValidatorStatus.Loading,
+        };
+    }
+
+    private static ValidatorReport ReportMember(PairObservation pair, PairMember member, ValidatorStatus status)
+    {
+        var role = pair.IsStaked(member) ? ValidatorRoles.Holder : ValidatorRoles.Spare;
+        return Report(member.Node, status).WithVoteAge(status.KeepsUp ? member.Votes!.SlotsSinceVote : null) with
+        {
+            Pair = pair.Name,
+            VoteAccount = pair.VoteAccount,
+            Identity = member.Identity,
+            AccountIdentity = member.AccountIdentity,
+            Role = member.Identity is null ? null : role,
+            Loss = member.Loss,
+            IsEnding = member is { Identity: not null, Pod.IsEnding: true },
+            StoppedOnPurpose = member.IsStopped,
+        };
     }
 
     private static ValidatorStatus JudgeReplay(PairObservation pair, PairMember member, VoteProgress votes, bool stands)
