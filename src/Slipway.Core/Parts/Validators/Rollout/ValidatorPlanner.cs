@@ -6,7 +6,7 @@ namespace Slipway.Core.Validators;
 /// </summary>
 internal static class ValidatorPlanner
 {
-    /// <summary>Settles who is holder, which takes seconds, and then changes the StatefulSets that are there. Restarts nothing.</summary>
+    /// <summary>Plans repairs of the holder records, which take seconds, and updates of existing StatefulSets. Restarts nothing.</summary>
     public static IReadOnlyList<PlannedAction> Update(DesiredState desired, ObservedState observed) =>
         [
             .. Pairs(desired, observed).Select(one => Settle(one.Validator, one.Pair)).OfType<PlannedAction>(),
@@ -14,7 +14,7 @@ internal static class ValidatorPlanner
             .. Services(desired, observed).Where(action => action.Kind == ActionKind.Update),
         ];
 
-    /// <summary>Also what <see cref="Update(DesiredState, ObservedState)"/> has left, because Kubernetes did not answer then.</summary>
+    /// <summary>Plans new and deleted objects, and the updates that were skipped earlier because Kubernetes was unreachable.</summary>
     public static IReadOnlyList<PlannedAction> Create(DesiredState desired, ObservedState observed) =>
         [
             .. Update(desired, observed),
@@ -49,7 +49,7 @@ internal static class ValidatorPlanner
             },
         ];
 
-    /// <summary>For a validator that is new, or whose holder has lost its ledger disk.</summary>
+    /// <summary>Plans the first holder of a validator that is new, or whose holder has lost its ledger disk.</summary>
     public static IReadOnlyList<PlannedAction> GiveIdentity(DesiredState desired, ObservedState observed) =>
         [
             .. from one in Pairs(desired, observed)
@@ -68,7 +68,7 @@ internal static class ValidatorPlanner
     public const string NoHistory =
         "there is no current vote history, so it votes only after every slot that a former holder could have voted on is final";
 
-    /// <summary>Empty while it is unknown what runs.</summary>
+    /// <summary>Lists each validator with its observed state. Empty while that state is unknown.</summary>
     public static IEnumerable<(ValidatorSpec Validator, PairObservation Pair)> Pairs(DesiredState desired, ObservedState observed)
     {
         if (desired.Scope is not null || desired.Spec.Validators.Count == 0)
@@ -76,13 +76,7 @@ internal static class ValidatorPlanner
             return [];
         }
 
-        var isNew =
-            observed.Cluster.Pairs is null
-            && (
-                UnknownParts.Gaps(desired, observed).Kubernetes is null
-                    ? !observed.Cluster.ApiReady
-                    : UnknownParts.IsApiToCome(desired, observed)
-            );
+        var isNew = observed.Cluster.Pairs is null && IsBeforeKubernetes(desired, observed);
         return from validator in desired.Spec.Validators
             let pair = isNew
                 ? new(validator.Name, validator.Namespace, validator.VoteAccount, [])
@@ -97,26 +91,38 @@ internal static class ValidatorPlanner
         from node in desired.ActiveNodes
         where one.Validator.Nodes.Contains(node.Name)
         let live = one.Pair.On(node.Name)
-        let set = desired.FormerValidators is { } former
-            ? RestoredValidators.Find(SetView.Pick(former), one.Validator, live?.Set)
-            : ValidatorObjects.StatefulSet(
-                desired.Spec,
-                one.Validator,
-                node,
-                one.Validator.Memory
-                    ?? ValidatorMemory.Follow(
-                        node,
-                        observed.Cluster.NodeFor(node)?.MemoryMib,
-                        ValidatorSettings.FindMemory(live?.Set.Template.Json)
-                    ),
-                live
-            )
+        let set = FindWantedManifest(desired, observed, one.Validator, node, live)
         where set is not null
         select new WantedSet(one.Validator, one.Pair, node, StopMarks.Keep(new(set), live?.Set), live);
 
     /// <summary>True for a pod of 'validator manifest' that can run on as it is.</summary>
     public static bool IsTakenOver(WantedSet set) =>
         set.Live is { Pod: { } pod } live && live.Set.Pair is null && pod.Image == set.Wanted.Template.Image;
+
+    private static bool IsBeforeKubernetes(DesiredState desired, ObservedState observed) =>
+        UnknownParts.Gaps(desired, observed).Kubernetes is null ? !observed.Cluster.ApiReady : UnknownParts.IsApiToCome(desired, observed);
+
+    private static Manifest? FindWantedManifest(
+        DesiredState desired,
+        ObservedState observed,
+        ValidatorSpec validator,
+        NodeSpec node,
+        PairMember? live
+    )
+    {
+        if (desired.FormerValidators is { } previous)
+        {
+            return RestoredValidators.Find(SetView.Pick(previous), validator, live?.Set);
+        }
+
+        var memory = validator.Memory
+            ?? ValidatorMemory.Follow(
+                node,
+                observed.Cluster.NodeFor(node)?.MemoryMib,
+                ValidatorSettings.FindMemory(live?.Set.Template.Json)
+            );
+        return ValidatorObjects.StatefulSet(desired.Spec, validator, node, memory, live);
+    }
 
     /// <summary>A rollback leaves Services as they are, because a run keeps no copy of them.</summary>
     private static IEnumerable<PlannedAction> Services(DesiredState desired, ObservedState observed) =>
@@ -149,16 +155,29 @@ internal static class ValidatorPlanner
         return summary is null ? null : PlannedAction.Update(target, summary).On(TargetKind.KubernetesObject);
     }
 
-    /// <summary>A member that cannot be asked may be the holder, unless there never was one.</summary>
-    private static bool LacksHolder(ValidatorSpec validator, PairObservation pair) =>
-        validator.VoteAccount is not null
-        && pair is { HasSecret: true, MissingIdentity: null }
-        && !pair.Members.Any(member => member.IsStopped || pair.IsStaked(member))
-        && (pair.Recorded is null || (pair.Recorded.Identity is not null && pair.Identity is not null))
-        && (
-            !pair.HasHadHolder
-            || (validator.Nodes.All(node => pair.On(node) is not null) && pair.Members.All(member => member.Problem is null))
-        );
+    /// <summary>True if the identity is ready to be assigned, and no member can be holding it.</summary>
+    private static bool LacksHolder(ValidatorSpec validator, PairObservation pair)
+    {
+        if (validator.VoteAccount is null || !pair.HasSecret || pair.MissingIdentity is not null)
+        {
+            return false;
+        }
+
+        if (pair.Members.Any(member => member.IsStopped || pair.IsStaked(member)))
+        {
+            return false;
+        }
+
+        // The recorded holder counts until it is seen to run with another key.
+        if (pair.Recorded is { } recorded && (recorded.Identity is null || pair.Identity is null))
+        {
+            return false;
+        }
+
+        // A member that cannot be queried may be the holder, unless there never was one.
+        var allRespond = validator.Nodes.All(node => pair.On(node) is not null) && pair.Members.All(member => member.Problem is null);
+        return allRespond || !pair.HasHadHolder;
+    }
 
     private static PlannedAction Create(ClusterSpec spec, WantedSet set) =>
         PlannedAction.Create($"{set.Wanted.Id}", $"start {set.Validator.Name} on {set.Node.Name} with {set.Validator.Image}") with
@@ -190,18 +209,29 @@ internal static class ValidatorPlanner
             return null;
         }
 
-        var runsOn = IsTakenOver(set) || (changes.Count > 0 && set.Live.Pod is { } pod && !IsOutdated(set, set.Live, pod));
+        var keepsPod = IsTakenOver(set) || (changes.Count > 0 && set.Live.Pod is { } pod && !IsOutdated(set, set.Live, pod));
+        List<string> consequences = [];
+        if (keepsPod)
+        {
+            consequences.Add("its pod runs on, and gets these changes at its next start");
+        }
+
+        if (set.Live.IsStopped)
+        {
+            consequences.Add("it stays stopped, and gets these changes at its next start");
+        }
+
+        if (isScaled)
+        {
+            consequences.Add("the validator was scaled by hand, and runs again");
+        }
+
         var name = $"{set.Validator.Name} on {set.Node.Name}";
         return PlannedAction.Update($"{live.Id}", isOwn ? $"change {name}" : $"take over the validator that is there as {name}") with
         {
             TargetKind = TargetKind.KubernetesObject,
             Changes = changes,
-            Consequences =
-            [
-                .. runsOn ? ["its pod runs on, and gets these changes at its next start"] : (string[])[],
-                .. set.Live.IsStopped ? ["it stays stopped, and gets these changes at its next start"] : (string[])[],
-                .. isScaled ? ["the validator was scaled by hand, and runs again"] : (string[])[],
-            ],
+            Consequences = consequences,
         };
     }
 

@@ -53,18 +53,24 @@ public static class ValidatorRestart
             };
         };
 
-    private static SetView FindSet(NodeSpec node, IReadOnlyList<SetView> sets) =>
-        sets.WantedOn(node).ToList() is var own && own.Count == 1
-            ? own[0]
-            : throw new SlipwayException(FailureReason.BadInput, $"cannot find the validator of {node.Name}")
-            {
-                Node = node.Name,
-                Expected = "one StatefulSet from 'slipway validator manifest' that is not scaled to 0",
-                Found = own.Count == 0 ? "none" : string.Join(", ", own.Select(set => set.Id)),
-                Hint = sets.Any(set => set.Node == node.Name && set.IsStoppedOnPurpose)
-                    ? $"{StopMarks.Reason}; {StopMarks.StartHint(node.Name)}"
-                    : "'slipway validator status' lists the validators",
-            };
+    private static SetView FindSet(NodeSpec node, IReadOnlyList<SetView> sets)
+    {
+        var own = sets.WantedOn(node).ToList();
+        if (own.Count == 1)
+        {
+            return own[0];
+        }
+
+        throw new SlipwayException(FailureReason.BadInput, $"cannot find the validator of {node.Name}")
+        {
+            Node = node.Name,
+            Expected = "one StatefulSet from 'slipway validator manifest' that is not scaled to 0",
+            Found = own.Count == 0 ? "none" : string.Join(", ", own.Select(set => set.Id)),
+            Hint = sets.Any(set => set.Node == node.Name && set.IsStoppedOnPurpose)
+                ? $"{StopMarks.Reason}; {StopMarks.StartHint(node.Name)}"
+                : "'slipway validator status' lists the validators",
+        };
+    }
 
     private static PlannedAction PlanRestart(NodeSpec node, ManifestId pod, RestartWindowOptions window) =>
         PlannedAction.Execute(node.Name, $"restart its validator: delete the pod {pod.Namespace}/{pod.Name}") with

@@ -4,7 +4,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>This class starts stopped validators. Each pod takes its role from its record; an emptied holder needs a switch too.</summary>
+/// <summary>Starts stopped validators. Each pod takes its role from its record; an emptied holder needs a switch too.</summary>
 internal sealed class ValidatorStart(
     ICluster kubernetes,
     PairAccess pairs,
@@ -96,22 +96,31 @@ internal sealed class ValidatorStart(
             throw target.Refuse("its disks may be only half emptied", $"first run 'slipway validator empty {target.Name}' again");
         }
 
-        // Either of two StatefulSets may be the one that asks no record.
-        var sets = await kubernetes.ValidatorsAsync(cancellationToken);
-        var started = StopMarks.Scale(target.Set, 1);
-        var running = sets.Select(set => all.Any(named => named.Set.Id == set.Id) ? StopMarks.Scale(set, 1) : set)
-            .Where(set => !set.IsScaledToZero);
-        foreach (var (set, rival) in running.SelectMany(other => new[] { (started, other), (other, started) }))
-        {
-            if (SecondHolders.Find(set, [rival]) is { } twice)
-            {
-                throw target.Refuse($"{set.Id} {twice.Cause}", twice.Step);
-            }
-        }
-
+        ThrowIfSecondHolder(target, all, await kubernetes.ValidatorsAsync(cancellationToken));
         if ((await successors.GatherAsync(target.Node, target.Set, StartMoment.Now, cancellationToken)).FindObstacle() is { } obstacle)
         {
             throw target.Refuse(obstacle.Cause, obstacle.Step);
+        }
+    }
+
+    /// <summary>Checks the target against each validator that will be running once all targets have started.</summary>
+    private static void ThrowIfSecondHolder(WorkTarget target, IReadOnlyList<WorkTarget> targets, IReadOnlyList<SetView> sets)
+    {
+        var started = StopMarks.Scale(target.Set, 1);
+        var afterStart = sets.Select(set => targets.Any(named => named.Set.Id == set.Id) ? StopMarks.Scale(set, 1) : set);
+        foreach (var other in afterStart.Where(set => !set.IsScaledToZero))
+        {
+            // Either StatefulSet may be the one whose pod ignores its holder record.
+            ThrowIfConflicts(started, other);
+            ThrowIfConflicts(other, started);
+        }
+
+        void ThrowIfConflicts(SetView set, SetView rival)
+        {
+            if (SecondHolders.Find(set, [rival]) is { } conflict)
+            {
+                throw target.Refuse($"{set.Id} {conflict.Cause}", conflict.Step);
+            }
         }
     }
 
@@ -119,7 +128,7 @@ internal sealed class ValidatorStart(
     {
         await pods.RemoveAsync(target, cancellationToken);
         await check.PrepareStartAsync(target.Set, cancellationToken);
-        await kubernetes.PatchAsync(target.Set.Id, StopMarks.CreatePatch(null), dryRun: false, cancellationToken);
+        await kubernetes.PatchAsync(target.Set.Id, StopMarks.CreatePatch(mark: null), dryRun: false, cancellationToken);
     }
 
     private async Task RestoreHolderAsync(ValidatorSpec validator, List<WorkTarget> started, CancellationToken cancellationToken)
@@ -149,7 +158,7 @@ internal sealed class ValidatorStart(
         }
     }
 
-    /// <summary>Waits until a holder is seen, or all pods that were started have told their records.</summary>
+    /// <summary>Waits until a holder is seen, or all pods that were started have reported their records.</summary>
     private async Task<PairObservation> AwaitRecordsAsync(
         ValidatorSpec validator,
         List<WorkTarget> started,
@@ -168,13 +177,14 @@ internal sealed class ValidatorStart(
 
         async Task<string?> FindReasonAsync(CancellationToken token)
         {
-            var seen = pair = await pairs.ObserveAsync(validator, token);
-            if ((seen.Voter ?? seen.Recorded) is not null || started.Find(one => seen.On(one.Name)?.Problem is not null) is not { } silent)
+            pair = await pairs.ObserveAsync(validator, token);
+            var unresponsive = started.Find(target => pair.On(target.Name)?.Problem is not null);
+            if ((pair.Voter ?? pair.Recorded) is not null || unresponsive is null)
             {
                 return null;
             }
 
-            node = silent.Node;
+            node = unresponsive.Node;
             var (trouble, asked) = await clock.AskAsync(() => troubles.FindAsync(node.Name, token));
             if (trouble is not null && troubles.Lasts(node.Name, trouble, asked))
             {
@@ -182,7 +192,7 @@ internal sealed class ValidatorStart(
             }
 
             log.ReportWait(node, "waiting until its pod runs", Options.Timeout);
-            return seen.On(node.Name)!.Problem;
+            return pair.On(node.Name)!.Problem;
         }
     }
 }

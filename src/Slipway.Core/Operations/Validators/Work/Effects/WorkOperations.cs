@@ -3,7 +3,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>These are the operations 'slipway validator stop', 'start', 'run' and 'empty'.</summary>
+/// <summary>The operations 'slipway validator stop', 'start', 'run' and 'empty'.</summary>
 internal static class WorkOperations
 {
     /// <exception cref="SlipwayException">The work is refused.</exception>
@@ -28,7 +28,7 @@ internal static class WorkOperations
             Task.FromResult<IReadOnlyList<WorkStep>>([.. targets.Select(DiskWork.For(run).PlanEmpty)])
         );
 
-    /// <summary>Finds the validator of each node. If these are all nodes of the spec, those without one are passed over.</summary>
+    /// <summary>Finds the validator of each node. If all nodes of the spec are named, nodes without a validator are skipped.</summary>
     public static async Task<IReadOnlyList<WorkTarget>> FindTargetsAsync(
         RunContext run,
         IReadOnlyList<NodeSpec> nodes,
@@ -50,16 +50,21 @@ internal static class WorkOperations
         return targets;
     }
 
-    private static SetView ChooseSet(NodeSpec node, List<SetView> own) =>
-        own is [var only]
-            ? only
-            : throw new SlipwayException(FailureReason.BadInput, $"cannot find the validator of {node.Name}")
-            {
-                Node = node.Name,
-                Expected = "one StatefulSet of a validator",
-                Found = own.Count == 0 ? "none" : string.Join(", ", own.Select(set => set.Id)),
-                Hint = own.Count == 0 ? "'slipway up' creates the validators of the spec" : "delete the one that you do not need",
-            };
+    private static SetView ChooseSet(NodeSpec node, List<SetView> own)
+    {
+        if (own is [var only])
+        {
+            return only;
+        }
+
+        throw new SlipwayException(FailureReason.BadInput, $"cannot find the validator of {node.Name}")
+        {
+            Node = node.Name,
+            Expected = "one StatefulSet of a validator",
+            Found = own.Count == 0 ? "none" : string.Join(", ", own.Select(set => set.Id)),
+            Hint = own.Count == 0 ? "'slipway up' creates the validators of the spec" : "delete the one that you do not need",
+        };
+    }
 
     private static Operation Create(string phase, string title, IReadOnlyList<NodeSpec> nodes, StepPlanner planner)
     {
@@ -97,11 +102,9 @@ internal static class WorkOperations
         {
             // Only now does the run have the cluster's lease. A colleague may have started the validator while the plan was on the screen.
             var steps = await plan(cancellationToken);
-            if (
-                !steps
-                    .Select(step => (step.Action.Target, step.Action.Summary))
-                    .SequenceEqual(actions.Select(one => (one.Target, one.Summary)))
-            )
+            var current = steps.Select(step => (step.Action.Target, step.Action.Summary));
+            var approved = actions.Select(action => (action.Target, action.Summary));
+            if (!current.SequenceEqual(approved))
             {
                 throw new SlipwayException(FailureReason.NotApproved, "the validators have changed since the plan was made")
                 {
@@ -125,11 +128,11 @@ internal static class WorkOperations
 /// <summary>A step is one line of a plan with the code that carries it out.</summary>
 internal sealed record WorkStep(PlannedAction Action, Func<CancellationToken, Task> Act)
 {
-    /// <summary>This wait follows after all steps, so that the nodes of a pair stop or start side by side.</summary>
+    /// <summary>Runs after all steps, so that the nodes of a pair stop or start concurrently.</summary>
     public Func<CancellationToken, Task> AwaitResult { get; init; } = _ => Task.CompletedTask;
 }
 
-/// <summary>A target is a node's validator as Kubernetes has it. A part that is not there is null.</summary>
+/// <summary>The Kubernetes objects of a node's validator. A missing object is null.</summary>
 /// <param name="Work">Its <see cref="WorkPod"/>.</param>
 internal sealed record WorkTarget(NodeSpec Node, KubernetesNode? Seen, SetView Set, PodView? Pod, PodView? Work)
 {

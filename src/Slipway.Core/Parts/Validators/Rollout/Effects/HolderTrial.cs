@@ -10,12 +10,12 @@ namespace Slipway.Core.Validators.Effects;
 /// </summary>
 internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, ClientLogKeeper crashes, RunLog log, RunClock clock)
 {
-    /// <summary>A lost answer is forgiven. A second one within this time is a client that keeps crashing.</summary>
-    private static readonly TimeSpan s_crashLoop = TimeSpan.FromMinutes(2);
+    /// <summary>One missed response is tolerated. A second within this time means that the client keeps crashing.</summary>
+    private static readonly TimeSpan s_crashLoopWindow = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>A chain that has stood goes on with a much later slot, and the holder's vote needs this long to follow.</summary>
+    /// <summary>A halted chain resumes at a much later slot, and the holder's vote needs this long to follow.</summary>
     private static readonly TimeSpan s_voteDelay = TimeSpan.FromSeconds(4);
 
     /// <summary>A trial ends without a result when the holder is seen neither to work nor to fail for this long.</summary>
@@ -68,8 +68,13 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
     /// <returns>Null unless the spare runs the old settings, and the holder has the new ones.</returns>
     private static PairMember? FindUpgradedHolder(PairObservation pair, string spare)
     {
-        // A holder that has crashed cannot show its record.
-        var holder = pair.Voter ?? pair.Recorded ?? (pair.HasHadHolder && Handover.Find(pair).Unseen is [var unseen] ? unseen : null);
+        var holder = pair.Voter ?? pair.Recorded;
+        if (holder is null && pair.HasHadHolder && Handover.Find(pair).Unseen is [var unresponsive])
+        {
+            // A holder that has crashed cannot report its record.
+            holder = unresponsive;
+        }
+
         var keepsOld = pair.On(spare) is { Pod: { IsUp: true, ObeysRecord: true } } old && !IsCurrent(old);
         return keepsOld && holder is { IsStopped: false } && IsCurrent(holder) ? holder : null;
 
@@ -88,13 +93,13 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         var rpc = pairs.FindRpc(pair, holder);
         var witness = pairs.FindRpc(pair, spare.Name);
         var missed = new Streak(s_voteDelay);
-        var worked = clock.Now;
-        Moment? lapse = null;
+        var lastProgress = clock.Now;
+        Moment? lastMissedResponse = null;
         var hadAnswered = true;
         await foreach (var _ in clock.Time.AttemptsAsync(Options.TrialTime + Options.Timeout, s_pause, cancellationToken))
         {
             var (own, asked) = await clock.AskAsync(() => rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken));
-            if (own is not null && proof.NoteWork(own, worked.Age))
+            if (own is not null && proof.NoteWork(own, lastProgress.Age))
             {
                 await CountBlocksAsync(rpc, pair.Identity, own, proof, cancellationToken);
                 if (proof.Evidence is not null || proof.Fault is not null)
@@ -102,16 +107,17 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
                     return proof.Fault;
                 }
 
-                worked = clock.Now;
+                lastProgress = clock.Now;
                 hadAnswered = true;
                 missed.Break();
                 log.ReportWait(spare, $"keeping its old settings until {holder} has proven the new ones", Options.Timeout, proof.Awaited);
                 continue;
             }
 
-            // Only the spare can tell a holder that fails from a chain that stands, or from a Kubernetes API that is away.
+            // Only the spare's view distinguishes a failing holder from a halted chain or an unreachable Kubernetes API.
             var seen = await witness.FindVotesAsync(pair.VoteAccount!, cancellationToken);
-            if (missed.HasHeld(asked, seen is not null && seen.Slot - HolderProof.FindWorkedSlot(own ?? seen) > CatchUp.MaxSlotsMissed))
+            var isLagging = seen is not null && seen.Slot - HolderProof.FindWorkedSlot(own ?? seen) > CatchUp.MaxSlotsMissed;
+            if (missed.HasHeld(asked, isLagging))
             {
                 return $"it has not voted or replayed for more than {CatchUp.MaxSlotsMissed} slots";
             }
@@ -119,15 +125,15 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
             if (own is null && seen is not null && hadAnswered)
             {
                 proof.Restart();
-                if (lapse?.IsWithin(s_crashLoop) == true)
+                if (lastMissedResponse?.IsWithin(s_crashLoopWindow) == true)
                 {
                     return "its client has stopped answering twice";
                 }
 
-                lapse = clock.Now;
+                lastMissedResponse = clock.Now;
             }
 
-            if (asked.IsAfter(worked, s_unseenTimeout) && !missed.HasBegun)
+            if (asked.IsAfter(lastProgress, s_unseenTimeout) && !missed.HasBegun)
             {
                 throw GateTexts.Unproven(
                     spare,
@@ -160,7 +166,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         }
     }
 
-    /// <summary>Finds what the votes do not show: they go on after a quick restart, and after a failover.</summary>
+    /// <summary>Detects a quick restart or a failover. Votes continue after both, so they do not reveal them.</summary>
     private async Task<string?> FindChangeAsync(ValidatorSpec validator, PairMember holder, CancellationToken cancellationToken)
     {
         var pair = await pairs.ObserveAsync(validator, cancellationToken);

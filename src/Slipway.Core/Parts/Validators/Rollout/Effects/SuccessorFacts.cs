@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>This gatherer asks Kubernetes for all that a <see cref="Successor"/> depends on. It changes nothing.</summary>
+/// <summary>Reads everything that a <see cref="Successor"/> depends on from Kubernetes. Changes nothing.</summary>
 internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
 {
     private static readonly TimeSpan s_keygenTimeout = TimeSpan.FromSeconds(10);
@@ -60,7 +60,8 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
     private async Task<(JsonNode? Pod, string? Rejection)> TryAdmissionAsync(SetView set, CancellationToken cancellationToken)
     {
         var pod = set.Template.Json.DeepClone().AsObject();
-        var metadata = pod["metadata"] ??= new JsonObject();
+        pod["metadata"] ??= new JsonObject();
+        var metadata = pod["metadata"]!;
         pod["apiVersion"] = "v1";
         pod["kind"] = "Pod";
         metadata["name"] = $"{set.Id.Name}-next";
@@ -102,18 +103,20 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
     /// <summary>Only the public key leaves this method.</summary>
     private async Task<IdentityKey?> ReadKeyAsync(SetView set, PodView present, CancellationToken cancellationToken)
     {
-        if (
-            set.Voter is not { } validator
-            || set.KeyFile is not { } file
-            || await pairs.ObserveAsync(validator, cancellationToken) is not { Identity: { } identity } pair
-            || (pair.Voter ?? pair.Recorded)?.Identity is not { } voting
-        )
+        if (set.Voter is not { } validator || set.KeyFile is not { } file)
+        {
+            return null;
+        }
+
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        var holder = pair.Voter ?? pair.Recorded;
+        if (pair.Identity is not { } identity || holder?.Identity is not { } voting)
         {
             return null;
         }
 
         // A spare may get the next identity early. A holder that started with it would stop voting.
-        var isSpare = (pair.Voter ?? pair.Recorded)!.Node != set.Node;
+        var isSpare = holder.Node != set.Node;
         var next = isSpare ? pair.AccountIdentity ?? identity : identity;
         var content = await ReadAsync(file);
         var key = new IdentityKey(file, IdentityFile.ReadPublicKey(content), [identity, voting, next]);
@@ -122,8 +125,9 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
             return key;
         }
 
-        // The client may read a form that Slipway does not know. Its own tool can judge the file that the pod has.
-        return mounted == file || await ReadAsync(mounted) == content ? await AskKeygenAsync(set, key, cancellationToken) : key;
+        // The client may accept a format that Slipway cannot parse, so solana-keygen checks the file in the running pod.
+        var podHasSameFile = mounted == file || await ReadAsync(mounted) == content;
+        return podHasSameFile ? await AskKeygenAsync(set, key, cancellationToken) : key;
 
         async Task<string> ReadAsync(PodReference one) =>
             (await kubernetes.GetAsync(one.Id, cancellationToken)).FieldText("data", one.Key!);

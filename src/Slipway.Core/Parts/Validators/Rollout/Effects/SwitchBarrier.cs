@@ -5,7 +5,7 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>A switch may run while another run waits. This barrier keeps that run from stopping the new holder.</summary>
 internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, IdentityLock identities, ClientLogKeeper crashes, IFacts latest)
 {
-    /// <summary>This map has the last role that was seen of each node.</summary>
+    /// <summary>The last known role of each node.</summary>
     private readonly ConcurrentDictionary<string, PairRole> _roles = [];
 
     public static SwitchBarrier For(RunContext run) =>
@@ -25,7 +25,12 @@ internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, Identity
             throw BecameHolder(node, validator);
         }
 
-        return role == PairRole.Unknown ? role : _roles[node.Name] = role;
+        if (role != PairRole.Unknown)
+        {
+            _roles[node.Name] = role;
+        }
+
+        return role;
     }
 
     /// <inheritdoc cref="Rollouts.IValidatorGate.BlockSwitchesAsync"/>
@@ -46,9 +51,12 @@ internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, Identity
         var held = await identities.AcquireAsync(validator.Name, cancellationToken);
         try
         {
-            return wasHolder || await CheckRoleAsync(node, cancellationToken) != PairRole.Holder
-                ? held
-                : throw BecameHolder(node, validator);
+            if (!wasHolder && await CheckRoleAsync(node, cancellationToken) == PairRole.Holder)
+            {
+                throw BecameHolder(node, validator);
+            }
+
+            return held;
         }
         catch (Exception)
         {

@@ -9,7 +9,7 @@ namespace Slipway.Core.Validators.Effects;
 /// Holds a node back from going down until the validators that it depends on have caught up and its own has no leader slots for some
 /// time, as their RPCs report. A wrong answer costs at most the time that the run waits, or the slots that were to be saved.
 /// </summary>
-/// <param name="spec">With the nodes that the run leaves out: their validators count too.</param>
+/// <param name="spec">Includes the nodes that the run skips, because their validators count too.</param>
 internal sealed class ValidatorGate(
     ClusterSpec spec,
     ValidatorRpcFinder clients,
@@ -27,10 +27,10 @@ internal sealed class ValidatorGate(
     private static readonly TimeSpan s_usualStart = TimeSpan.FromMinutes(20);
 
     /// <summary>Nodes that were let through and are not back, and whether their validator is expected to catch up.</summary>
-    private readonly Dictionary<string, bool> _away = [];
+    private readonly Dictionary<string, bool> _restarting = [];
 
-    /// <summary>These validators of the spec were down before they were let through.</summary>
-    private readonly ConcurrentDictionary<string, NodeSpec> _late = [];
+    /// <summary>Validators of the spec that were already down when they were let through. The run waits for them last.</summary>
+    private readonly ConcurrentDictionary<string, NodeSpec> _wereDown = [];
 
     /// <summary>These validators had caught up when they were let through.</summary>
     private readonly ConcurrentBag<string> _wereUp = [];
@@ -127,10 +127,10 @@ internal sealed class ValidatorGate(
         bool isExpected;
         lock (_lock)
         {
-            isExpected = _away.GetValueOrDefault(node.Name);
+            isExpected = _restarting.GetValueOrDefault(node.Name);
         }
 
-        if (isExpected && !_late.ContainsKey(node.Name))
+        if (isExpected && !_wereDown.ContainsKey(node.Name))
         {
             await AwaitUpAsync(node, cancellationToken);
         }
@@ -138,7 +138,7 @@ internal sealed class ValidatorGate(
         pairs.Leave(node);
         lock (_lock)
         {
-            if (_away.Remove(node.Name))
+            if (_restarting.Remove(node.Name))
             {
                 roster.NoteReturn(node, isExpected);
             }
@@ -147,80 +147,124 @@ internal sealed class ValidatorGate(
 
     public async Task AwaitLateAsync(CancellationToken cancellationToken)
     {
-        foreach (var node in _late.Values.OrderBy(node => node.Name, StringComparer.Ordinal))
+        foreach (var node in _wereDown.Values.OrderBy(node => node.Name, StringComparer.Ordinal))
         {
             await AwaitUpAsync(node, cancellationToken);
         }
     }
 
-    /// <returns>Null when the node was let through.</returns>
+    /// <summary>Checks once whether the node may go down, after moving the staked identity away from it.</summary>
+    /// <returns>The reason to wait, or null if the node was let through.</returns>
     private async Task<Wait?> TryLetThroughAsync(Turn turn, CancellationToken cancellationToken)
     {
         var node = turn.Node;
         var (role, asked) = await clock.AskAsync(() => switches.CheckRoleAsync(node, cancellationToken));
-        if (
-            role == PairRole.Holder
-            && !Options.SkipCatchUp
-            && FindPartner(node) is { } spare
-            && await troubles.FindAsync(spare.Name, cancellationToken) is { } trouble
-        )
+        if (role == PairRole.Holder && await FindBrokenSpareAsync(node, cancellationToken) is { } spare)
         {
-            return WaitForOthers(node, role, asked, [new(spare, ValidatorStatus.Stopped.Reason, trouble)], allowed: 0);
+            return WaitForOthers(node, role, asked, [spare], allowed: 0);
         }
 
-        var own = await roster.AskAsync(node, cancellationToken);
-        var isHalted = await IsHaltedAsync(node, own, cancellationToken);
-
-        // Each time: a holder that was starting has the identity only later. Never for a spare, since that could only undo a switch.
-        if (role != PairRole.Spare && FindPartner(node) is not null)
+        var candidate = await ObserveAndHandOverAsync(node, role, cancellationToken);
+        List<DownValidator> down = [];
+        if (DependsOnOthers(candidate) && !candidate.IsChainHalted)
         {
-            await pairs.HandOverAsync(node, isHalted, cancellationToken);
-            role = await switches.CheckRoleAsync(node, cancellationToken);
-            if (!isHalted)
+            down = await roster.FindDownAsync(node, _wereDown.Keys, cancellationToken);
+            if (!ShouldAwaitHolderStart(candidate, down) && await pairs.RunTrialIfDueAsync(node, cancellationToken))
             {
-                own = await roster.AskAsync(node, cancellationToken);
+                // Everything observed before the trial is out of date.
+                return await TryLetThroughAsync(turn, cancellationToken);
             }
         }
 
-        var runs = own.State is not (ValidatorState.Absent or ValidatorState.Stopped);
-        var needsOthers = runs && !Options.SkipCatchUp;
-        var down = needsOthers && !isHalted ? await roster.FindDownAsync(node, _late.Keys, cancellationToken) : [];
-
-        // A holder that is down gets time to start if this run has restarted it, or if the spare could not vote either.
-        var awaitsHolder = down.Exists(other => other.Node == FindPartner(node) && (own.IsDown || _late.ContainsKey(other.Node.Name)));
-        if (needsOthers && !isHalted && !awaitsHolder && await pairs.RunTrialIfDueAsync(node, cancellationToken))
+        var windowWait = NeedsRestartWindow(candidate) ? await CheckRestartWindowAsync(turn, candidate.Status, cancellationToken) : null;
+        if (windowWait is null)
         {
-            // All that was seen before the trial is out of date.
-            return await TryLetThroughAsync(turn, cancellationToken);
+            turn.LastResponse = clock.Now;
         }
 
-        var needsWindow = runs && !isHalted && !Options.Skip && MayVote(node, role, own);
-        var busy = needsWindow ? await FindWindowAsync(turn, own, cancellationToken) : null;
-        if (busy is null)
-        {
-            turn.Answered = clock.Now;
-        }
-
-        // One step, or two nodes that ask side by side would both take the last place.
+        // Count and admit atomically, or two concurrent nodes could both take the last place that --at-once allows.
         lock (_lock)
         {
-            var away = _away.Keys.Where(other => other != node.Name && !down.Exists(known => known.Node.Name == other)).ToList();
-            down.AddRange(away.Select(other => new DownValidator(node with { Name = other }, "is being restarted")));
-
-            // No --at-once takes both nodes of a pair down.
-            var partner = down.FindAll(other => other.Node.Name == FindPartner(node)?.Name);
-            var (counted, allowed) = partner.Count > 0 ? (partner, 0) : (down, (clock.Options.AtOnce ?? 1) - 1);
-            var wait = needsOthers && counted.Count > allowed ? WaitForOthers(node, role, asked, counted, allowed) : busy;
+            var wait = CheckDownLimit(candidate, asked, down) ?? windowWait;
             if (wait is null)
             {
-                LetThrough(node, own);
+                LetThrough(node, candidate.Status);
             }
 
             return wait;
         }
     }
 
-    /// <summary>Tells whether its Solana cluster stands still. For a validator that cannot tell, the other node does.</summary>
+    /// <summary>Finds a spare that cannot start, so that no switch waits for it.</summary>
+    private async Task<DownValidator?> FindBrokenSpareAsync(NodeSpec holder, CancellationToken cancellationToken)
+    {
+        if (Options.SkipCatchUp || FindPartner(holder) is not { } spare)
+        {
+            return null;
+        }
+
+        var trouble = await troubles.FindAsync(spare.Name, cancellationToken);
+        return trouble is null ? null : new(spare, ValidatorStatus.Stopped.Reason, trouble);
+    }
+
+    /// <summary>Runs on every attempt, because a holder that was still starting has the identity only later.</summary>
+    private async Task<Candidate> ObserveAndHandOverAsync(NodeSpec node, PairRole role, CancellationToken cancellationToken)
+    {
+        var status = await roster.AskAsync(node, cancellationToken);
+        var isHalted = await IsHaltedAsync(node, status, cancellationToken);
+
+        // Never hand over from a spare: that could only undo a concurrent switch.
+        if (role != PairRole.Spare && FindPartner(node) is not null)
+        {
+            await pairs.HandOverAsync(node, isHalted, cancellationToken);
+            role = await switches.CheckRoleAsync(node, cancellationToken);
+            if (!isHalted)
+            {
+                status = await roster.AskAsync(node, cancellationToken);
+            }
+        }
+
+        return new(node, role, status, isHalted);
+    }
+
+    private bool DependsOnOthers(Candidate candidate) => candidate.IsRunning && !Options.SkipCatchUp;
+
+    private bool NeedsRestartWindow(Candidate candidate) =>
+        candidate.IsRunning && !candidate.IsChainHalted && !Options.Skip && MayVote(candidate);
+
+    /// <summary>A holder that is down gets time to start if this run has restarted it, or if the spare could not vote either.</summary>
+    private bool ShouldAwaitHolderStart(Candidate spare, List<DownValidator> down)
+    {
+        var holder = down.Find(other => other.Node == FindPartner(spare.Node));
+        return holder is not null && (spare.Status.IsDown || _wereDown.ContainsKey(holder.Node.Name));
+    }
+
+    /// <summary>Checks whether too many other validators are down or being restarted. The caller holds the lock.</summary>
+    private Wait? CheckDownLimit(Candidate candidate, Asked asked, List<DownValidator> seenDown)
+    {
+        if (!DependsOnOthers(candidate))
+        {
+            return null;
+        }
+
+        var node = candidate.Node;
+        var restarting = _restarting
+            .Keys.Where(other => other != node.Name && !seenDown.Exists(known => known.Node.Name == other))
+            .Select(other => new DownValidator(node with { Name = other }, "is being restarted"));
+        List<DownValidator> down = [.. seenDown, .. restarting];
+
+        // Both nodes of a pair never go down together, whatever --at-once allows.
+        var partner = down.FindAll(other => other.Node.Name == FindPartner(node)?.Name);
+        if (partner.Count > 0)
+        {
+            return WaitForOthers(node, candidate.Role, asked, partner, allowed: 0);
+        }
+
+        var allowed = (clock.Options.AtOnce ?? 1) - 1;
+        return down.Count > allowed ? WaitForOthers(node, candidate.Role, asked, down, allowed) : null;
+    }
+
+    /// <summary>Checks whether the Solana cluster has halted. If the node's validator is down, its partner is asked.</summary>
     private async Task<bool> IsHaltedAsync(NodeSpec node, ValidatorStatus own, CancellationToken cancellationToken)
     {
         var seen =
@@ -233,7 +277,7 @@ internal sealed class ValidatorGate(
         return seen.Halt is not null;
     }
 
-    /// <param name="allowed">So many of them may stay down.</param>
+    /// <param name="allowed">The number of other validators that may be down.</param>
     /// <exception cref="SlipwayException">TimedOut: too many will not come back by themselves.</exception>
     private Wait WaitForOthers(NodeSpec node, PairRole role, Asked asked, List<DownValidator> down, int allowed)
     {
@@ -250,15 +294,25 @@ internal sealed class ValidatorGate(
     }
 
     /// <summary>Only a validator that votes has blocks to miss.</summary>
-    private bool MayVote(NodeSpec node, PairRole role, ValidatorStatus own)
+    private bool MayVote(Candidate candidate)
     {
-        var isUnstaked = role == PairRole.Spare || spec.ValidatorOn(node.Name) is { VoteAccount: null };
-        var hasClient = node.Client.Votes() || node.Client == ValidatorClient.None;
-        return hasClient && (own.IsDelinquent is { } isDelinquent ? !isDelinquent : !isUnstaked);
+        var node = candidate.Node;
+        if (!node.Client.Votes() && node.Client != ValidatorClient.None)
+        {
+            return false;
+        }
+
+        if (candidate.Status.IsDelinquent is { } isDelinquent)
+        {
+            return !isDelinquent;
+        }
+
+        var isUnstaked = candidate.Role == PairRole.Spare || spec.ValidatorOn(node.Name) is { VoteAccount: null };
+        return !isUnstaked;
     }
 
     /// <returns>Null when the validator is idle for long enough.</returns>
-    private async Task<Wait?> FindWindowAsync(Turn turn, ValidatorStatus own, CancellationToken cancellationToken)
+    private async Task<Wait?> CheckRestartWindowAsync(Turn turn, ValidatorStatus own, CancellationToken cancellationToken)
     {
         var node = turn.Node;
         if (own.LacksOwnBlock)
@@ -275,10 +329,10 @@ internal sealed class ValidatorGate(
 
         if (!busy.IsSilence)
         {
-            turn.Answered = clock.Now;
+            turn.LastResponse = clock.Now;
         }
 
-        if (asked.IsAfter(turn.Answered, Options.SilenceTimeout))
+        if (asked.IsAfter(turn.LastResponse, Options.SilenceTimeout))
         {
             throw GateTexts.Silent(node, busy.Reason);
         }
@@ -352,7 +406,7 @@ internal sealed class ValidatorGate(
 
     private void LetThrough(NodeSpec node, ValidatorStatus own)
     {
-        if (own.State == ValidatorState.Absent || _away.ContainsKey(node.Name))
+        if (own.State == ValidatorState.Absent || _restarting.ContainsKey(node.Name))
         {
             return;
         }
@@ -363,16 +417,16 @@ internal sealed class ValidatorGate(
             log.Notice($"{node.Name}: its validator cannot start again until you uncordon the node", warning: true);
         }
 
-        // One that is not in the spec and did not answer before its restart may have no RPC at all.
+        // A validator that is not in the spec and did not respond before its restart may have no RPC at all.
         var isInSpec = spec.ValidatorOn(node.Name) is not null;
-        _away[node.Name] = !Options.SkipCatchUp && !staysDown && (own.State != ValidatorState.Silent || isInSpec);
+        _restarting[node.Name] = !Options.SkipCatchUp && !staysDown && (own.State != ValidatorState.Silent || isInSpec);
         if (!own.IsDown)
         {
             _wereUp.Add(node.Name);
         }
-        else if (isInSpec && own.Halt is null && _away[node.Name])
+        else if (isInSpec && own.Halt is null && _restarting[node.Name])
         {
-            _late[node.Name] = node;
+            _wereDown[node.Name] = node;
         }
 
         roster.NoteStop(node, own);
@@ -389,15 +443,21 @@ internal sealed class ValidatorGate(
         }
     }
 
+    /// <summary>A node that is to go down, as one attempt has observed it.</summary>
+    private sealed record Candidate(NodeSpec Node, PairRole Role, ValidatorStatus Status, bool IsChainHalted)
+    {
+        public bool IsRunning => Status.State is not (ValidatorState.Absent or ValidatorState.Stopped);
+    }
+
     /// <param name="Hint">The next step for an operator who does not want to wait.</param>
     private sealed record Wait(string Reason, NextStep Hint, bool IsForOthers);
 
-    /// <summary>A turn holds what the gate remembers from one look at a node to the next.</summary>
+    /// <summary>The state that the gate keeps between attempts for one node.</summary>
     private sealed class Turn(NodeSpec node, Moment started)
     {
         public NodeSpec Node => node;
 
-        public Moment Answered { get; set; } = started;
+        public Moment LastResponse { get; set; } = started;
 
         public bool HasCheckedGaps { get; set; }
     }

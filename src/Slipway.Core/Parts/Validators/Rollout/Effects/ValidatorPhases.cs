@@ -39,38 +39,8 @@ internal sealed class ValidatorsPhase(
         await (stage == ValidatorStage.BeforeNodes ? facts.TryObserveAsync(cancellationToken) : facts.AwaitAsync(cancellationToken));
         if (stage == ValidatorStage.Identities && latest.Cluster.Pairs!.Any(IsUndecided))
         {
-            await clock.RetryUntilAsync(
-                clock.Options.ReadyTimeout,
-                async token =>
-                {
-                    await facts.AwaitAsync(token);
-                    var unseen = latest
-                        .Cluster.Pairs!.Where(IsUndecided)
-                        .SelectMany(pair => pair.Members)
-                        .FirstOrDefault(member => member.Problem is not null);
-                    return unseen is null ? null : $"{unseen.Node}: {unseen.Problem}";
-                },
-                found => new SlipwayException(
-                    FailureReason.TimedOut,
-                    "no node is seen to have a staked identity, and a pod cannot be asked"
-                )
-                {
-                    Found = found,
-                    Step = new(
-                        "'slipway validator status' shows the pods; to give the identity to a node that runs, run",
-                        AdvisedCommand.Switch(latest.Cluster.Pairs!.First(IsUndecided).Name, target: null)
-                    ),
-                },
-                cancellationToken
-            );
+            await AwaitRecordsAsync(cancellationToken);
         }
-
-        // A pod on a node that the run has skipped will not answer.
-        bool IsUndecided(PairObservation pair) =>
-            pair is { HasSecret: true, MissingIdentity: null, HasHadHolder: true, Voter: null, Recorded: null }
-            && pair.Members.Any(member => member.Problem is not null)
-            && !pair.Members.Any(member => member.IsStopped)
-            && !pair.Members.Any(member => member.Problem is not null && desired.LeftOut.Any(node => node.Name == member.Node));
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -78,14 +48,61 @@ internal sealed class ValidatorsPhase(
         await ChangeAsync(actions, cancellationToken);
 
         // Last of all, so that one validator's Secret holds up no other work. The daemon's single repairs do not depend on it.
-        if (
-            stage == ValidatorStage.Identities
-            && desired is { Steps: null, FormerValidators: null }
-            && ValidatorPlanner.Pairs(desired, latest.Snapshot()).FirstOrDefault(one => one.Pair.MissingIdentity is not null).Pair
-                is { MissingIdentity: { } missing } pair
-        )
+        if (stage == ValidatorStage.Identities && desired is { Steps: null, FormerValidators: null })
         {
-            throw new SlipwayException(FailureReason.Preflight, $"{pair.Name} has no identity: {missing.Cause}") { Step = missing.Step };
+            ThrowIfIdentityIsMissing();
+        }
+    }
+
+    /// <summary>True if no holder is visible, and a pod that may be the holder is still expected to respond.</summary>
+    private bool IsUndecided(PairObservation pair)
+    {
+        if (pair is not { HasSecret: true, MissingIdentity: null, HasHadHolder: true, Voter: null, Recorded: null })
+        {
+            return false;
+        }
+
+        // A stopped pod will not respond, and neither will a pod on a node that the run has skipped.
+        var unresponsive = pair.Members.Where(member => member.Problem is not null).Select(member => member.Node).ToList();
+        return unresponsive.Count > 0
+            && !pair.Members.Any(member => member.IsStopped)
+            && !desired.LeftOut.Any(node => unresponsive.Contains(node.Name));
+    }
+
+    private Task AwaitRecordsAsync(CancellationToken cancellationToken)
+    {
+        return clock.RetryUntilAsync(clock.Options.ReadyTimeout, FindUnresponsiveAsync, TimedOut, cancellationToken);
+
+        async Task<string?> FindUnresponsiveAsync(CancellationToken token)
+        {
+            await facts.AwaitAsync(token);
+            var members = latest.Cluster.Pairs!.Where(IsUndecided).SelectMany(pair => pair.Members);
+            var unresponsive = members.FirstOrDefault(member => member.Problem is not null);
+            return unresponsive is null ? null : $"{unresponsive.Node}: {unresponsive.Problem}";
+        }
+
+        SlipwayException TimedOut(string found) =>
+            new(FailureReason.TimedOut, "no node is seen to have a staked identity, and a pod cannot be asked")
+            {
+                Found = found,
+                Step = new(
+                    "'slipway validator status' shows the pods; to give the identity to a node that runs, run",
+                    AdvisedCommand.Switch(latest.Cluster.Pairs!.First(IsUndecided).Name, target: null)
+                ),
+            };
+    }
+
+    private void ThrowIfIdentityIsMissing()
+    {
+        foreach (var (_, pair) in ValidatorPlanner.Pairs(desired, latest.Snapshot()))
+        {
+            if (pair.MissingIdentity is { } missing)
+            {
+                throw new SlipwayException(FailureReason.Preflight, $"{pair.Name} has no identity: {missing.Cause}")
+                {
+                    Step = missing.Step,
+                };
+            }
         }
     }
 
@@ -108,7 +125,7 @@ internal sealed class ValidatorsPhase(
 
         if (actions.Any(action => sets.GetValueOrDefault(action.Target)?.Live is { } live && live.Set.Pair is not null))
         {
-            // Never back to a StatefulSet of 'validator manifest', whose pod would not ask its record.
+            // A rollback must never restore a StatefulSet of 'validator manifest', whose pod ignores its holder record.
             FormerFiles.KeepValidators(
                 effects,
                 members.Select(member => member.Set).Where(set => set.Pair is not null).Select(set => set.Manifest)
@@ -215,6 +232,6 @@ internal enum ValidatorStage
 
     Objects,
 
-    /// <summary>Also waits for pods that have just been made to tell their records.</summary>
+    /// <summary>Also waits until newly created pods report their holder records.</summary>
     Identities,
 }

@@ -7,7 +7,7 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Tells the gate which validators run, which are down, and which of them a run has stopped.</summary>
-/// <param name="spec">With the nodes that the run leaves out: their validators count too.</param>
+/// <param name="spec">Includes the nodes that the run skips, because their validators count too.</param>
 internal sealed class ValidatorRoster(
     ClusterSpec spec,
     ValidatorRpcFinder clients,
@@ -20,13 +20,13 @@ internal sealed class ValidatorRoster(
     RunClock clock
 )
 {
-    /// <summary>For so long a validator that Slipway stopped, and knows by nothing else, is expected back.</summary>
-    private static readonly TimeSpan s_remembered = TimeSpan.FromDays(1);
+    /// <summary>How long the state folder remembers that Slipway stopped a validator, and expects it back.</summary>
+    private static readonly TimeSpan s_recordLifetime = TimeSpan.FromDays(1);
 
     /// <summary>The identities that voted when their nodes were let through. One that was set by hand is lost in a restart.</summary>
     private readonly ConcurrentDictionary<string, string> _voters = [];
 
-    /// <summary>These nodes have their turn. A validator that answers there may not have stopped yet.</summary>
+    /// <summary>Nodes that the gate has let through. A validator that responds there may not have stopped yet.</summary>
     private readonly HashSet<string> _stopping = [];
 
     private readonly HashSet<string> _warned = [];
@@ -66,28 +66,7 @@ internal sealed class ValidatorRoster(
 
     public async Task<ValidatorStatus> AskAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        // No pod runs on a machine that has not joined, and nobody could tell.
-        var status =
-            latest.Cluster.Nodes is not null && latest.Cluster.NodeFor(node) is null
-                ? ValidatorStatus.Absent
-                : await (await clients.FindAsync(node, cancellationToken)).AskStatusAsync(cancellationToken);
-        if (status is { State: ValidatorState.CaughtUp, SlotsBehind: null })
-        {
-            WarnOnce($"{node.Name}: its validator {status.Reason}");
-        }
-
-        // A failover tool may have moved the identity to a spare meanwhile.
-        if (
-            status.State == ValidatorState.CaughtUp
-            && _voters.TryGetValue(node.Name, out var voter)
-            && status is { IsDelinquent: null, Identity: var identity }
-            && identity != voter
-            && !await (await clients.FindAsync(node, cancellationToken)).VotesAsync(voter, cancellationToken)
-        )
-        {
-            status = new(ValidatorState.Behind, $"runs as {identity}, and its former identity {voter} votes nowhere");
-        }
-
+        var status = await AskClientAsync(node, cancellationToken);
         bool isDeployed;
         try
         {
@@ -132,13 +111,12 @@ internal sealed class ValidatorRoster(
         List<DownValidator> down = [];
         NodeSpec[] named = [.. spec.Nodes, node];
 
-        // A spec may be older than the cluster. Its name is all that it takes to ask a node.
+        // The cluster may have nodes that the spec lacks. A node's name is enough to query it.
         var unnamed = (latest.Cluster.Nodes ?? [])
             .Where(seen => !named.Any(known => known.Name == seen.Name || seen.InternalAddresses.Contains(known.Address)))
             .Select(seen => node with { Name = seen.Name, Address = "", Profile = null, Layout = null });
-        foreach (
-            var other in await FindValidatorsAsync(spec.Workers.Where(other => other.Name != node.Name).Concat(unnamed), cancellationToken)
-        )
+        var others = spec.Workers.Where(other => other.Name != node.Name).Concat(unnamed);
+        foreach (var other in await FindValidatorsAsync(others, cancellationToken))
         {
             if (await AskAsync(other, cancellationToken) is not { IsDown: true } status)
             {
@@ -180,7 +158,7 @@ internal sealed class ValidatorRoster(
 
             if (own is { IsDeployed: false, State: ValidatorState.CaughtUp or ValidatorState.Behind })
             {
-                // No StatefulSet tells that it is missing while it is down, neither this run nor the next.
+                // Without a StatefulSet, only this record shows this run and the next that the validator is missing.
                 Remember(folder.ValidatorRecord, node);
             }
         }
@@ -206,25 +184,66 @@ internal sealed class ValidatorRoster(
         }
     }
 
-    /// <summary>A validator that is down holds back those it stands in for, and those that the same change may break.</summary>
-    private async Task<bool> HoldsBackAsync(NodeSpec down, NodeSpec node, bool isLate, CancellationToken cancellationToken)
+    /// <summary>Queries the client. One that lost its voting identity in a restart counts as behind.</summary>
+    private async Task<ValidatorStatus> AskClientAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        // A machine that has not joined Kubernetes runs no pod that could be queried.
+        if (latest.Cluster.Nodes is not null && latest.Cluster.NodeFor(node) is null)
+        {
+            return ValidatorStatus.Absent;
+        }
+
+        var rpc = await clients.FindAsync(node, cancellationToken);
+        var status = await rpc.AskStatusAsync(cancellationToken);
+        if (status.State != ValidatorState.CaughtUp)
+        {
+            return status;
+        }
+
+        if (status.SlotsBehind is null)
+        {
+            WarnOnce($"{node.Name}: its validator {status.Reason}");
+        }
+
+        if (_voters.TryGetValue(node.Name, out var voter) && status.IsDelinquent is null && status.Identity != voter)
+        {
+            // A failover tool may have moved the identity to a spare meanwhile.
+            rpc = await clients.FindAsync(node, cancellationToken);
+            if (!await rpc.VotesAsync(voter, cancellationToken))
+            {
+                return new(ValidatorState.Behind, $"runs as {status.Identity}, and its former identity {voter} votes nowhere");
+            }
+        }
+
+        return status;
+    }
+
+    /// <summary>A validator that is down blocks the validators that it backs up, and those that the same change may break.</summary>
+    private async Task<bool> HoldsBackAsync(NodeSpec down, NodeSpec node, bool wasDownBefore, CancellationToken cancellationToken)
     {
         try
         {
             var sets = await kubernetes.ValidatorsAsync(cancellationToken);
-            return sets.WantedOn(down).FirstOrDefault() is not { } other
-                || sets.WantedOn(node).FirstOrDefault() is not { } own
-                || ValidatorTies.MayStandIn(other, own)
-                || (ValidatorTies.MayShareCluster(other, own) && IsRemembered(folder.RestartRecord, down))
-                || (
-                    !isLate
-                    && ValidatorTies.WarnsOfImage(
-                        other,
-                        await kubernetes.FindPodAsync(other.PodId, cancellationToken),
-                        own,
-                        await kubernetes.FindPodAsync(own.PodId, cancellationToken)
-                    )
-                );
+            var other = sets.WantedOn(down).FirstOrDefault();
+            var own = sets.WantedOn(node).FirstOrDefault();
+            if (other is null || own is null || ValidatorTies.MayStandIn(other, own))
+            {
+                return true;
+            }
+
+            if (ValidatorTies.MayShareCluster(other, own) && IsRemembered(folder.RestartRecord, down))
+            {
+                return true;
+            }
+
+            if (wasDownBefore)
+            {
+                return false;
+            }
+
+            var otherPod = await kubernetes.FindPodAsync(other.PodId, cancellationToken);
+            var ownPod = await kubernetes.FindPodAsync(own.PodId, cancellationToken);
+            return ValidatorTies.WarnsOfImage(other, otherPod, own, ownPod);
         }
         catch (SlipwayException)
         {
@@ -262,7 +281,8 @@ internal sealed class ValidatorRoster(
         NodeRecords.Change(record, StateJson.Default.Times, stopped => stopped[node.Name] = clock.Time.GetUtcNow());
 
     private bool IsRemembered(string record, NodeSpec node) =>
-        NodeRecords.Read(record, StateJson.Default.Times).TryGetValue(node.Name, out var at) && clock.Time.GetUtcNow() - at < s_remembered;
+        NodeRecords.Read(record, StateJson.Default.Times).TryGetValue(node.Name, out var at)
+        && clock.Time.GetUtcNow() - at < s_recordLifetime;
 
     private void Forget(string record, NodeSpec node)
     {
