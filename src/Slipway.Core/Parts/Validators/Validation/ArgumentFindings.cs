@@ -33,52 +33,76 @@ internal sealed class ArgumentFindings(FinalPod pod)
             .Append(PathFindings.CheckSharedFolder(pod))
             .OfType<PodFinding>();
 
-    /// <summary>What a shell makes of quotes around a whole command line, or of a blank after a backslash.</summary>
-    private static PodFinding? CheckWords(AgaveOption option) =>
-        option.Name.Any(char.IsWhiteSpace) ? Error(option, "is several words in one argument", "each word as an argument of its own")
-        : option.Values.FirstOrDefault(value => value.Length > 0 && char.IsWhiteSpace(value[0])) is { } blank
-            ? Error(option, $"is followed by '{blank}', which begins with a blank", "no blank after a backslash at the end of a line")
-        : option is { IsSwitch: true, Values.Count: > 0 } ? Error(option, $"takes no value, and found '{option.Value}'", "the option alone")
-        : option is { NeedsValue: true, Values.Count: 0 } ? Error(option, "lacks its value", "a value after the option")
-        : null;
-
-    private PodFinding? CheckForm(AgaveOption option) =>
-        option.Name is "" or "--help" or "--version"
-            ? Error(option, "is no option of a running validator", "only options, without the program's name or a subcommand")
-        : !option.MayRepeat && _arguments.Find(option.Name) is { } first && !ReferenceEquals(first, option)
-            ? Error(
-                option,
-                $"is given twice{(first.Written == option.Written ? "" : $", also as {first.Written}")}, and Agave refuses that",
-                "each option once",
-                "if your client takes several values here, write them all after one option"
-            )
-        : null;
-
-    private PodFinding? CheckVersion(AgaveOption option) =>
-        option.Name switch
+    /// <summary>Finds shell mistakes, such as quotes around a whole command line, and missing or unexpected values.</summary>
+    private static PodFinding? CheckWords(AgaveOption option)
+    {
+        if (option.Name.Any(char.IsWhiteSpace))
         {
-            var name when AgaveOptionHistory.Added.TryGetValue(name, out var added) && !_request.IsAtLeast(added.Major, added.Minor) =>
-                Error(
-                    option,
-                    $"is unknown to Agave {_request.Version}",
-                    name == AgaveOption.BlockstoreSize ? AgaveOption.LedgerSize : $"Agave {added} or newer",
-                    name == AgaveOption.NoXdp ? "older ones use XDP only with client: agave-xdp" : null
-                ),
-            _ when JitoFindings.Accepts(pod, option) => null,
-            var name
-                when AgaveOptionHistory.Removed.TryGetValue(option.Written, out var gone)
-                    && _request.Version?.IsAtLeast(gone.Major, gone.Minor) == true => Error(
-                option,
-                $"was removed in Agave {gone}, and {_request.Version} ends on it",
-                option.IsAboutXdp ? name : "a command line without it"
-            ),
-            var name when AgaveOption.NameIn(_request, name) is var former && former != name && former != option.Written => Error(
-                option,
-                $"is unknown to Agave {_request.Version}",
-                former
-            ),
+            return Error(option, "is several words in one argument", "each word as an argument of its own");
+        }
+
+        if (option.Values.FirstOrDefault(value => value.Length > 0 && char.IsWhiteSpace(value[0])) is { } blank)
+        {
+            return Error(option, $"is followed by '{blank}', which begins with a blank", "no blank after a backslash at the end of a line");
+        }
+
+        return option switch
+        {
+            { IsSwitch: true, Values.Count: > 0 } => Error(option, $"takes no value, and found '{option.Value}'", "the option alone"),
+            { NeedsValue: true, Values.Count: 0 } => Error(option, "lacks its value", "a value after the option"),
             _ => null,
         };
+    }
+
+    private PodFinding? CheckForm(AgaveOption option)
+    {
+        if (option.Name is "" or "--help" or "--version")
+        {
+            return Error(option, "is no option of a running validator", "only options, without the program's name or a subcommand");
+        }
+
+        if (option.MayRepeat || _arguments.Find(option.Name) is not { } first || ReferenceEquals(first, option))
+        {
+            return null;
+        }
+
+        var alias = first.Written == option.Written ? "" : $", also as {first.Written}";
+        return Error(
+            option,
+            $"is given twice{alias}, and Agave refuses that",
+            "each option once",
+            "if your client takes several values here, write them all after one option"
+        );
+    }
+
+    private PodFinding? CheckVersion(AgaveOption option)
+    {
+        var name = option.Name;
+        if (AgaveOptionHistory.Added.TryGetValue(name, out var added) && !_request.IsAtLeast(added.Major, added.Minor))
+        {
+            var expected = name == AgaveOption.BlockstoreSize ? AgaveOption.LedgerSize : $"Agave {added} or newer";
+            var hint = name == AgaveOption.NoXdp ? "older ones use XDP only with client: agave-xdp" : null;
+            return Error(option, $"is unknown to Agave {_request.Version}", expected, hint);
+        }
+
+        if (JitoFindings.Accepts(pod, option))
+        {
+            return null;
+        }
+
+        if (
+            AgaveOptionHistory.Removed.TryGetValue(option.Written, out var gone)
+            && _request.Version?.IsAtLeast(gone.Major, gone.Minor) == true
+        )
+        {
+            var expected = option.IsAboutXdp ? name : "a command line without it";
+            return Error(option, $"was removed in Agave {gone}, and {_request.Version} ends on it", expected);
+        }
+
+        var nameInRelease = AgaveOption.NameIn(_request, name);
+        var needsOlderName = nameInRelease != name && nameInRelease != option.Written;
+        return needsOlderName ? Error(option, $"is unknown to Agave {_request.Version}", nameInRelease) : null;
+    }
 
     /// <summary>Only a warning: other builds have options of their own, and so had releases before 4.2.</summary>
     private PodFinding? CheckKnown(AgaveOption option) =>
@@ -159,12 +183,17 @@ internal sealed class ArgumentFindings(FinalPod pod)
             _ => null,
         };
 
-    private PodFinding? CheckPairs(AgaveOption option) =>
-        AgaveOption.Conflicts.FirstOrDefault(pair => pair.Name == option.Name && pod.Has(pair.Other)).Other is { } excluded
-            ? Excludes(option, excluded)
-        : AgaveOption.Requirements.FirstOrDefault(pair => pair.Name == option.Name && !pod.Has(pair.Other)).Other is { } needed
-            ? Error(option, $"needs {needed}", "both options, or neither")
-        : null;
+    private PodFinding? CheckPairs(AgaveOption option)
+    {
+        var excluded = AgaveOption.Conflicts.FirstOrDefault(pair => pair.Name == option.Name && pod.Has(pair.Other)).Other;
+        if (excluded is not null)
+        {
+            return Excludes(option, excluded);
+        }
+
+        var needed = AgaveOption.Requirements.FirstOrDefault(pair => pair.Name == option.Name && !pod.Has(pair.Other)).Other;
+        return needed is null ? null : Error(option, $"needs {needed}", "both options, or neither");
+    }
 
     private int CountValues(string name) => _arguments.Given.Where(option => option.Name == name).Sum(option => option.Values.Count);
 
@@ -183,7 +212,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
                 "one value"
             ),
             FullInterval or IncrementalInterval when !pod.Has("--no-snapshots") && !pod.IsLate(option.Value) => CheckInterval(option),
-            "--gossip-port" => CheckPorts(option, least: 1),
+            "--gossip-port" => CheckPorts(option, minCount: 1),
             "--dynamic-port-range" => CheckPorts(option, _request.LeastPorts),
             "--rpc-port" when option.Value != $"{pod.Spec.Policies.Rpc.First}" => Error(
                 option,
@@ -198,17 +227,27 @@ internal sealed class ArgumentFindings(FinalPod pod)
             _ => OptionValueFindings.Check(pod, option),
         };
 
-    private PodFinding? CheckPorts(AgaveOption option, int least) =>
-        MiscFormats.TryPorts(option.Value, out var ports)
-        && !ports.Without(pod.Spec.Policies.Gossip).Any()
-        && (least == 1 ? ports.Count == 1 : ports.Count >= least)
-            ? null
-            : Error(
-                option,
-                $"found '{option.Value}'",
-                $"{(least == 1 ? "a port" : $"at least {least} ports")} within policies.gossip, {pod.Spec.Policies.Gossip.Text}",
-                "leave the option out; policies.gossip sets it"
-            );
+    /// <param name="minCount">1 requires exactly one port.</param>
+    private PodFinding? CheckPorts(AgaveOption option, int minCount)
+    {
+        var gossip = pod.Spec.Policies.Gossip;
+        if (MiscFormats.TryPorts(option.Value, out var ports) && !ports.Without(gossip).Any())
+        {
+            var hasRightCount = minCount == 1 ? ports.Count == 1 : ports.Count >= minCount;
+            if (hasRightCount)
+            {
+                return null;
+            }
+        }
+
+        var amount = minCount == 1 ? "a port" : $"at least {minCount} ports";
+        return Error(
+            option,
+            $"found '{option.Value}'",
+            $"{amount} within policies.gossip, {gossip.Text}",
+            "leave the option out; policies.gossip sets it"
+        );
+    }
 
     private PodFinding? CheckRpcAddress(AgaveOption option) =>
         option.Value switch
@@ -229,10 +268,17 @@ internal sealed class ArgumentFindings(FinalPod pod)
             ),
         };
 
-    private PodFinding? CheckCpuIndex(AgaveOption option) =>
-        pod.OwnCpus is > 0 and var count && !(int.TryParse(option.Value, out var index) && index >= 0 && index < count)
-            ? Error(option, $"found '{option.Value}', and Agave {_request.Version} counts the pod's own CPUs here", $"0 to {count - 1}")
-            : null;
+    private PodFinding? CheckCpuIndex(AgaveOption option)
+    {
+        var count = pod.OwnCpus;
+        var isValidIndex = int.TryParse(option.Value, out var index) && index >= 0 && index < count;
+        if (count <= 0 || isValidIndex)
+        {
+            return null;
+        }
+
+        return Error(option, $"found '{option.Value}', and Agave {_request.Version} counts the pod's own CPUs here", $"0 to {count - 1}");
+    }
 
     private PodFinding? CheckCpus(AgaveOption option)
     {
@@ -249,9 +295,13 @@ internal sealed class ArgumentFindings(FinalPod pod)
             return Error(option, $"XDP has CPU {cpus} too, and Agave refuses that", $"a CPU that is not in {AgaveOption.XdpCpus}", Hint);
         }
 
-        return pod.OwnCpus == 0 || pod.Node.Layout?.Cpus?.Workload is not { } workload ? null
-            : cpus.Except(workload) is { Count: > 0 } outside
-                ? Error(option, $"the pod never gets CPU {outside}, so Agave would end", $"CPUs of cpus.workload, {workload}", Hint)
+        if (pod.OwnCpus == 0 || pod.Node.Layout?.Cpus?.Workload is not { } workload)
+        {
+            return null;
+        }
+
+        return cpus.Except(workload) is { Count: > 0 } outside
+            ? Error(option, $"the pod never gets CPU {outside}, so Agave would end", $"CPUs of cpus.workload, {workload}", Hint)
             : Warning(option, $"kubelet picks the pod's CPUs from {workload}, and Agave ends if it lacks {cpus}", null, Hint);
     }
 

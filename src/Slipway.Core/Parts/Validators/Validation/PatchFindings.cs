@@ -7,12 +7,12 @@ namespace Slipway.Core.Validators;
 /// <summary>Checks a validator's patch: first its form, and then the pod that it makes.</summary>
 internal static class PatchFindings
 {
-    private static readonly string[] s_ownOfContainer = ["command", "args", "image"];
+    private static readonly string[] s_reservedContainerFields = ["command", "args", "image"];
 
-    private static readonly string[] s_ownOfPod = ["nodeSelector", "nodeName", "hostNetwork"];
+    private static readonly string[] s_reservedPodFields = ["nodeSelector", "nodeName", "hostNetwork"];
 
-    /// <summary>The usual ones, to find typos by. Kubernetes judges all others.</summary>
-    private static readonly string[] s_ofPod =
+    /// <summary>Used to detect typos. Kubernetes validates all other fields.</summary>
+    private static readonly string[] s_commonPodFields =
     [
         "containers",
         "initContainers",
@@ -28,10 +28,28 @@ internal static class PatchFindings
 
     private static readonly string[] s_containerLists = ["containers", "initContainers"];
 
-    /// <summary>Finds the errors with which a patch is not applied at all.</summary>
+    /// <summary>Finds the errors that prevent a patch from being applied at all.</summary>
     public static IEnumerable<PodFinding> CheckForm(JsonObject patch)
     {
-        foreach (var (key, value) in patch.Where(field => field.Key is not ("metadata" or "spec") || field.Value is not JsonObject))
+        var pod = patch["spec"] as JsonObject ?? [];
+        return [.. CheckTopLevel(patch), .. CheckMetadata(patch), .. CheckPodFields(pod), .. CheckContainers(pod)];
+    }
+
+    public static IEnumerable<PodFinding> CheckPod(FinalPod pod, JsonObject patch)
+    {
+        List<PodFinding> findings = [.. CheckVolumes(pod)];
+        if (pod.OwnCpus > 0 && patch.Count > 0)
+        {
+            findings.AddRange(CheckOverruled(pod, patch["spec"]));
+            findings.AddRange(CheckCpuCapacity(pod));
+        }
+
+        return findings;
+    }
+
+    private static IEnumerable<PodFinding> CheckTopLevel(JsonObject patch)
+    {
+        foreach (var (key, _) in patch.Where(field => field.Key is not ("metadata" or "spec") || field.Value is not JsonObject))
         {
             yield return Error(
                 $"patch.{key}",
@@ -39,7 +57,10 @@ internal static class PatchFindings
                 "metadata or spec, as in spec: {containers: […]}"
             );
         }
+    }
 
+    private static IEnumerable<PodFinding> CheckMetadata(JsonObject patch)
+    {
         foreach (var (key, value) in patch["metadata"] as JsonObject ?? [])
         {
             if (key is not ("labels" or "annotations") || value is not JsonObject)
@@ -51,17 +72,19 @@ internal static class PatchFindings
                 );
             }
         }
+    }
 
-        var pod = patch["spec"] as JsonObject ?? [];
-        foreach (var key in pod.Select(field => field.Key).Except(s_ofPod))
+    private static IEnumerable<PodFinding> CheckPodFields(JsonObject pod)
+    {
+        foreach (var key in pod.Select(field => field.Key).Except(s_commonPodFields))
         {
-            if (DidYouMean.Hint(key, s_ofPod) is { } hint)
+            if (DidYouMean.Hint(key, s_commonPodFields) is { } hint)
             {
                 yield return Error($"patch.spec.{key}", $"a pod has no field spec.{key}", "a field of a pod's spec", hint);
             }
         }
 
-        foreach (var key in s_ownOfPod.Where(pod.ContainsKey))
+        foreach (var key in s_reservedPodFields.Where(pod.ContainsKey))
         {
             yield return Error($"patch.spec.{key}", $"spec.{key} cannot be patched", "a pod on the validator's own node, in its network");
         }
@@ -73,11 +96,14 @@ internal static class PatchFindings
                 yield return Error($"patch.spec.{key}", $"spec.{key} is no list of items with a name", "such as [{name: exporter, …}]");
             }
         }
+    }
 
+    private static IEnumerable<PodFinding> CheckContainers(JsonObject pod)
+    {
         foreach (var (path, container) in ListContainers(pod))
         {
             var name = $"{container["name"]}";
-            if (name == ValidatorObjects.Container && s_ownOfContainer.FirstOrDefault(container.ContainsKey) is { } key)
+            if (name == ValidatorObjects.Container && s_reservedContainerFields.FirstOrDefault(container.ContainsKey) is { } key)
             {
                 yield return Error($"{path}.{key}", $"the validator's {key} cannot be patched", "the keys image and arguments");
             }
@@ -99,9 +125,6 @@ internal static class PatchFindings
             }
         }
     }
-
-    public static IEnumerable<PodFinding> CheckPod(FinalPod pod, JsonObject patch) =>
-        [.. CheckVolumes(pod), .. pod.OwnCpus > 0 && patch.Count > 0 ? CheckOverruled(pod, patch["spec"]).Concat(CheckRoom(pod)) : []];
 
     private static IEnumerable<(string Path, JsonObject Container)> ListContainers(JsonNode? pod) =>
         from list in s_containerLists
@@ -171,8 +194,8 @@ internal static class PatchFindings
         }
     }
 
-    /// <summary>Warns of CPUs that the node cannot give. A plan also knows what its other pods take.</summary>
-    private static IEnumerable<PodFinding> CheckRoom(FinalPod pod)
+    /// <summary>Warns of CPU requests that the node cannot satisfy. Only a plan also counts the node's other pods.</summary>
+    private static IEnumerable<PodFinding> CheckCpuCapacity(FinalPod pod)
     {
         var cpus = pod.Node.Layout!.Cpus!;
         var needed = Sum(pod.Content, Cpu);
@@ -186,7 +209,12 @@ internal static class PatchFindings
             );
         }
 
-        foreach (var (path, container) in ListContainers(pod.Content).Where(_ => cpus.WholeCores))
+        if (!cpus.WholeCores)
+        {
+            yield break;
+        }
+
+        foreach (var (path, container) in ListContainers(pod.Content))
         {
             // Kubelet counts an init container's whole CPUs as taken when it comes to the validator.
             var count = Parse(ExclusiveCpus.FindLimit(container, Cpu));

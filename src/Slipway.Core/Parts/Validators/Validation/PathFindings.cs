@@ -2,7 +2,7 @@ using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Holds the paths in a validator's arguments against the volumes of its pod.</summary>
+/// <summary>Checks the paths in a validator's arguments against the volumes of its pod.</summary>
 internal static class PathFindings
 {
     public static PodFinding? Check(FinalPod pod, AgaveOption option) =>
@@ -19,22 +19,25 @@ internal static class PathFindings
             _ => null,
         };
 
-    /// <summary>Accounts and snapshots both make a folder 'snapshots' in theirs. Without its option, each lies with the ledger.</summary>
+    /// <summary>Accounts and snapshots each create a subfolder 'snapshots'. By default, both are stored with the ledger.</summary>
     public static PodFinding? CheckSharedFolder(FinalPod pod)
     {
         var all = AgaveOption.Parse(pod.CommandLine).ToLookup(option => option.Name);
         var arguments = pod.Arguments;
         var snapshots = all["--snapshots"].FirstOrDefault()?.Value ?? arguments.Ledger;
         var accounts = all["--accounts"].SelectMany(ListFolders).DefaultIfEmpty($"{arguments.Ledger}/accounts");
-        return
-            accounts.Any(path => Parts(path).SequenceEqual(Parts(snapshots)))
-            && (arguments.Find("--snapshots") ?? arguments.Find("--accounts") ?? arguments.Find("--ledger")) is { } cause
-            ? Error(
-                cause,
-                $"means that accounts and snapshots would both lie in {snapshots}, and Agave refuses that",
-                "a folder of its own for each of --accounts and --snapshots"
-            )
-            : null;
+        var isShared = accounts.Any(path => Parts(path).SequenceEqual(Parts(snapshots)));
+        var cause = arguments.Find("--snapshots") ?? arguments.Find("--accounts") ?? arguments.Find("--ledger");
+        if (!isShared || cause is null)
+        {
+            return null;
+        }
+
+        return Error(
+            cause,
+            $"means that accounts and snapshots would both lie in {snapshots}, and Agave refuses that",
+            "a folder of its own for each of --accounts and --snapshots"
+        );
 
         static IEnumerable<string> Parts(string path) => path.Split('/').Where(part => part is not ("" or "."));
     }
@@ -57,17 +60,22 @@ internal static class PathFindings
         bool Fits(string path) => disks.Exists(disk => PodJson.IsBelow(path, disk)) || (option.Name != "--ledger" && pod.IsWritable(path));
     }
 
-    private static PodFinding? CheckKeyFile(FinalPod pod, AgaveOption option) =>
-        option.Values.FirstOrDefault(path => pod.FindMount(path) is null) is { } missing
-            ? Error(
-                option,
-                $"'{missing}' is neither in the Secret {pod.Secret} nor in another volume, and Agave ends without it",
-                $"{AgaveArguments.KeysFolder}/NAME for a file of the Secret",
-                option.Name == "--vote-account"
-                    ? "write the account's address, which 'solana-keygen pubkey FILE' prints"
-                    : "leave the option out if the file is the identity; add any other file to the Secret"
-            )
-            : null;
+    private static PodFinding? CheckKeyFile(FinalPod pod, AgaveOption option)
+    {
+        if (option.Values.FirstOrDefault(path => pod.FindMount(path) is null) is not { } missing)
+        {
+            return null;
+        }
+
+        return Error(
+            option,
+            $"'{missing}' is neither in the Secret {pod.Secret} nor in another volume, and Agave ends without it",
+            $"{AgaveArguments.KeysFolder}/NAME for a file of the Secret",
+            option.Name == "--vote-account"
+                ? "write the account's address, which 'solana-keygen pubkey FILE' prints"
+                : "leave the option out if the file is the identity; add any other file to the Secret"
+        );
+    }
 
     private static PodFinding? CheckConfigFile(FinalPod pod, AgaveOption option) =>
         option.Values.FirstOrDefault(path => pod.FindMount(path) is null && !pod.IsLate(path)) is { } missing

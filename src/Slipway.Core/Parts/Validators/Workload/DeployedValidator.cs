@@ -19,7 +19,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
 
     internal bool IsStopped { get; init; }
 
-    /// <summary>Finds those of a node.</summary>
+    /// <summary>Finds the validators that are deployed on a node.</summary>
     /// <param name="workloads">All StatefulSets of the cluster, and whatever else may use a Secret.</param>
     internal static IReadOnlyList<DeployedValidator> Find(NodeSpec node, IReadOnlyList<Manifest> workloads)
     {
@@ -85,23 +85,26 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
         select validator.WarnOfStart(node, isInstalled: mode == NodeMode.Maintenance);
 
     /// <param name="isInstalled">True when the machine is installed, and so may have a new ledger disk.</param>
-    internal string WarnOfStart(NodeSpec node, bool isInstalled = true) =>
-        $"the validator of {node.Name} is kept, and starts "
-        + (IsStopped ? $"when you {StopMarks.StartHint(node.Name)}" : "as soon as the node is back")
-        + (
-            ObeysRecord
-                ? ", with the staked identity only if its ledger disk records it as the holder"
-                : "; if its identity votes elsewhere by then, first run: "
-                    + $"kubectl delete statefulset -n {StatefulSet.Namespace} {StatefulSet.Name}"
-        )
-        + (
-            !isInstalled || !Votes ? ""
-            : ObeysRecord
-                ? ". A new ledger disk has neither that record nor a vote history: the validator is a spare then, and 'slipway up' "
-                    + "gives an identity without a holder to it"
-            : ". A new ledger disk has no vote history, and under Alpenglow a validator that has voted does not start without one: "
-                + "under validators in the spec, 'slipway up' gives it the identity safely"
-        );
+    internal string WarnOfStart(NodeSpec node, bool isInstalled = true)
+    {
+        var moment = IsStopped ? $"when you {StopMarks.StartHint(node.Name)}" : "as soon as the node is back";
+        var identity = ObeysRecord
+            ? ", with the staked identity only if its ledger disk records it as the holder"
+            : "; if its identity votes elsewhere by then, first run: "
+                + $"kubectl delete statefulset -n {StatefulSet.Namespace} {StatefulSet.Name}";
+        var warning = $"the validator of {node.Name} is kept, and starts {moment}{identity}";
+        if (!isInstalled || !Votes)
+        {
+            return warning;
+        }
+
+        var newDisk = ObeysRecord
+            ? "A new ledger disk has neither that record nor a vote history: the validator is a spare then, and 'slipway up' "
+                + "gives an identity without a holder to it"
+            : "A new ledger disk has no vote history, and under Alpenglow a validator that has voted does not start without one: "
+                + "under validators in the spec, 'slipway up' gives it the identity safely";
+        return $"{warning}. {newDisk}";
+    }
 
     private static bool IsPodOf(SetView set, Manifest other) =>
         other.Id.Namespace == set.Id.Namespace
@@ -109,7 +112,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
             (string?)owner?["kind"] == set.Id.Kind && (string?)owner?["name"] == set.Id.Name
         );
 
-    /// <summary>In any field: volumes, projections and variables each have their own, and a needless match only keeps a Secret.</summary>
+    /// <summary>Searches all fields, because a Secret can be referenced in many ways. A false match only keeps the Secret.</summary>
     private static bool Names(JsonNode? node, string secret) =>
         node switch
         {

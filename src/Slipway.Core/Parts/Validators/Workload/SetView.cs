@@ -84,16 +84,21 @@ internal sealed class SetView(Manifest manifest)
                 .Where(set => set.Node.Length > 0),
         ];
 
-    /// <summary>An empty key or effect matches all (Kubernetes: Toleration.ToleratesTaint). With a time limit it only delays.</summary>
+    /// <summary>Follows Kubernetes' Toleration.ToleratesTaint, but ignores a toleration with a time limit, which only delays.</summary>
     public bool Tolerates(NodeTaint taint) =>
         Template
             .Spec.FieldItems("tolerations")
-            .Any(toleration =>
-                toleration.Field("tolerationSeconds") is null
-                && (toleration.FieldText("key") is var key && (key is "" || key == taint.Key))
-                && (toleration.FieldText("effect") is var effect && (effect is "" || effect == taint.Effect))
-                && (toleration.FieldText("operator") == "Exists" || toleration.FieldText("value") == taint.Value)
-            );
+            .Any(toleration => toleration.Field("tolerationSeconds") is null && Matches(toleration, taint));
+
+    private static bool Matches(JsonNode toleration, NodeTaint taint)
+    {
+        var key = toleration.FieldText("key");
+        var effect = toleration.FieldText("effect");
+        var matchesKey = key is "" || key == taint.Key;
+        var matchesEffect = effect is "" || effect == taint.Effect;
+        var matchesValue = toleration.FieldText("operator") == "Exists" || toleration.FieldText("value") == taint.Value;
+        return matchesKey && matchesEffect && matchesValue;
+    }
 
     private int? ReadCount(params string[] path) => int.TryParse(manifest.Content.FieldText(path), out var count) ? count : null;
 }

@@ -29,10 +29,16 @@ internal static class ValidatorMemory
     /// <summary>Another kernel reports a little more or less memory, which is not worth a restart.</summary>
     /// <param name="machineMib">Null while it is not known.</param>
     /// <param name="present">What the validator has; null for a new one.</param>
-    public static string Follow(NodeSpec node, long? machineMib, string? present) =>
-        (machineMib is { } mib ? Choose(node, mib) : null) is not { } chosen ? present ?? Default
-        : ToBytes(present) is { } bytes && Math.Abs(bytes - ToBytes(chosen)!.Value) < bytes / 50 ? present!
-        : chosen;
+    public static string Follow(NodeSpec node, long? machineMib, string? present)
+    {
+        if (machineMib is not { } mib || Choose(node, mib) is not { } chosen)
+        {
+            return present ?? Default;
+        }
+
+        var isWithinTwoPercent = ToBytes(present) is { } bytes && Math.Abs(bytes - ToBytes(chosen)!.Value) < bytes / 50;
+        return isWithinTwoPercent ? present! : chosen;
+    }
 
     /// <returns>Null for anything but a whole number with one of Kubernetes' units.</returns>
     public static long? ToBytes(string? quantity)
@@ -46,10 +52,16 @@ internal static class ValidatorMemory
     }
 
     /// <summary>One spelling for each amount: the API server stores 1024Gi as 1Ti.</summary>
-    public static string Canonical(string quantity) =>
-        ToBytes(quantity) is { } bytes && s_units.Where(known => bytes % known.Bytes == 0).MaxBy(known => known.Bytes) is var (unit, size)
-            ? string.Create(CultureInfo.InvariantCulture, $"{bytes / size}{unit}")
-            : quantity;
+    public static string Canonical(string quantity)
+    {
+        if (ToBytes(quantity) is not { } bytes)
+        {
+            return quantity;
+        }
+
+        var (unit, size) = s_units.Where(known => bytes % known.Bytes == 0).MaxBy(known => known.Bytes);
+        return string.Create(CultureInfo.InvariantCulture, $"{bytes / size}{unit}");
+    }
 
     /// <summary>Leaves a tenth of the machine to the system and other pods. Huge pages are no memory to Kubernetes.</summary>
     /// <param name="machineMib">All memory of the machine, huge pages included, as the capacity of its Node gives it.</param>
