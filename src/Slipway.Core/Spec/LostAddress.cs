@@ -10,16 +10,26 @@ internal sealed record LostAddress(NodeSpec Node, NetworkLink Link, IPAddress St
 
     public string Fix => $"{DescribeSteps(Node.MaintenanceAddress ?? Node.Address, Static)}. To keep both addresses, give the link both";
 
-    public static LostAddress? Find(NodeSpec node, NodeNetwork network) =>
-        IpText.TryParse(node.Address, out var reached) && network.LinkWith(reached) is null && !network.Links.Any(link => link.Dhcp4)
-            ? (
-                from link in network.Links
-                from own in link.Addresses
-                // IPv6 addresses from router advertisements stay beside static ones.
-                where link.HasCable && !own.IsIpv6 && own.Network.Contains(reached)
-                select new LostAddress(node, link, own.Address)
-            ).FirstOrDefault()
-            : null;
+    public static LostAddress? Find(NodeSpec node, NodeNetwork network)
+    {
+        if (!IpText.TryParse(node.Address, out var reached))
+        {
+            return null;
+        }
+
+        if (network.LinkWith(reached) is not null || network.Links.Any(link => link.Dhcp4))
+        {
+            return null;
+        }
+
+        // IPv6 addresses from router advertisements remain in addition to static ones.
+        var replacements =
+            from link in network.Links
+            from own in link.Addresses
+            where link.HasCable && !own.IsIpv6 && own.Network.Contains(reached)
+            select new LostAddress(node, link, own.Address);
+        return replacements.FirstOrDefault();
+    }
 
     public static string DescribeSteps(string lease, IPAddress wanted) =>
         $"to install the machine at {lease} and continue at {wanted}, set 'address: {wanted}' and 'maintenanceAddress: {lease}'";

@@ -181,13 +181,24 @@ internal sealed record NicDriver(string Name)
     }
 
     /// <summary>Says why the driver would keep its number of queues; null when a config can change it.</summary>
-    public NicRefusal? FindQueueRefusal(ReleaseVersion talos, IEnumerable<string> kernelArguments) =>
-        QueuesLockedBy is var (module, since) && talos >= since && !kernelArguments.Any(argument => Blacklists(argument, module))
-            ? new(
-                $"{Name} refuses another number of queues on a card with RDMA, while the module {module} is loaded",
-                $"add module_blacklist={module} to kernelArgs of the node's profile, or remove nic.queues"
-            )
-            : null;
+    public NicRefusal? FindQueueRefusal(ReleaseVersion talos, IEnumerable<string> kernelArguments)
+    {
+        if (QueuesLockedBy is null)
+        {
+            return null;
+        }
+
+        var (module, since) = QueuesLockedBy.Value;
+        if (talos < since || kernelArguments.Any(argument => Blacklists(argument, module)))
+        {
+            return null;
+        }
+
+        return new(
+            $"{Name} refuses another number of queues on a card with RDMA, while the module {module} is loaded",
+            $"add module_blacklist={module} to kernelArgs of the node's profile, or remove nic.queues"
+        );
+    }
 
     private static bool Blacklists(string argument, string module) =>
         argument.Split('=') is ["module_blacklist" or "module-blacklist" or "modprobe.blacklist", var modules]

@@ -20,8 +20,8 @@ internal sealed class NodeNetwork
         Settings = settings;
         var reached = IpText.TryParse(address, out var parsed) ? parsed : null;
         var leased = reached is not null && UsesDhcp && LinkWith(reached) is null && !IPAddress.IsLoopback(reached) ? reached : null;
-        var asking = links.Where(link => link.UsesDhcp).ToList();
-        HasUnknownLease = asking.Count > (leased is null ? 0 : 1) || asking.Exists(link => link.IsSelected);
+        var dhcpLinks = links.Where(link => link.UsesDhcp).ToList();
+        HasUnknownLease = dhcpLinks.Count > (leased is null ? 0 : 1) || dhcpLinks.Exists(link => link.IsSelected);
 
         IEnumerable<Cidr> all = [.. links.SelectMany(link => link.Addresses), .. leased is null ? [] : new[] { Cidr.Host(leased) }];
         _candidates = [.. settings.Sort(all).Except(VirtualIps)];
@@ -30,7 +30,9 @@ internal sealed class NodeNetwork
         var lacksFirstFamily = kubeletLeases.Exists(range => $"{range}" == settings.KubeletSubnets[0]);
         KubeletAddresses = lacksFirstFamily ? [] : kubelet;
         EtcdAddresses = settings.EtcdSubnets.Count > 0 ? Filter(settings.EtcdSubnets) : [.. _candidates.Take(1)];
-        ClusterLink = (KubeletAddresses is [var first, ..] ? LinkWith(first) : null) ?? (asking is [var only] ? only : null);
+        var kubeletLink = KubeletAddresses is [var first, ..] ? LinkWith(first) : null;
+        var onlyDhcpLink = dhcpLinks is [var only] ? only : null;
+        ClusterLink = kubeletLink ?? onlyDhcpLink;
 
         IEnumerable<IPAddress> sources =
         [
@@ -134,19 +136,24 @@ internal sealed class NodeNetwork
         return chosen;
     }
 
-    /// <summary>The subnets in which a service has no address but what DHCP gives. Wide public ones would let strangers in.</summary>
-    private List<Cidr> LeaseRanges(IReadOnlyList<string> subnets, IReadOnlyList<IPAddress> chosen) =>
-        HasUnknownLease || Settings.HasDefaultDhcp
-            ?
-            [
-                .. subnets
-                    .Select(NetworkSettings.ParseRange)
-                    .OfType<Cidr>()
-                    .Where(range => chosen.All(address => address.AddressFamily != range.Address.AddressFamily))
-                    .Where(range => range.IsPrivate || range.Prefix >= (range.IsIpv6 ? 64 : 22))
-                    .Select(range => range.Network),
-            ]
-            : [];
+    /// <summary>Lists the subnets in which a service has only a DHCP address. Wide public subnets would admit unknown senders.</summary>
+    private List<Cidr> LeaseRanges(IReadOnlyList<string> subnets, IReadOnlyList<IPAddress> chosen)
+    {
+        if (!HasUnknownLease && !Settings.HasDefaultDhcp)
+        {
+            return [];
+        }
+
+        return
+        [
+            .. subnets
+                .Select(NetworkSettings.ParseRange)
+                .OfType<Cidr>()
+                .Where(range => chosen.All(address => address.AddressFamily != range.Address.AddressFamily))
+                .Where(range => range.IsPrivate || range.Prefix >= (range.IsIpv6 ? 64 : 22))
+                .Select(range => range.Network),
+        ];
+    }
 }
 
 internal enum LinkKind

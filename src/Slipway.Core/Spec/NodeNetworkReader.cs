@@ -66,6 +66,11 @@ internal static partial class NodeNetworkReader
     {
         var legacy = documents.FirstOrDefault(document => document.IsLegacy)?.Root;
         var etcd = legacy.FindPath("cluster.etcd.advertisedSubnets").Texts();
+        if (etcd.Count == 0 && legacy.FindPath("cluster.etcd.subnet").TextOrNothing() is { Length: > 0 } deprecatedSubnet)
+        {
+            etcd = [deprecatedSubnet];
+        }
+
         var services = Setting("KubeNetworkConfig", "serviceSubnets", "cluster.network.serviceSubnets").Texts();
         var nodeIps = NodeIps(Setting("KubeletConfig", "extraArgs.node-ip", "machine.kubelet.extraArgs.node-ip"));
         return new NetworkSettings
@@ -78,7 +83,7 @@ internal static partial class NodeNetworkReader
                 nodeIps.Count > 0
                     ? nodeIps
                     : Setting("KubeNodeConfig", "nodeIP.validSubnets", "machine.kubelet.nodeIP.validSubnets").Texts(),
-            EtcdSubnets = etcd.Count == 0 && legacy.FindPath("cluster.etcd.subnet").TextOrNothing() is { Length: > 0 } old ? [old] : etcd,
+            EtcdSubnets = etcd,
             PodCidrs = Setting("KubeNetworkConfig", "podSubnets", "cluster.network.podSubnets").Texts(),
             ServiceCidrs = services.Count > 0 ? services : [NetworkSpec.DefaultServiceCidr],
             PrefersLongerPrefix = legacy.FindPath("machine.features.nodeAddressSortAlgorithm").Text() == "v2",
@@ -113,7 +118,7 @@ internal static partial class NodeNetworkReader
             : !item.Find("wireguard").IsNil() ? LinkKind.WireGuard
             : Scalars.IsTrue(item.Find("dummy")) ? LinkKind.Inner
             : LinkKind.Nic;
-        yield return Old(name, kind, item) with
+        yield return ReadLegacyLink(name, kind, item) with
         {
             Lower = [.. item.FindPath("bond.interfaces").Texts(), .. item.FindPath("bridge.interfaces").Texts()],
         };
@@ -122,13 +127,13 @@ internal static partial class NodeNetworkReader
         {
             var id = Number(vlan.Find("vlanId")) ?? 0;
             var own = selector is null ? DeclaredNetwork.VlanName(name, id, classic: true) : $"{name}.{id}";
-            yield return Old(own, LinkKind.Vlan, vlan) with
+            yield return ReadLegacyLink(own, LinkKind.Vlan, vlan) with
             {
                 Lower = [name],
             };
         }
 
-        NetworkLink Old(string linkName, LinkKind linkKind, YamlMappingNode map)
+        NetworkLink ReadLegacyLink(string linkName, LinkKind linkKind, YamlMappingNode map)
         {
             var dhcp = Scalars.IsTrue(map.Find("dhcp"));
             var ipv4 = map.FindPath("dhcpOptions.ipv4");

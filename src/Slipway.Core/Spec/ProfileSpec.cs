@@ -59,8 +59,16 @@ internal static class XdpSlots
     /// Firedancer always loads an XDP program, and Agave only for zero copy (xdp/src/transmitter.rs), which the spec does not show.
     /// Neither starts while the filter holds the slot.
     /// </summary>
-    public static string Choose(NodeSpec node) =>
-        node.Interface is null ? Own : node.Layout?.XdpSlot ?? (node.Client == ValidatorClient.Firedancer ? Follow : Own);
+    public static string Choose(NodeSpec node)
+    {
+        if (node.Interface is null)
+        {
+            return Own;
+        }
+
+        var clientDefault = node.Client == ValidatorClient.Firedancer ? Follow : Own;
+        return node.Layout?.XdpSlot ?? clientDefault;
+    }
 }
 
 /// <summary>How a machine starts Talos, which decides where kernel arguments have to stand.</summary>

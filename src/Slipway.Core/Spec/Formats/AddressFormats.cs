@@ -93,7 +93,7 @@ internal static class AddressFormats
         new("a MAC address", "six pairs of hex digits with colons", "^[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){5}$", "52:54:00:aa:bb:cc")
         {
             Accepts = text => text.Any(c => c is not ('0' or ':')) && !text.All(c => c is 'f' or 'F' or ':'),
-            Hint = text => Misspellings.FindMac(text) is var mac && Mac!.IsValid(mac) ? $"write '{mac}'" : null,
+            Hint = MacHint,
         };
 
     public static TextFormat Uuid { get; } =
@@ -118,12 +118,27 @@ internal static class AddressFormats
             ? $"the IPv6 route has a key of its own: write gateway: {first} and gateway6: \"{second}\""
             : null;
 
-    private static string? CidrHint(string text) =>
-        IpText.TryParse(text, out var address)
-            ? $"add the prefix length, such as {address}/{(text.Contains(':', StringComparison.Ordinal) ? 64 : 24)}"
-        : Misspellings.FindNetwork(text) is { } meant ? $"write {meant}"
-        : text.Equals("dhcp", StringComparison.OrdinalIgnoreCase) ? "remove 'addresses': a link without them uses DHCP"
-        : null;
+    private static string? CidrHint(string text)
+    {
+        if (IpText.TryParse(text, out var address))
+        {
+            var prefix = text.Contains(':', StringComparison.Ordinal) ? 64 : 24;
+            return $"add the prefix length, such as {address}/{prefix}";
+        }
+
+        if (Misspellings.FindNetwork(text) is { } meant)
+        {
+            return $"write {meant}";
+        }
+
+        return text.Equals("dhcp", StringComparison.OrdinalIgnoreCase) ? "remove 'addresses': a link without them uses DHCP" : null;
+    }
+
+    private static string? MacHint(string text)
+    {
+        var mac = Misspellings.FindMac(text);
+        return Mac.IsValid(mac) ? $"write '{mac}'" : null;
+    }
 
     /// <summary>An address with host bits is a network only by itself.</summary>
     private static string? NetworkHint(string text)
@@ -145,12 +160,30 @@ internal static class AddressFormats
     private static bool MayLackPrefix(IPAddress address) =>
         address.GetAddressBytes() is [_, _, _, 0] or [_, _, _, _, _, _, _, _, 0, 0, 0, 0, 0, 0, 0, 0];
 
-    private static string? AddressHint(string text) =>
-        text.Contains('/', StringComparison.Ordinal) ? "use only the address, without a prefix length"
-        : text is ['[', .., ']'] && IpText.TryParse(text[1..^1], out var bare) ? $"write \"{bare}\", without brackets"
-        : text.Split('%') is [var address, _] && IpText.TryParse(address, out _) ? $"write {address}"
-        : LooksLikeAddress(text) && text.Split('.') is { Length: 4 } parts && parts.Any(part => part.Length > 1 && part[0] == '0')
-            ? "write the parts without leading zeros"
-        : LooksLikeAddress(text) ? "four numbers from 0 to 255 with dots"
-        : null;
+    private static string? AddressHint(string text)
+    {
+        if (text.Contains('/', StringComparison.Ordinal))
+        {
+            return "use only the address, without a prefix length";
+        }
+
+        if (text is ['[', .., ']'] && IpText.TryParse(text[1..^1], out var bare))
+        {
+            return $"write \"{bare}\", without brackets";
+        }
+
+        if (text.Split('%') is [var address, _] && IpText.TryParse(address, out _))
+        {
+            return $"write {address}";
+        }
+
+        if (!LooksLikeAddress(text))
+        {
+            return null;
+        }
+
+        var parts = text.Split('.');
+        var hasLeadingZeros = parts.Length == 4 && parts.Any(part => part.Length > 1 && part[0] == '0');
+        return hasLeadingZeros ? "write the parts without leading zeros" : "four numbers from 0 to 255 with dots";
+    }
 }

@@ -67,8 +67,14 @@ internal static class LayoutFormats
         };
 
     /// <summary>Between braces a comma would end the value, so it needs quotes.</summary>
-    private static string? CpusHint(string text) =>
-        CpuSet.TryParse(text.Replace(" ", "", StringComparison.Ordinal), out var cpus) && cpus.ToString() is { Length: > 0 } list
-            ? $"write {(list.Contains(',', StringComparison.Ordinal) ? YamlOutput.Quote(list) : list)}"
-            : null;
+    private static string? CpusHint(string text)
+    {
+        var withoutSpaces = text.Replace(" ", "", StringComparison.Ordinal);
+        if (!CpuSet.TryParse(withoutSpaces, out var cpus) || cpus.ToString() is not { Length: > 0 } list)
+        {
+            return null;
+        }
+
+        return list.Contains(',', StringComparison.Ordinal) ? $"write {YamlOutput.Quote(list)}" : $"write {list}";
+    }
 }

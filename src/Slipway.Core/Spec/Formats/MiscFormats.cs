@@ -150,9 +150,15 @@ internal static class MiscFormats
         {
             Accepts = text => !text.Contains("..", StringComparison.Ordinal) && !IsPartitionLink(text),
             Hint = text =>
-                IsPartitionLink(text) ? WholeDisk
-                : GuessDevice(text.TrimStart('/')) is var device && Device!.IsValid(device) ? $"such as {device}"
-                : null,
+            {
+                if (IsPartitionLink(text))
+                {
+                    return WholeDisk;
+                }
+
+                var device = GuessDevice(text.TrimStart('/'));
+                return Device!.IsValid(device) ? $"such as {device}" : null;
+            },
         };
 
     /// <summary>The kernel's names of disks have no dash. Those of udev's links begin with the bus and a dash.</summary>

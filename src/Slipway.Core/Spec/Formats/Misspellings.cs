@@ -30,32 +30,53 @@ internal static partial class Misspellings
     }
 
     /// <summary>8000:8020, 8000..8020, 8000 - 8020, udp/9898, 9898 UDP. The ends may be in the wrong order.</summary>
-    public static PortRange? FindPorts(string text) =>
-        Ports().Match(text) is { Success: true } match
-        && match.Groups["port"].Captures.Select(port => int.Parse(port.Value, CultureInfo.InvariantCulture)).ToList() is var ends
-        && ends.TrueForAll(port => port is >= 1 and <= 65535)
-            ? new PortRange(ends[0], ends[^1])
-            : null;
+    public static PortRange? FindPorts(string text)
+    {
+        var match = Ports().Match(text);
+        if (!match.Success)
+        {
+            return null;
+        }
 
-    /// <summary>An address and a netmask, as hosters send them; a range from its first to its last address; 10.0.*.*.</summary>
+        var ends = match.Groups["port"].Captures.Select(port => int.Parse(port.Value, CultureInfo.InvariantCulture)).ToList();
+        return ends.TrueForAll(port => port is >= 1 and <= 65535) ? new PortRange(ends[0], ends[^1]) : null;
+    }
+
+    /// <summary>Parses an address with a netmask, as hosting providers write it, an address range, or a pattern like 10.0.*.*.</summary>
     public static Cidr? FindNetwork(string text)
     {
         var words = text.Split([' ', '/', '-'], StringSplitOptions.RemoveEmptyEntries).Where(word => word is not ("netmask" or "mask"));
-        switch (words.ToList())
+        return words.ToList() switch
         {
-            case [var wild] when wild.EndsWith(".*", StringComparison.Ordinal) && IpText.TryParse(wild.Replace('*', '0'), out var start):
-                return wild.TrimEnd('.', '*').Contains('*') ? null : new Cidr(start, 32 - (8 * wild.Count(c => c == '*')));
-            case [var first, var second] when Ipv4(first) is { } low && Ipv4(second) is { } other:
-                var isRange = text.Contains('-');
-                var hosts = isRange ? low ^ other : ~other;
-                return (hosts & (hosts + 1)) == 0 && !(isRange && (low & hosts) != 0)
-                    ? new Cidr(IPAddress.Parse(first), 32 - BitOperations.PopCount(hosts))
-                    : null;
-            case [var address, var prefix] when Cidr.TryParse($"{address.Trim('[', ']')}/{prefix}", out var cidr) && !text.Contains('-'):
-                return cidr;
-            default:
-                return null;
+            [var pattern] => FromWildcards(pattern),
+            [var first, var second] => FromTwoWords(first, second, isRange: text.Contains('-')),
+            _ => null,
+        };
+    }
+
+    private static Cidr? FromWildcards(string pattern)
+    {
+        var hasOnlyTrailingWildcards = pattern.EndsWith(".*", StringComparison.Ordinal) && !pattern.TrimEnd('.', '*').Contains('*');
+        if (!hasOnlyTrailingWildcards || !IpText.TryParse(pattern.Replace('*', '0'), out var start))
+        {
+            return null;
         }
+
+        return new Cidr(start, 32 - (8 * pattern.Count(c => c == '*')));
+    }
+
+    /// <param name="second">The last address of a range, a netmask, or a prefix length.</param>
+    private static Cidr? FromTwoWords(string first, string second, bool isRange)
+    {
+        if (Ipv4(first) is { } low && Ipv4(second) is { } other)
+        {
+            var hostBits = isRange ? low ^ other : ~other;
+            var isContiguous = (hostBits & (hostBits + 1)) == 0;
+            var isAligned = !isRange || (low & hostBits) == 0;
+            return isContiguous && isAligned ? new Cidr(IPAddress.Parse(first), 32 - BitOperations.PopCount(hostBits)) : null;
+        }
+
+        return !isRange && Cidr.TryParse($"{first.Trim('[', ']')}/{second}", out var cidr) ? cidr : null;
 
         static uint? Ipv4(string word) =>
             IpText.TryParse(word, out var address) && address.GetAddressBytes() is { Length: 4 } bytes

@@ -28,10 +28,16 @@ public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? 
     }
 
     /// <summary>The tag in an image reference or in the path of an archive; null for an installer that is named otherwise.</summary>
-    public static InstallerTag? Find(string installer) =>
-        Pattern().Match(installer) is { Success: true } match && ReleaseVersion.TryParse(match.Groups["talos"].Value, out var talos)
-            ? new(talos, ReleaseVersion.TryParse(match.Groups["filter"].Value, out var filter) ? filter : null, match.Groups["sum"].Value)
-            : null;
+    public static InstallerTag? Find(string installer)
+    {
+        var match = Pattern().Match(installer);
+        if (!match.Success || !ReleaseVersion.TryParse(match.Groups["talos"].Value, out var talos))
+        {
+            return null;
+        }
+
+        return new(talos, ReleaseVersion.TryParse(match.Groups["filter"].Value, out var filter) ? filter : null, match.Groups["sum"].Value);
+    }
 
     /// <summary>Describes each installer that was built for other settings than its nodes have now.</summary>
     internal static IEnumerable<string> FindOutdated(ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>

@@ -160,32 +160,36 @@ public sealed partial record NodeImage
             _ => KernelArgumentText.Mask(argument) == argument,
         };
 
-    /// <summary>From 1.14 on there is no ready-made installer any more; before, the stock one does where nothing is added to it.</summary>
-    private static NodeImage FromFactory(ClusterSpec spec, NodeImage image, Schematic schematic) =>
-        schematic.IsEmpty && image is { SecureBoot: false, Platform: TalosPlatforms.Metal } && !image.Talos.IsAtLeast(1, 14)
-            ? image with
-            {
-                Reference = TalosRelease.DefaultInstaller(image.Talos),
-                IsStock = true,
-            }
-            : image with
-            {
-                Reference =
-                    $"{spec.ImageFactory}/{image.Platform}-installer{(image.SecureBoot ? "-secureboot" : "")}/{schematic.Id}:{image.Talos}",
-                Schematic = schematic,
-                ReferenceSchematic = schematic,
-                SchematicId = schematic.Id,
-            };
+    /// <summary>Uses the stock installer if nothing is added to it. Talos 1.14 and later have no stock installer.</summary>
+    private static NodeImage FromFactory(ClusterSpec spec, NodeImage image, Schematic schematic)
+    {
+        var isUnmodified = schematic.IsEmpty && image is { SecureBoot: false, Platform: TalosPlatforms.Metal };
+        if (isUnmodified && !image.Talos.IsAtLeast(1, 14))
+        {
+            return image with { Reference = TalosRelease.DefaultInstaller(image.Talos), IsStock = true };
+        }
 
-    /// <summary>An own image that a node with the filter is installed by brings the filter, to whichever node it comes.</summary>
-    private static bool BringsFilter(ClusterSpec spec, string image, string? archive) =>
-        spec.Xdp.Mode != FilterMode.Off
-        && spec.Nodes.Any(node =>
-            ValidatorNodes.Contains(node)
-            && OwnOf(spec, node) is var other
-            && other.Archive == archive
-            && (archive is not null || other.Image == image)
-        );
+        var variant = image.SecureBoot ? "-secureboot" : "";
+        return image with
+        {
+            Reference = $"{spec.ImageFactory}/{image.Platform}-installer{variant}/{schematic.Id}:{image.Talos}",
+            Schematic = schematic,
+            ReferenceSchematic = schematic,
+            SchematicId = schematic.Id,
+        };
+    }
+
+    /// <summary>A custom installer that a validator's node uses contains the filter, also when another node uses it.</summary>
+    private static bool BringsFilter(ClusterSpec spec, string image, string? archive)
+    {
+        if (spec.Xdp.Mode == FilterMode.Off)
+        {
+            return false;
+        }
+
+        var installers = spec.Nodes.Where(ValidatorNodes.Contains).Select(node => OwnOf(spec, node));
+        return installers.Any(other => other.Archive == archive && (archive is not null || other.Image == image));
+    }
 
     private static NodeImage WithFilter(NodeImage image, ClusterSpec spec) =>
         image with

@@ -28,25 +28,29 @@ public sealed record NodeLayout
     /// <summary>kubelet's topologyManagerPolicy; null when the profile divides no CPUs.</summary>
     public string? TopologyPolicy { get; init; }
 
-    public static NodeLayout Create(NodeSpec node) =>
-        node.Layout is not { } profile
-            ? None with
+    public static NodeLayout Create(NodeSpec node)
+    {
+        if (node.Layout is not { } profile)
+        {
+            return None with { KernelArguments = node.KernelArgs, Sysfs = SysfsSettings.Create(node) };
+        }
+
+        var cpus = profile.Cpus;
+        return new NodeLayout
+        {
+            KernelArguments = [.. ListArguments(profile).Union(node.KernelArgs)],
+            Sysfs = SysfsSettings.Create(node),
+            // Network CPUs are reserved too: a pod with exclusive CPUs must not get one that handles interrupts.
+            ReservedCpus = cpus?.Housekeeping.Union(cpus.Network),
+            AgentCpus = cpus?.Network,
+            TopologyPolicy = cpus switch
             {
-                KernelArguments = node.KernelArgs,
-                Sysfs = SysfsSettings.Create(node),
-            }
-            : new NodeLayout
-            {
-                KernelArguments = [.. ListArguments(profile).Union(node.KernelArgs)],
-                Sysfs = SysfsSettings.Create(node),
-                // The network CPUs too: a pod with CPUs of its own must not get one that interrupts are steered to.
-                ReservedCpus = profile.Cpus is { } cpus ? cpus.Housekeeping.Union(cpus.Network) : null,
-                AgentCpus = profile.Cpus?.Network,
-                TopologyPolicy =
-                    profile.Cpus is null ? null
-                    : profile.Cpus.NumaNode is null ? "best-effort"
-                    : "single-numa-node",
-            };
+                null => null,
+                { NumaNode: null } => "best-effort",
+                _ => "single-numa-node",
+            },
+        };
+    }
 
     /// <summary>The kernel arguments of a profile (Linux: Documentation/admin-guide/kernel-parameters.txt).</summary>
     private static IReadOnlyList<string> ListArguments(ProfileSpec profile) =>

@@ -8,10 +8,11 @@ internal sealed class KeyPlaces(ValueShape root)
     private ILookup<string, string> Places => field ??= Collect("", root).ToLookup(place => place.Key, place => place.Parent);
 
     /// <summary>Null for a key that cluster.yaml has nowhere.</summary>
-    public string? Hint(string key) =>
-        Places[key].Distinct().Select(place => place.Length == 0 ? "to the top level" : $"under {place}").ToList() is { Count: > 0 } places
-            ? $"'{key}' belongs {string.Join(" or ", places)}"
-            : null;
+    public string? Hint(string key)
+    {
+        var places = Places[key].Distinct().Select(place => place.Length == 0 ? "to the top level" : $"under {place}").ToList();
+        return places.Count == 0 ? null : $"'{key}' belongs {string.Join(" or ", places)}";
+    }
 
     private static IEnumerable<(string Key, string Parent)> Collect(string path, ValueShape shape) =>
         shape switch

@@ -25,7 +25,7 @@ internal static class KeyTypes
         new SimpleType<T>(
             new TextShape(format, anyScalar),
             value => parse(value.Text),
-            value => (write is null ? value?.ToString() : write(value)) is { } text ? JsonValue.Create(text) : null
+            value => JsonValue.Create(write is null ? value?.ToString() : write(value))
         );
 
     /// <param name="minimum">Included, as is the maximum.</param>

@@ -117,9 +117,15 @@ internal sealed partial class ShapeReader
             Excerpt.HasVariable(node.Value) ? "Slipway replaces no variables; write the value in its place" : hint
         );
 
-    private static string? HintForText(YamlSequenceNode list, TextFormat format) =>
-        format.ListHint(list.Texts())
-        ?? (list.Texts() is [var only] && format.IsValid(only) ? "write it without the brackets or the dash" : null);
+    private static string? HintForText(YamlSequenceNode list, TextFormat format)
+    {
+        if (format.ListHint(list.Texts()) is { } hint)
+        {
+            return hint;
+        }
+
+        return list.Texts() is [var only] && format.IsValid(only) ? "write it without the brackets or the dash" : null;
+    }
 
     private static string HintForList(string text, TextFormat format)
     {

@@ -301,13 +301,22 @@ internal static class FilterRules
         static int? Number(SpecValue? bucket, string key) => bucket?.Entries.GetValueOrDefault(key)?.IntegerOf();
     }
 
-    /// <summary>As <see cref="ValidatorNodes.Contains"/> judges the node that is built of this.</summary>
-    private static bool IsGuarded(SpecValue root, SpecValue node) =>
-        node.Find("labels")?.Entries.GetValueOrDefault(ValidatorNodes.LabelKey) is { } label
-            ? label.Text == ValidatorNodes.LabelValue
-            : node.TextOf("role") == "worker"
-                && node.TextOf("profile") is { } name
-                && ValidatorClients.Named(ProfileRules.FindProfile(root, node)?.TextOf("client") ?? name) != ValidatorClient.None;
+    /// <summary>Applies the rule of <see cref="ValidatorNodes.Contains"/> to a node that has not been built from its YAML yet.</summary>
+    private static bool IsGuarded(SpecValue root, SpecValue node)
+    {
+        if (node.Find("labels")?.Entries.GetValueOrDefault(ValidatorNodes.LabelKey) is { } label)
+        {
+            return label.Text == ValidatorNodes.LabelValue;
+        }
+
+        if (node.TextOf("role") != "worker" || node.TextOf("profile") is not { } profile)
+        {
+            return false;
+        }
+
+        var client = ProfileRules.FindProfile(root, node)?.TextOf("client") ?? profile;
+        return ValidatorClients.Named(client) != ValidatorClient.None;
+    }
 
     /// <summary>
     /// A filter that knows nobody's stake takes the whole cluster for strangers and would drop a quarter of a validator's ordinary traffic.

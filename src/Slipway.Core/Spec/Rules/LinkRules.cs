@@ -36,13 +36,14 @@ internal static class LinkRules
     private static void CheckStaysReachable(SpecValue node, SpecFindings findings)
     {
         var own = SpecNetworks.StaticAddresses(node).ToList();
-        if (
-            SpecNetworks.WithVlan(node.Find("interface")).Any(link => link.ItemsOf("addresses").Count > 0)
-            && node.Find("address") is { } at
-            && IpText.TryParse(at.Text, out var address)
-            && (!IPAddress.IsLoopback(address) || own.Exists(entry => IPAddress.IsLoopback(entry.Cidr.Address)))
-            && own.All(entry => !entry.Cidr.Address.Equals(address))
-        )
+        var isStatic = SpecNetworks.WithVlan(node.Find("interface")).Any(link => link.ItemsOf("addresses").Count > 0);
+        if (!isStatic || node.Find("address") is not { } at || !IpText.TryParse(at.Text, out var address))
+        {
+            return;
+        }
+
+        var isForwarded = IPAddress.IsLoopback(address) && !own.Exists(entry => IPAddress.IsLoopback(entry.Cidr.Address));
+        if (!isForwarded && own.All(entry => !entry.Cidr.Address.Equals(address)))
         {
             var wanted = own.Select(entry => entry.Cidr).MaxBy(cidr => (cidr.Network.Contains(address), !cidr.IsIpv6));
             findings.Warning(

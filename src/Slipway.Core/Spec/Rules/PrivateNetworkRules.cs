@@ -68,7 +68,9 @@ internal static class PrivateNetworkRules
         var fallback = root.IntegerOf("network", "mtu") ?? new NetworkSpec().Mtu;
         var mtu = link.IntegerOf("mtu") ?? fallback;
         var parentMtu = main.IntegerOf("mtu") ?? fallback;
-        if ((link.Find("bond") ?? link.Find("addresses") ?? (link.IsWhole && link.Find("vlan") is null ? name : null)) is { } clash)
+        var nameWithoutVlan = link.IsWhole && link.Find("vlan") is null ? name : null;
+        var clash = link.Find("bond") ?? link.Find("addresses") ?? nameWithoutVlan;
+        if (clash is not null)
         {
             findings.Error(
                 clash,

@@ -73,28 +73,30 @@ internal static class ProfileRules
 
     private static void CheckOverlap(SpecValue cpus, SpecFindings findings)
     {
-        string[] sets = ["housekeeping", "network", "workload"];
-        for (var i = 0; i < sets.Length; i++)
+        Check("housekeeping", "network");
+        Check("housekeeping", "workload");
+        Check("network", "workload");
+
+        void Check(string firstKey, string secondKey)
         {
-            for (var j = i + 1; j < sets.Length; j++)
+            if (Set(cpus, firstKey) is not { } first || cpus.Find(secondKey) is not { } at)
             {
-                if (
-                    Set(cpus, sets[i]) is { } first
-                    && cpus.Find(sets[j]) is { } at
-                    && first.Intersect(CpuSet.Parse(at.Text)) is { Count: > 0 } both
-                    // Network CPUs that are the housekeeping CPUs are the same as none named.
-                    && !(sets[j] == "network" && first.Equals(CpuSet.Parse(at.Text)))
-                )
-                {
-                    findings.Error(
-                        at,
-                        $"{(both.Count == 1 ? "CPU" : "CPUs")} {both} {(both.Count == 1 ? "is" : "are")} in both "
-                            + $"{sets[i]} and {sets[j]}",
-                        "each CPU in one set",
-                        sets[j] == "network" ? "without 'network', the housekeeping CPUs serve the NIC" : null
-                    );
-                }
+                return;
             }
+
+            var second = CpuSet.Parse(at.Text);
+            var both = first.Intersect(second);
+            var isNetwork = secondKey == "network";
+
+            // Network CPUs that equal the housekeeping CPUs are the default.
+            if (both.Count == 0 || (isNetwork && first.Equals(second)))
+            {
+                return;
+            }
+
+            var subject = both.Count == 1 ? $"CPU {both} is" : $"CPUs {both} are";
+            var hint = isNetwork ? "without 'network', the housekeeping CPUs serve the NIC" : null;
+            findings.Error(at, $"{subject} in both {firstKey} and {secondKey}", "each CPU in one set", hint);
         }
     }
 
@@ -253,7 +255,7 @@ internal static class ProfileRules
         }
     }
 
-    /// <summary>A profile's NIC settings find their NIC, and its queues their CPUs.</summary>
+    /// <summary>Checks that a node with NIC settings has an interface, and that each of a profile's queues has a CPU.</summary>
     public static void CheckNicLayout(SpecValue root, SpecFindings findings)
     {
         foreach (var node in root.ItemsOf("nodes"))
@@ -271,12 +273,14 @@ internal static class ProfileRules
 
         foreach (var profile in root.Find("profiles")?.Entries.Values ?? [])
         {
-            if (
-                profile.Find("nic", "queues") is { } queues
-                && (profile.TextOf("cpus", "network") ?? profile.TextOf("cpus", "housekeeping")) is { } text
-                && CpuSet.Parse(text) is var cpus
-                && queues.IntegerOf() > cpus.Count
-            )
+            var networkCpus = profile.TextOf("cpus", "network") ?? profile.TextOf("cpus", "housekeeping");
+            if (profile.Find("nic", "queues") is not { } queues || networkCpus is null)
+            {
+                continue;
+            }
+
+            var cpus = CpuSet.Parse(networkCpus);
+            if (queues.IntegerOf() > cpus.Count)
             {
                 findings.Warning(
                     queues,

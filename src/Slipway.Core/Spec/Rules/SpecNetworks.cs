@@ -49,11 +49,13 @@ internal static class SpecNetworks
     public static IEnumerable<SpecValue> WithVlan(SpecValue? link) => new[] { link, link?.Find("vlan") }.OfType<SpecValue>();
 
     /// <summary>The host part of the endpoint when it is an address and not loopback.</summary>
-    public static (SpecValue At, IPAddress Address)? Endpoint(SpecValue root) =>
-        root.Find("endpoint") is { } at
-        && MiscFormats.TryEndpoint(at.Text, out var endpoint)
-        && IpText.TryParse(endpoint.DnsSafeHost, out var address)
-        && !IPAddress.IsLoopback(address)
-            ? (at, address)
-            : null;
+    public static (SpecValue At, IPAddress Address)? Endpoint(SpecValue root)
+    {
+        if (root.Find("endpoint") is not { } at || !MiscFormats.TryEndpoint(at.Text, out var endpoint))
+        {
+            return null;
+        }
+
+        return IpText.TryParse(endpoint.DnsSafeHost, out var address) && !IPAddress.IsLoopback(address) ? (at, address) : null;
+    }
 }

@@ -38,14 +38,7 @@ internal static class ValidatorRules
                 findings.Error(spare, "a validator that does not vote has no spare", "voteAccount, or one validator for each node");
             }
 
-            if (
-                validator.BooleanOf("rpcService") is true
-                && validator.Find("name") is { } name
-                && ValidatorSpec.RpcServiceName(name.Text) is var service and ({ Length: > 63 } or [>= '0' and <= '9', ..])
-            )
-            {
-                findings.Error(name, $"Kubernetes refuses a Service named {service}", "a letter first, and at most 59 characters");
-            }
+            CheckServiceName(validator, findings);
         }
 
         static string SecretOf(SpecValue validator) =>
@@ -71,6 +64,20 @@ internal static class ValidatorRules
             var place = ((int)key.Node.Start.Line, (int)key.Node.Start.Column);
             var expected = $"a validator's identity: {SolanaKey.Expected}";
             findings.Fault(FaultScope.Validator(validator.TextOf("name")), key, place, $"found '{key.Text}'", expected, null);
+        }
+    }
+
+    private static void CheckServiceName(SpecValue validator, SpecFindings findings)
+    {
+        if (validator.BooleanOf("rpcService") is not true || validator.Find("name") is not { } name)
+        {
+            return;
+        }
+
+        var service = ValidatorSpec.RpcServiceName(name.Text);
+        if (service.Length > 63 || char.IsAsciiDigit(service[0]))
+        {
+            findings.Error(name, $"Kubernetes refuses a Service named {service}", "a letter first, and at most 59 characters");
         }
     }
 

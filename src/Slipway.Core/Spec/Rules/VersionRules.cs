@@ -70,7 +70,13 @@ internal static class VersionRules
             return;
         }
 
-        if (kubernetesValue is not null && ReleaseVersion.Parse(kubernetesValue.Text) is var kubernetes && !release.Supports(kubernetes))
+        if (kubernetesValue is null)
+        {
+            return;
+        }
+
+        var kubernetes = ReleaseVersion.Parse(kubernetesValue.Text);
+        if (!release.Supports(kubernetes))
         {
             var fitting = TalosRelease.Supported.Where(other => other.Supports(kubernetes)).Select(other => other.Line).ToList();
             findings.Error(
@@ -153,20 +159,17 @@ internal static class VersionRules
 
     private static (string Installed, ReleaseVersion Wanted)? Mismatch(SpecValue image, SpecValue? version)
     {
-        var name = image.Text.Split('@')[0];
-        var tag =
-            name[(name.LastIndexOf('/') + 1)..] is var last && last.Contains(':', StringComparison.Ordinal)
-                ? last[(last.IndexOf(':', StringComparison.Ordinal) + 1)..]
-                : "";
-        return
-            version is not null
-            // 'up' refuses an outdated one of these; the spec must stay readable for the command that builds the next.
-            && InstallerTag.Find(image.Text) is null
-            && ReleaseVersion.Parse(version.Text) is var wanted
-            && ReleaseVersion.TryParse(tag, out var installed)
-            && installed != wanted
-            ? (tag, wanted)
-            : null;
+        // 'up' refuses an outdated installer that Slipway built. The spec must stay readable for the command that builds the next one.
+        if (version is null || InstallerTag.Find(image.Text) is not null)
+        {
+            return null;
+        }
+
+        var withoutDigest = image.Text.Split('@')[0];
+        var nameAndTag = withoutDigest.Split('/')[^1].Split(':', 2);
+        var tag = nameAndTag.Length == 2 ? nameAndTag[1] : "";
+        var wanted = ReleaseVersion.Parse(version.Text);
+        return ReleaseVersion.TryParse(tag, out var installed) && installed != wanted ? (tag, wanted) : null;
     }
 
     /// <summary>Nodes take images that are sent to them since Talos 1.13 (ImageService.Import).</summary>

@@ -39,7 +39,7 @@ internal static class VirtualIpRules
         }
     }
 
-    /// <summary>What the address is already, as far as the spec tells; null for nothing.</summary>
+    /// <summary>Describes why the address is unavailable according to the spec; null if it is free.</summary>
     private static string? FindUse(SpecValue root, IPAddress address)
     {
         var nodes = root.ItemsOf("nodes");
@@ -47,18 +47,27 @@ internal static class VirtualIpRules
         var gateways = nodes
             .SelectMany(node => SpecNetworks.WithVlan(node.Find("interface")))
             .SelectMany(link => new[] { link.TextOf("gateway"), link.TextOf("gateway6") });
-        return nodes.FirstOrDefault(node =>
-                Is(node.TextOf("address")) || SpecNetworks.StaticAddresses(node).Any(own => own.Cidr.Address.Equals(address))
-            )
-                is { } owner
-                ? $"the address of {owner.TextOf("name") ?? owner.Path}"
-            : gateways.Any(Is) ? "a gateway of the nodes"
-            : address.GetAddressBytes() is [0, _, _, _] or [>= 224, _, _, _] || address.IsIPv6Multicast || address.Equals(IPAddress.IPv6Any)
-                ? "no address of a host"
-            : networks.Find(IsReserved) is { } network ? $"reserved in the network {network.Network}"
-            : null;
+        if (nodes.FirstOrDefault(HasAddress) is { } owner)
+        {
+            return $"the address of {owner.TextOf("name") ?? owner.Path}";
+        }
 
-        bool Is(string? text) => IpText.Canonical(text ?? "") == address.ToString();
+        if (gateways.Any(IsSameAddress))
+        {
+            return "a gateway of the nodes";
+        }
+
+        if (address.GetAddressBytes() is [0, _, _, _] or [>= 224, _, _, _] || address.IsIPv6Multicast || address.Equals(IPAddress.IPv6Any))
+        {
+            return "no address of a host";
+        }
+
+        return networks.Find(IsReserved) is { } network ? $"reserved in the network {network.Network}" : null;
+
+        bool HasAddress(SpecValue node) =>
+            IsSameAddress(node.TextOf("address")) || SpecNetworks.StaticAddresses(node).Any(own => own.Cidr.Address.Equals(address));
+
+        bool IsSameAddress(string? text) => IpText.Canonical(text ?? "") == address.ToString();
 
         // The first and the last address of an IPv4 network name the network and its broadcast.
         bool IsReserved(Cidr own) =>
