@@ -6,17 +6,18 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Guard;
 
 /// <summary>
-/// Refuses disks that belong to a RAID array or to LVM. Slipway removes neither by itself: they reach disks that the spec does not name.
+/// Refuses disks that belong to a RAID array or an LVM volume. Slipway never removes these itself, because they can span disks that the
+/// spec does not name.
 /// </summary>
 internal static partial class ArrayRules
 {
-    /// <summary>Talos names its own arrays so, and can boot from them (Talos: internal/pkg/md/array.go).</summary>
-    private const string TalosArray = "/dev/disk/by-id/md-name-talos:";
+    /// <summary>Identifies the arrays that Talos creates itself and can boot from (Talos: internal/pkg/md/array.go).</summary>
+    private const string TalosArrayPrefix = "/dev/disk/by-id/md-name-talos:";
 
-    /// <summary>Returns null when no array is in the way.</summary>
+    /// <summary>Returns a refusal if the install disk is an array, or if an array uses a disk that Talos must write to.</summary>
     public static ChangeRefusal? Find(NodeSpec node, NodeObservation seen) => FindInstallOnArray(node, seen) ?? FindUsedDisks(node, seen);
 
-    /// <summary>Warns of a mirror that no running array shows. A refusal names the others.</summary>
+    /// <summary>Warns about mirrors of the install disk that are not in an active array. <see cref="Find"/> reports the others.</summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
@@ -25,30 +26,37 @@ internal static partial class ArrayRules
         select $"{node.Name}: {mirror.Device} looks like a mirror of the install disk, and the firmware may start the former system from "
             + $"it; to delete all its data, {DescribeRemoval(node.Address, seen, [mirror])}";
 
-    /// <summary>Says how to empty these disks, and the arrays on them.</summary>
+    /// <summary>Returns instructions for wiping these disks and the arrays on them.</summary>
     public static string DescribeRemoval(string address, NodeObservation seen, IReadOnlyList<DiskObservation> disks)
     {
         const string Rescue = "use wipefs in the hoster's rescue system";
         var arrays = DiskArrays.FindOn(disks, seen.Disks);
-        var isBlank = seen.Mode == NodeMode.Maintenance;
-
-        // 'wipe disk --insecure' came with Talos 1.11, 'wipe md' and 'wipe vg' with 1.14. Other device-mapper volumes have no command.
-        var hasCommands =
-            arrays.Count == 0
-                ? !isBlank || seen.Talos?.IsAtLeast(1, 11) != false
-                : seen.Talos?.IsAtLeast(1, 14) == true && arrays.TrueForAll(array => array.IsRaid || FindVolumeGroup(array) is not null);
-        if (!hasCommands)
+        if (!CanWipeWithTalosctl(seen, arrays))
         {
             return Rescue;
         }
 
+        var insecure = seen.Mode == NodeMode.Maintenance ? " --insecure" : "";
         var at = seen.Lease ?? address;
         var commands = arrays
             .Select(array => array.IsRaid ? (Kind: "md", Name: array.Device) : (Kind: "vg", Name: FindVolumeGroup(array)!))
             .Concat(disks.Select(disk => (Kind: "disk", Name: disk.Device.Split('/')[^1])))
             .Distinct()
-            .Select(wipe => $"'talosctl wipe {wipe.Kind} {ShellText.Quote(wipe.Name)}{(isBlank ? " --insecure" : "")} -n {at}'");
-        return $"run {string.Join(", then ", commands)}{(arrays.Count > 0 ? $" with talosctl 1.14 or later, or {Rescue}" : "")}";
+            .Select(wipe => $"'talosctl wipe {wipe.Kind} {ShellText.Quote(wipe.Name)}{insecure} -n {at}'");
+        var instruction = $"run {string.Join(", then ", commands)}";
+        return arrays.Count == 0 ? instruction : $"{instruction} with talosctl 1.14 or later, or {Rescue}";
+    }
+
+    private static bool CanWipeWithTalosctl(NodeObservation seen, List<DiskObservation> arrays)
+    {
+        if (arrays.Count == 0)
+        {
+            // 'wipe disk --insecure' was added in Talos 1.11.
+            return seen.Mode != NodeMode.Maintenance || seen.Talos?.IsAtLeast(1, 11) != false;
+        }
+
+        // 'wipe md' and 'wipe vg' were added in Talos 1.14. There is no command for other device-mapper volumes.
+        return seen.Talos?.IsAtLeast(1, 14) == true && arrays.TrueForAll(array => array.IsRaid || FindVolumeGroup(array) is not null);
     }
 
     private static ChangeRefusal? FindInstallOnArray(NodeSpec node, NodeObservation seen)
@@ -56,7 +64,7 @@ internal static partial class ArrayRules
         if (
             seen.Mode != NodeMode.Maintenance
             || InstallDisk.Find(node.Install, seen.Disks) is not { IsArray: true, IsSystemDisk: false } array
-            || array.Symlinks.Any(link => link.StartsWith(TalosArray, StringComparison.Ordinal))
+            || array.Symlinks.Any(link => link.StartsWith(TalosArrayPrefix, StringComparison.Ordinal))
         )
         {
             return null;
@@ -83,14 +91,14 @@ internal static partial class ArrayRules
         }
 
         var arrays = DiskArrays.FindOn(used, seen.Disks);
-        // A mirror has a boot loader of its own, which would be left without its system.
+        // Mirrors are wiped too. Each has its own boot loader, which would be left without an operating system.
         var mirrors = DiskArrays
             .FindMirrors(node, seen)
             .Where(disk => DiskArrays.FindOn([disk], seen.Disks) is [_, ..] own && own.TrueForAll(arrays.Contains));
         var found = string.Join(", ", arrays.Select(Describe));
         return new ChangeRefusal(
             [node.Name],
-            // The address keeps the refusals of machines that are alike apart: each has its own commands.
+            // The address prevents the refusals of identical machines from being merged. Each machine needs its own commands.
             $"Talos cannot write to {string.Join(", ", used.Select(disk => disk.Device))} of {node.Address}: in use by {found}",
             "disks that no RAID array or LVM volume uses",
             found,

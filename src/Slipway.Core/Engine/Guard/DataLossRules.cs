@@ -8,14 +8,17 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Guard;
 
 /// <summary>
-/// Reasons not to destroy data. A plan is refused by them, and <see cref="Effects.DataGuard"/> applies them again at the last moment.
+/// Rules that prevent unintended data loss. They are applied to the plan, and <see cref="Effects.DataGuard"/> applies them again
+/// immediately before the change.
 /// </summary>
 internal static class DataLossRules
 {
     private static NextStep NewPlan { get; } = NextStep.Retry("run the same command again, and read its new plan before you approve it");
 
-    /// <summary>Null when the machine is the node.</summary>
-    /// <param name="spec">Its other nodes are not to be hit. A node that it lacks has no marks, and its role is a guess.</param>
+    /// <summary>Returns a refusal if the machine that responds at the node's address is not that node.</summary>
+    /// <param name="spec">
+    /// Identifies the other nodes, which must not be affected. A node that is not in the spec has no identity, and its role is a guess.
+    /// </param>
     public static ChangeRefusal? FindOtherMachine(ClusterSpec spec, NodeSpec node, NodeObservation? seen)
     {
         if (seen is null or { Mode: NodeMode.Unreachable })
@@ -23,30 +26,48 @@ internal static class DataLossRules
             return null;
         }
 
-        var isKnown = spec.Nodes.Any(known => known.Name == node.Name);
-        var mismatch = (isKnown && NodeIdentityCheck.Mismatches(node, seen) is [var first, ..] ? first : null)
-            ?? (IsCalledOtherwise(node, seen) ? new IdentityMismatch("hostname", node.Name, seen.Hostname!) : null)
-            ?? (isKnown ? FindMissingDisk(node, seen) : null);
-        if (mismatch is not null)
+        var isInSpec = spec.Nodes.Any(known => known.Name == node.Name);
+        if (FindMismatch(node, seen, isInSpec) is { } mismatch)
         {
             return Refuse($"another machine answers at {node.Address}: its {mismatch.Mark} is {mismatch.Found}", mismatch);
         }
 
-        // A node that was renamed in the spec still goes by its old name, and leaves by that one. A blank machine is not wiped.
-        if ((isKnown || seen is { Mode: NodeMode.Configured, Hostname: null }) && FindOwner(spec, node, seen) is { } owner)
+        var runsWithoutName = seen is { Mode: NodeMode.Configured, Hostname: null };
+
+        // A node that is not in the spec may have the identity of another entry: after a rename in the spec it is removed by its old name.
+        // That is safe if the machine reports the old name, or if it is blank and so is not wiped.
+        if ((isInSpec || runsWithoutName) && FindOwner(spec, node, seen) is { } owner)
         {
             return Refuse($"the machine at {node.Address} has the identity of {owner.Name}", new("identity of", node.Name, owner.Name));
         }
 
-        return seen is { Mode: NodeMode.Configured, Hostname: null } && node.Identity.IsEmpty
-            ? Refuse(
+        if (runsWithoutName && node.Identity.IsEmpty)
+        {
+            return Refuse(
                 $"the machine at {node.Address} does not tell its name, and the spec has no identity for it",
                 new("hostname", node.Name, "nothing")
-            )
-            : null;
+            );
+        }
+
+        return null;
 
         ChangeRefusal Refuse(string message, IdentityMismatch mark) =>
             new([node.Name], message, $"{mark.Mark} {mark.Expected}", mark.Found, SuggestForOtherMachine(spec, node, seen));
+    }
+
+    private static IdentityMismatch? FindMismatch(NodeSpec node, NodeObservation seen, bool isInSpec)
+    {
+        if (isInSpec && NodeIdentityCheck.Mismatches(node, seen) is [var first, ..])
+        {
+            return first;
+        }
+
+        if (IsCalledOtherwise(node, seen))
+        {
+            return new("hostname", node.Name, seen.Hostname!);
+        }
+
+        return isInSpec ? FindMissingDisk(node, seen) : null;
     }
 
     private static NextStep SuggestForOtherMachine(ClusterSpec spec, NodeSpec node, NodeObservation seen)
@@ -77,18 +98,32 @@ internal static class DataLossRules
             ? (node.Install.Serial ?? node.Install.Wwid) is not null && InstallDisk.Find(node.Install, seen.Disks) is not null
             : NodeIdentityCheck.Mismatches(node, seen).Count == 0;
 
-    /// <summary>A machine that has replaced the node has its name and address. Without an identity, only the install disk tells.</summary>
-    private static IdentityMismatch? FindMissingDisk(NodeSpec node, NodeObservation seen) =>
-        node.Identity.IsEmpty
-        && (node.Install.Serial ?? node.Install.Wwid) is { } mark
-        && seen.Mode == NodeMode.Configured
-        && seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk) is { } system
-        && (node.Install.Serial is null ? system.Wwid : system.Serial) is { Length: > 0 } found
-        && !seen.Disks.Any(disk => InstallDisk.Find(node.Install, [disk]) is not null)
-            ? new("system disk", mark, found)
-            : null;
+    /// <summary>
+    /// Detects a replacement machine, which has the node's name and address. If the spec has no identity for the node, the only sign is
+    /// that the machine lacks the install disk.
+    /// </summary>
+    private static IdentityMismatch? FindMissingDisk(NodeSpec node, NodeObservation seen)
+    {
+        var expected = node.Install.Serial ?? node.Install.Wwid;
+        if (!node.Identity.IsEmpty || expected is null || seen.Mode != NodeMode.Configured)
+        {
+            return null;
+        }
 
-    /// <summary>Whether a running machine says that it is another node. Addresses are reused, and a spec needs no identity.</summary>
+        var systemDisk = seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk);
+        var found = node.Install.Serial is null ? systemDisk?.Wwid : systemDisk?.Serial;
+        if (string.IsNullOrEmpty(found))
+        {
+            return null;
+        }
+
+        var hasInstallDisk = seen.Disks.Any(disk => InstallDisk.Find(node.Install, [disk]) is not null);
+        return hasInstallDisk ? null : new("system disk", expected, found);
+    }
+
+    /// <summary>
+    /// True if a running machine reports another hostname. Addresses are reused, and identities are optional in the spec.
+    /// </summary>
     public static bool IsCalledOtherwise(NodeSpec node, NodeObservation? seen) =>
         seen is { Mode: NodeMode.Configured, Hostname: { } hostname } && !node.Name.Equals(hostname, StringComparison.OrdinalIgnoreCase);
 
@@ -96,9 +131,9 @@ internal static class DataLossRules
     public static bool IsOtherWorker(NodeSpec node, NodeObservation seen) =>
         seen.MachineType == NodeIdentityCheck.TalosName(NodeRole.Worker) && IsCalledOtherwise(node, seen);
 
-    /// <summary>The other node of the spec whose identity the machine has.</summary>
+    /// <summary>Finds another node in the spec whose identity matches the machine.</summary>
     public static NodeSpec? FindOwner(ClusterSpec spec, NodeSpec node, NodeObservation seen) =>
-        // Cheap boards share UUIDs and serial numbers, so a node's own marks go first.
+        // Some boards share UUIDs and serial numbers, so a node's own identity takes precedence.
         node.Identity.IsEmpty
             ? spec.Nodes.FirstOrDefault(other =>
                 other.Name != node.Name
@@ -108,18 +143,22 @@ internal static class DataLossRules
             : null;
 
     /// <summary>
-    /// Refuses a spec that lacks members of etcd: it is older than the cluster, so its other entries may be wrong too. A control plane
-    /// that it lacks may still be removed by its name.
+    /// Refuses a spec that lacks etcd members. Such a spec is outdated, so its other entries may be wrong too. The exception is the
+    /// removal, by name, of a control plane that the spec lacks.
     /// </summary>
-    public static ChangeRefusal? FindUnknownMembers(ClusterSpec spec, NodeSpec leaving, ObservedState observed) =>
-        spec.Nodes.All(node => node.Name != leaving.Name)
-        && (
-            leaving.Role == NodeRole.ControlPlane
-            // After an interruption it may have left etcd already.
-            || observed.Nodes.GetValueOrDefault(leaving.Name)?.MachineType == NodeIdentityCheck.TalosName(NodeRole.ControlPlane)
-        )
-            ? null
-            : FindUnknownMembers(spec, observed.Cluster.Etcd ?? [], observed.Nodes, Leftovers.FindMemberStep(spec, observed.Cluster));
+    public static ChangeRefusal? FindUnknownMembers(ClusterSpec spec, NodeSpec leaving, ObservedState observed)
+    {
+        // After an interrupted removal the node may have left etcd already, so only its machine type shows its role.
+        var machineType = observed.Nodes.GetValueOrDefault(leaving.Name)?.MachineType;
+        var isControlPlane = leaving.Role == NodeRole.ControlPlane || machineType == NodeIdentityCheck.TalosName(NodeRole.ControlPlane);
+        var isInSpec = spec.Nodes.Any(node => node.Name == leaving.Name);
+        if (isControlPlane && !isInSpec)
+        {
+            return null;
+        }
+
+        return FindUnknownMembers(spec, observed.Cluster.Etcd ?? [], observed.Nodes, Leftovers.FindMemberStep(spec, observed.Cluster));
+    }
 
     /// <param name="fix">The step for one of these members, if the caller knows it.</param>
     public static ChangeRefusal? FindUnknownMembers(
@@ -130,7 +169,7 @@ internal static class DataLossRules
     )
     {
         var unknown = members
-            .Where(member => !spec.ControlPlanes.Any(node => IsOn(member, node, nodes.GetValueOrDefault(node.Name))))
+            .Where(member => !spec.ControlPlanes.Any(node => BelongsTo(member, node, nodes.GetValueOrDefault(node.Name))))
             .ToList();
         if (unknown.Count == 0)
         {
@@ -139,34 +178,42 @@ internal static class DataLossRules
 
         var names = unknown.ConvertAll(member => member.Hostname.Length > 0 ? member.Hostname : member.Id);
         var remove = Leftovers.SuggestRemoval(spec, unknown[0]);
-        return OldSpec(
+        return OutdatedSpec(
             $"etcd has members that the spec lacks: {string.Join(", ", names)}",
             fix ?? remove with { Text = $"Only if {names[0]} is to leave the cluster and lose its data, {remove.Text}" }
         );
     }
 
-    /// <summary>Without a quorum nobody lists the members, so other signs of a larger cluster count.</summary>
+    /// <summary>Looks for signs of control planes that the spec lacks, because etcd cannot list its members without a quorum.</summary>
     /// <param name="discovered">Hostnames of the control planes that Talos' cluster discovery knows.</param>
     public static ChangeRefusal? FindUnknownControlPlanes(ClusterSpec spec, EtcdHealth health, IEnumerable<string> discovered)
     {
-        const string Dead = "Name machines that are gone for good with --dead";
+        const string DeadHint = "Name machines that are gone for good with --dead";
         var unknown = discovered.Except(spec.ControlPlanes.Select(node => node.Name), StringComparer.OrdinalIgnoreCase).ToList();
-        return unknown.Count > 0 ? OldSpec($"Talos knows control planes that the spec lacks: {string.Join(", ", unknown)}", Dead)
-            // A single member elects itself.
-            : spec.ControlPlanes.Count() == 1 && health.Nodes is [{ Status.LeaderId: null } only]
-                ? OldSpec(
-                    $"the etcd of {only.Node} runs and has no leader, so it has members that the spec lacks",
-                    $"{Dead}, once the spec has them"
-                )
-            : null;
+        if (unknown.Count > 0)
+        {
+            return OutdatedSpec($"Talos knows control planes that the spec lacks: {string.Join(", ", unknown)}", DeadHint);
+        }
+
+        // The only member of a cluster elects itself, so a member without a leader has peers.
+        if (spec.ControlPlanes.Count() == 1 && health.Nodes is [{ Status.LeaderId: null } only])
+        {
+            return OutdatedSpec(
+                $"the etcd of {only.Node} runs and has no leader, so it has members that the spec lacks",
+                $"{DeadHint}, once the spec has them"
+            );
+        }
+
+        return null;
     }
 
-    /// <summary>Installs of a plan that Talos would skip, or that would overwrite a volume or a disk of unknown content.</summary>
+    /// <summary>Refuses installs that Talos would skip, or that would overwrite a volume or a disk of unknown content.</summary>
     public static IEnumerable<ChangeRefusal> FindForInstalls(ClusterSpec spec, ObservedState observed) =>
         spec
             .Nodes.Select(node => observed.Nodes.GetValueOrDefault(node.Name) is { } seen ? FindForInstall(node, seen) : null)
             .OfType<ChangeRefusal>();
 
+    /// <summary>Checks the install disk of a blank machine. Returns null if Talos can be installed on it.</summary>
     /// <remarks>Talos does not install again onto the disk that has it already, so volumes there are kept.</remarks>
     public static ChangeRefusal? FindForInstall(NodeSpec node, NodeObservation seen)
     {
@@ -177,16 +224,16 @@ internal static class DataLossRules
 
         var name = $"the install disk {disk.Device} ({InstallDisk.Describe(node.Install)})";
         // Talos labels user volumes u-NAME and raw ones r-NAME. One with volumeType: disk is a bare file system.
-        var held = disk.Content is "xfs" or "ext4" or "luks"
+        var volumes = disk.Content is "xfs" or "ext4" or "luks"
             ? $"a single file system ({disk.Content}), possibly a data volume"
             : Excerpt.Clean(string.Join(", ", PlannedDisk.Labels(disk.Content).Where(label => label is ['u' or 'r', '-', ..])), 200);
-        if (held.Length > 0)
+        if (volumes.Length > 0)
         {
             return new ChangeRefusal(
                 [node.Name],
-                $"{name} holds {held}, which the install would destroy",
+                $"{name} holds {volumes}, which the install would destroy",
                 "an install disk without data volumes",
-                held,
+                volumes,
                 SetInstallDisk(node, "another disk. Slipway overwrites no data volume")
             );
         }
@@ -204,7 +251,7 @@ internal static class DataLossRules
             );
         }
 
-        // Where a machine tells of no disk's content, the plan says that it is unknown.
+        // If the machine reports no content for any disk, the plan shows the content as unknown instead of refusing.
         return disk.Content is null && seen.Disks.Any(other => other.Content is not null)
             ? new ChangeRefusal(
                 [node.Name],
@@ -216,38 +263,47 @@ internal static class DataLossRules
             : null;
     }
 
-    /// <summary>Null when the machine is the one that the plan saw, or the plan saw none.</summary>
+    /// <summary>Returns a refusal if the machine differs from the one in the plan. Returns null if the plan saw no machine.</summary>
     public static ChangeRefusal? FindOtherThanPlanned(PlannedAction planned, NodeObservation seen)
     {
-        if (planned.Machine is not { } then)
+        if (planned.Machine is not { } approved)
         {
             return null;
         }
 
-        var now = PlannedMachine.From(seen);
-        return Compare("UUID", then.Uuid, now?.Uuid)
-            ?? Compare("serial number", then.Serial, now?.Serial)
-            ?? Compare("system disk", then.SystemDisk, now?.SystemDisk)
-            // A node leaves etcd before it is wiped.
-            ?? (now?.EtcdMemberId is { } member ? Compare("member of etcd", then.EtcdMemberId, member) : null);
+        var current = PlannedMachine.From(seen);
+        return Compare("UUID", approved.Uuid, current?.Uuid)
+            ?? Compare("serial number", approved.Serial, current?.Serial)
+            ?? Compare("system disk", approved.SystemDisk, current?.SystemDisk)
+            ?? CompareMemberId(current?.EtcdMemberId);
+
+        // A node leaves etcd before it is wiped, so a missing member ID is not a difference.
+        ChangeRefusal? CompareMemberId(string? found) => found is null ? null : Compare("member of etcd", approved.EtcdMemberId, found);
 
         ChangeRefusal? Compare(string mark, string? expected, string? found) =>
             expected is null || expected == found ? null : Changed(planned, mark, expected, found ?? "unknown");
     }
 
-    /// <summary>Null when the plan shows every disk that loses data, with all that it holds.</summary>
-    /// <param name="disks">The same action's disks, from what is seen now.</param>
-    public static ChangeRefusal? FindUnplannedLoss(PlannedAction planned, IEnumerable<PlannedDisk> disks) =>
-        disks
-            .Where(now => now.Lost is not null && planned.Disks?.Any(then => then.Lost is not null && Covers(then, now)) != true)
-            .Select(now => new ChangeRefusal(
-                [planned.Target],
-                $"{now.Device} (serial {now.Serial ?? "unknown"}) would lose data that the approved plan does not show",
-                "the disks as the plan shows them",
-                $"{now.Device}: {(now.Holds is { Length: > 0 } ? now.Holds : now.Lost)}",
-                NewPlan
-            ))
-            .FirstOrDefault();
+    /// <summary>Returns a refusal unless the plan shows every disk that loses data, with all its content.</summary>
+    /// <param name="disks">The disks of the same action, planned again from a new observation.</param>
+    public static ChangeRefusal? FindUnplannedLoss(PlannedAction planned, IEnumerable<PlannedDisk> disks)
+    {
+        var approvedLosses = (planned.Disks ?? []).Where(disk => disk.Lost is not null).ToList();
+        var unplanned = disks.FirstOrDefault(disk => disk.Lost is not null && !approvedLosses.Exists(approved => Covers(approved, disk)));
+        if (unplanned is null)
+        {
+            return null;
+        }
+
+        var content = string.IsNullOrEmpty(unplanned.Holds) ? unplanned.Lost : unplanned.Holds;
+        return new ChangeRefusal(
+            [planned.Target],
+            $"{unplanned.Device} (serial {unplanned.Serial ?? "unknown"}) would lose data that the approved plan does not show",
+            "the disks as the plan shows them",
+            $"{unplanned.Device}: {content}",
+            NewPlan
+        );
+    }
 
     public static ChangeRefusal Changed(PlannedAction planned, string mark, string expected, string found) =>
         new(
@@ -258,14 +314,17 @@ internal static class DataLossRules
             NewPlan
         );
 
-    /// <summary>An address alone does not tell: a new control plane may have got that of one which the spec still names.</summary>
-    private static bool IsOn(EtcdMember member, NodeSpec node, NodeObservation? seen) =>
+    /// <summary>
+    /// True if the etcd member is this node's. A matching address is not enough, because a new control plane may have taken the address of
+    /// one that is still in the spec.
+    /// </summary>
+    private static bool BelongsTo(EtcdMember member, NodeSpec node, NodeObservation? seen) =>
         member.Hostname == node.Name || (member.IsOn(node) && (member.Hostname.Length == 0 || member.Id == seen?.EtcdMemberId));
 
     private static NextStep SetInstallDisk(NodeSpec node, string disk) =>
         NextStep.Do(new ManualStep.EditSpec(node.Name, "install", Value: null), $"set install of {node.Name} in the spec to {disk}");
 
-    private static ChangeRefusal OldSpec(string found, NextStep otherwise) =>
+    private static ChangeRefusal OutdatedSpec(string found, NextStep otherwise) =>
         new(
             [],
             $"the spec is out of date, so no data is deleted: {found}",
@@ -274,7 +333,20 @@ internal static class DataLossRules
             new NextStep("use the current spec, or add the missing control planes to this one").Or(otherwise, ". ")
         );
 
-    private static bool Covers(PlannedDisk then, PlannedDisk now) =>
-        then.IsSame(now)
-        && (now.Holds is null ? then.Holds is null : !PlannedDisk.Labels(now.Holds).Except(PlannedDisk.Labels(then.Holds)).Any());
+    /// <summary>True if both are the same disk, and it holds nothing that the approved plan did not show.</summary>
+    private static bool Covers(PlannedDisk approved, PlannedDisk current)
+    {
+        if (!approved.IsSame(current))
+        {
+            return false;
+        }
+
+        if (current.Holds is null)
+        {
+            // Unknown content is covered only if the plan also showed it as unknown.
+            return approved.Holds is null;
+        }
+
+        return !PlannedDisk.Labels(current.Holds).Except(PlannedDisk.Labels(approved.Holds)).Any();
+    }
 }

@@ -6,8 +6,9 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Guard;
 
 /// <summary>
-/// A name belongs to one machine. Two machines of one name take turns as the same Node, and each starts its validator. Plans are refused by
-/// these rules, and <see cref="Effects.DataGuard"/> asks Kubernetes and etcd again right before a config names a machine.
+/// Ensures that a node name belongs to one machine. Two machines with the same name would register as the same Kubernetes Node, and both
+/// would start its validator. These rules are applied to the plan, and <see cref="Effects.DataGuard"/> asks Kubernetes and etcd again
+/// immediately before a config gives a machine its name.
 /// </summary>
 internal static class NameRules
 {
@@ -17,7 +18,7 @@ internal static class NameRules
     /// <summary>Whether the node's config would give the machine a name that it does not have yet.</summary>
     public static bool GetsName(NodeSpec node, NodeObservation seen) => seen.IsBlank || DataLossRules.IsCalledOtherwise(node, seen);
 
-    /// <summary>Null unless the machine at the node's address would get a name that the cluster knows on another machine.</summary>
+    /// <summary>Returns a refusal if the machine at the node's address would get a name that another machine has in the cluster.</summary>
     public static ChangeRefusal? FindHolder(NodeSpec node, ObservedState observed)
     {
         if (observed.Nodes.GetValueOrDefault(node.Name) is not { } seen || !GetsName(node, seen))
@@ -25,70 +26,26 @@ internal static class NameRules
             return null;
         }
 
-        var registered = observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
-        var uuid = FindUuid(registered?.SystemUuid);
-        var addresses = registered?.InternalAddresses ?? [];
-        // A machine at a lease does not show that the node's address is free. One that is not confirmed gets nothing anyway.
-        var at = seen is { Mode: NodeMode.Maintenance, Lease: { } lease } ? lease : node.Address;
-        var hasSameUuid = HasSameUuid(registered, node, seen);
-        var isWiped = seen.IsBlank && observed.Local.Wiped.Contains(node.Name);
-        var isElsewhere = addresses.Count > 0 && !isWiped && !IsHere(addresses.Contains);
-        var place = isElsewhere ? $"at {addresses[0]}" : $"on the machine with the UUID {uuid}";
-        var replace = AdvisedCommand.ReplaceNode(node.Name, address: null, switchedOff: false, needsFingerprint: false);
-        if (registered is { Ready: true } && (isElsewhere || hasSameUuid == false))
-        {
-            return Refuse(
-                $"is Ready {place}",
-                new NextStep("To replace its machine, switch that off and run", replace).Or(
-                    NextStep.Do(new ManualStep.Wait(), "If it was wiped or switched off just now, run the same command again in a minute"),
-                    ". "
-                )
-            );
-        }
-
-        if (
-            observed.Cluster.Etcd?.FirstOrDefault(member => member.Hostname == node.Name) is { PeerUrls: [var url, ..] } member
-            && member.Id != seen.EtcdMemberId
-            && !IsHere(member.IsAt)
-        )
-        {
-            return Refuse($"is a member of etcd at {url}", new("If that machine is gone for good, run", replace));
-        }
-
-        // Silence proves nothing: only an operator can say that a validator's machine is off. A running machine is another node anyway.
-        return (MayVote(node, observed) || !seen.IsBlank) && (hasSameUuid == false || (hasSameUuid is null && isElsewhere))
-            ? Refuse($"was last seen {place}, and may still run", new("If that machine is gone for good, switch it off and run", replace))
-            : null;
-
-        // Cheap boards share UUIDs, and an entry keeps its private address for the next machine: neither is proof alone.
-        bool IsHere(Func<string, bool> isAt) =>
-            isAt(at)
-            || seen.Links.SelectMany(link => link.Addresses).Any(address => isAt(address.Split('/')[0]))
-            || (hasSameUuid == true && NodeAddresses.List(node).Any(isAt));
-
-        ChangeRefusal Refuse(string found, NextStep otherwise) =>
-            new(
-                [node.Name],
-                $"the machine at {at} is {(seen.IsBlank ? "blank" : seen.Hostname)}, but {node.Name} {found}",
-                $"{node.Name} at {node.Address}",
-                $"{node.Name} {found}",
-                NextStep
-                    .Do(
-                        new ManualStep.EditSpec(node.Name, "address", Value: null),
-                        $"correct the address of {node.Name} in the spec: 'kubectl get nodes -o wide' shows it. A further machine needs "
-                            + "a name of its own"
-                    )
-                    .Or(otherwise, ". ")
-            );
+        return new NameClaim(node, seen, observed).FindConflict();
     }
 
     /// <summary>Refuses to give a second name to a blank machine that the spec has already.</summary>
-    /// <param name="except">The node whose place the machine is to take.</param>
+    /// <param name="except">The node that the machine is going to replace.</param>
     public static ChangeRefusal? FindKnownMachine(ClusterSpec spec, NodeObservation seen, string address, NodeSpec? except = null)
     {
         var blank = seen.Machine;
-        // Cheap boards share their marks, so the node that is named goes first.
-        if (!blank.IsBlank || (except is not null && IsOf(except)) || spec.Nodes.FirstOrDefault(IsOf) is not { } known)
+        if (!blank.IsBlank)
+        {
+            return null;
+        }
+
+        // Some boards share their identifiers, so a match with the node that is being replaced takes precedence.
+        if (except is not null && IsMachineOf(except, blank))
+        {
+            return null;
+        }
+
+        if (spec.Nodes.FirstOrDefault(node => IsMachineOf(node, blank)) is not { } known)
         {
             return null;
         }
@@ -101,42 +58,44 @@ internal static class NameRules
             $"the marks of {known.Name}",
             step.Append($". If it is another machine with the same marks, add its own mac to the identity of {known.Name}")
         );
-
-        // A machine may have got another NIC, and virtual machines share the serial numbers of their disks.
-        bool IsOf(NodeSpec node) =>
-            (!node.Identity.IsEmpty && NodeIdentityCheck.Mismatches(node, blank).Count == 0)
-            || (
-                (node.Install.Serial ?? node.Install.Wwid) is not null
-                && InstallDisk.Find(node.Install, blank.Disks) is not null
-                && (
-                    node.Identity.IsEmpty
-                    || (FindUuid(blank.Uuid) is { } uuid && uuid.Equals(node.Identity.Uuid, StringComparison.OrdinalIgnoreCase))
-                )
-            );
     }
 
-    /// <summary>Null when the Node or the machine tells no UUID.</summary>
-    public static bool? HasSameUuid(KubernetesNode? registered, NodeSpec node, NodeObservation? seen) =>
-        FindUuid(registered?.SystemUuid) is { } uuid && FindUuid(seen?.Uuid ?? node.Identity.Uuid) is { } own
-            ? uuid.Equals(own, StringComparison.OrdinalIgnoreCase)
-            : null;
+    /// <summary>Compares the UUID of the Kubernetes Node with the machine's. Returns null if either is unknown.</summary>
+    public static bool? HasSameUuid(KubernetesNode? registered, NodeSpec node, NodeObservation? seen)
+    {
+        var registeredUuid = FindUuid(registered?.SystemUuid);
+        var machineUuid = FindUuid(seen?.Uuid ?? node.Identity.Uuid);
+        if (registeredUuid is null || machineUuid is null)
+        {
+            return null;
+        }
 
-    /// <summary>A spec that no longer calls the node a validator has not stopped the one that ran there.</summary>
-    public static bool MayVote(NodeSpec node, ObservedState observed) =>
-        node.Client.Votes()
-        || (
-            !ValidatorNodes.Contains(node)
-            && observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name)?.Labels.GetValueOrDefault(ValidatorNodes.LabelKey)
-                == ValidatorNodes.LabelValue
-        );
+        return registeredUuid.Equals(machineUuid, StringComparison.OrdinalIgnoreCase);
+    }
 
-    /// <summary>Whether there is a cluster that may know the name. One that a run finds wholly blank has nobody left to ask.</summary>
+    /// <summary>True if a voting validator may run on the node.</summary>
+    public static bool MayVote(NodeSpec node, ObservedState observed)
+    {
+        if (node.Client.Votes())
+        {
+            return true;
+        }
+
+        // Removing a validator from the spec does not stop it, so the label on the Kubernetes Node counts too.
+        var registered = observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
+        return !ValidatorNodes.Contains(node) && registered?.Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue;
+    }
+
+    /// <summary>True if there is a cluster to ask about the name: etcd was bootstrapped, and not all control planes were blank.</summary>
     /// <param name="blank">Nodes that were blank when the run began.</param>
     /// <param name="lost">Nodes that an etcd restore leaves out. They cannot be asked either.</param>
     public static bool HasCluster(ClusterSpec spec, ObservedState observed, IReadOnlySet<string> blank, IEnumerable<NodeSpec> lost) =>
         EtcdBootstrap.HasHappened(spec, observed) == true && !spec.ControlPlanes.Except(lost).All(node => blank.Contains(node.Name));
 
-    /// <summary>A validator can wait for Kubernetes. Other machines may be needed to bring it back.</summary>
+    /// <summary>
+    /// Refuses to name a voting validator's machine while Kubernetes is unreachable. Other machines are allowed, because they may be needed
+    /// to bring Kubernetes back.
+    /// </summary>
     public static ChangeRefusal? FindUnasked(NodeSpec node, ObservedState observed) =>
         node.Client.Votes() && observed.Cluster.Nodes is null
             ? new(
@@ -150,9 +109,24 @@ internal static class NameRules
             )
             : null;
 
-    /// <summary>Boards without a UUID report only zeros or only Fs (SMBIOS, 7.2.1).</summary>
+    /// <summary>Returns the UUID, or null for a placeholder: boards without a UUID report all zeros or all Fs (SMBIOS, 7.2.1).</summary>
     public static string? FindUuid(string? uuid) =>
         uuid is not null && uuid.Trim('0', '-').Length > 0 && uuid.Trim('f', 'F', '-').Length > 0 ? uuid : null;
+
+    private static bool IsMachineOf(NodeSpec node, NodeObservation blank)
+    {
+        if (!node.Identity.IsEmpty && NodeIdentityCheck.Mismatches(node, blank).Count == 0)
+        {
+            return true;
+        }
+
+        // The install disk still identifies a machine whose NIC was replaced. Virtual machines share disk serial numbers, so a node that
+        // has an identity must also match by UUID.
+        var hasInstallDisk =
+            (node.Install.Serial ?? node.Install.Wwid) is not null && InstallDisk.Find(node.Install, blank.Disks) is not null;
+        var hasSameUuid = FindUuid(blank.Uuid) is { } uuid && uuid.Equals(node.Identity.Uuid, StringComparison.OrdinalIgnoreCase);
+        return hasInstallDisk && (node.Identity.IsEmpty || hasSameUuid);
+    }
 
     private static NextStep SuggestForKnownMachine(ClusterSpec spec, NodeSpec known, string address)
     {

@@ -7,14 +7,14 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Guard.Effects;
 
 /// <summary>
-/// The last check before data is destroyed or a machine gets a name: the machine says who it is and what its disks hold, and that must be
-/// what the approved plan showed; the cluster says who has the name. A drain takes minutes and a prompt may wait for hours, in which
-/// machines are swapped and others change the cluster.
-/// Every check throws a <see cref="SlipwayException"/>: Unsafe, or TimedOut for a machine that does not answer.
+/// Makes the last check before data is destroyed or a machine gets a node name. It reads the machine's identity and disks again and
+/// compares them with the approved plan, and it asks the cluster whether the name is in use. A drain takes minutes and a prompt may wait
+/// for hours, during which machines can be swapped and other operators can change the cluster. A failed check throws a
+/// <see cref="SlipwayException"/>: Unsafe, or TimedOut if the machine does not respond.
 /// </summary>
-/// <param name="spec">With all nodes, also those that leave or that the run leaves out.</param>
+/// <param name="spec">The full spec, including nodes that are being removed and nodes that the run skips.</param>
 /// <param name="lost">Nodes that the operation left out before the run began.</param>
-/// <param name="approved">Null where nobody saw a plan: then the action stands for itself.</param>
+/// <param name="approved">The approved plan. If it is null or lacks an action, the machine is compared with that action itself.</param>
 internal sealed class DataGuard(
     ClusterSpec spec,
     IReadOnlyList<NodeSpec> lost,
@@ -28,6 +28,7 @@ internal sealed class DataGuard(
 )
 {
     private const string NotSent = "no config was sent to the machine";
+    private const string NotDeleted = "no data were deleted";
 
     public static DataGuard For(RunContext run, ClusterSpec? spec = null, Plan? approved = null) =>
         new(
@@ -42,7 +43,7 @@ internal sealed class DataGuard(
             run.Options
         );
 
-    /// <param name="state">Tells what was left undone.</param>
+    /// <param name="state">Tells the operator what was not done, such as "etcd was not changed".</param>
     public static SlipwayException Refuse(ChangeRefusal refusal, string state) =>
         new(FailureReason.Unsafe, refusal.ToString())
         {
@@ -61,7 +62,7 @@ internal sealed class DataGuard(
         }
     }
 
-    /// <summary>Before a config is sent. Asks nothing unless it names the machine, installs Talos or brings a volume.</summary>
+    /// <summary>Checks a machine before a config is sent, if the config names it, installs Talos or creates a volume.</summary>
     public async Task CheckConfigAsync(NodeSpec node, PlannedAction action, Sensitive config, CancellationToken cancellationToken)
     {
         await CheckNameAsync(node, cancellationToken);
@@ -71,12 +72,13 @@ internal sealed class DataGuard(
         }
 
         var planned = FindApproved(action);
-        var seen = await AskAsync(node, cancellationToken);
+        var seen = await ObserveAsync(node, cancellationToken);
         var volumes =
             action.Cost == ActionCost.Install
                 ? PendingVolumes.ForInstall(node, config)
                 : PendingVolumes.ForChange(seen, config, reboots: action.Cost == ActionCost.Reboot);
-        // After an interruption a plan may not have seen a machine that was rebooting. Its disks may then hold nothing but Talos.
+        // After an interrupted run, the machine may have been rebooting while the plan was made. The plan then shows no disks, so the
+        // install is allowed only on disks that hold nothing but Talos.
         var isUnseenInstall = planned is { Cost: ActionCost.Install, Machine: null };
         var disks = PlannedDisk.ForConfig(node, seen, volumes).Where(disk => !isUnseenInstall || disk.Holds is { Length: > 0 });
         ThrowIfRefused(
@@ -102,22 +104,22 @@ internal sealed class DataGuard(
         ThrowIfRefused(FindUnapprovedLoss(action, PendingVolumes.FindDisksAtBoot(node, seen) ?? []), "the node was not rebooted");
     }
 
-    /// <summary>Before a running node is wiped. The members of etcd were listed just now.</summary>
+    /// <summary>Checks a running node before it is wiped. The caller must have just refreshed the etcd member list.</summary>
     /// <inheritdoc cref="Refuse"/>
     public async Task CheckWipeAsync(NodeSpec node, PlannedAction action, string state, CancellationToken cancellationToken)
     {
         var planned = FindApproved(action);
-        var seen = await AskAsync(node, cancellationToken);
+        var seen = await ObserveAsync(node, cancellationToken);
         ThrowIfRefused(
-            FindStranger(node, planned, seen)
+            FindChangedMachine(node, planned, seen)
                 ?? DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot())
                 ?? DataLossRules.FindUnplannedLoss(planned, PlannedDisk.Find(node, seen)),
             state
         );
     }
 
-    /// <summary>Before a member is taken out of etcd. The members were listed just now.</summary>
-    /// <param name="runs">True when its own machine is told to leave, which deletes its data there.</param>
+    /// <summary>Checks a member before it is removed from etcd. The caller must have just refreshed the member list.</summary>
+    /// <param name="runs">True if the member's own machine is told to leave etcd, which deletes the etcd data on that machine.</param>
     public async Task CheckRemovalAsync(
         NodeSpec node,
         EtcdMember member,
@@ -126,48 +128,53 @@ internal sealed class DataGuard(
         CancellationToken cancellationToken
     )
     {
+        const string NotRemoved = "etcd was not changed";
         var planned = FindApproved(action);
-        ThrowIfRefused(
-            (
-                planned.Machine?.EtcdMemberId is { } id && id != member.Id
-                    ? DataLossRules.Changed(planned, "member of etcd", id, member.Id)
-                    : null
-            )
-                ?? DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot())
-                ?? (runs ? FindStranger(node, planned, await AskAsync(node, cancellationToken)) : null),
-            "etcd was not changed"
-        );
+        if (planned.Machine?.EtcdMemberId is { } plannedId && plannedId != member.Id)
+        {
+            throw Refuse(DataLossRules.Changed(planned, "member of etcd", plannedId, member.Id), NotRemoved);
+        }
+
+        ThrowIfRefused(DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot()), NotRemoved);
+        if (runs)
+        {
+            var seen = await ObserveAsync(node, cancellationToken);
+            ThrowIfRefused(FindChangedMachine(node, planned, seen), NotRemoved);
+        }
     }
 
     /// <summary>
-    /// Before control planes lose etcd's data. A restore mostly begins without an API, and so without the lease that would tell of another
-    /// run: that one may have restored etcd since. Every restore reboots the control planes.
+    /// Checks the control planes before a restore deletes their etcd data. A restore usually starts without a Kubernetes API, so it cannot
+    /// take the cluster's lease, and another run may have restored etcd since the plan. Every restore reboots the control planes, so a new
+    /// boot ID reveals such a run.
     /// </summary>
-    /// <param name="hadQuorum">As the plan saw it.</param>
+    /// <param name="hadQuorum">Whether etcd had a quorum when the plan was made.</param>
     public async Task CheckRestoreAsync(
         IReadOnlyList<(NodeSpec Node, PlannedAction Action)> wipes,
         bool hadQuorum,
         CancellationToken cancellationToken
     )
     {
-        const string State = "no data were deleted";
         var health = await EtcdSurvey.AskAsync(fleet, [.. wipes.Select(wipe => wipe.Node)], cancellationToken);
         await CheckMembersAsync(health, cancellationToken);
-        var answers = await InParallel.SelectAsync(wipes, (wipe, token) => AskAsync(wipe.Node, token), cancellationToken);
+        var answers = await InParallel.SelectAsync(wipes, (wipe, token) => ObserveAsync(wipe.Node, token), cancellationToken);
         foreach (var ((node, action), seen) in wipes.Zip(answers))
         {
             var planned = FindApproved(action);
-            ThrowIfRefused(FindStranger(node, planned, seen), State);
-            ThrowIfRefused(FindUnapprovedLoss(action, PendingVolumes.FindDisksAtBoot(node, seen) ?? []), State);
-            ThrowIfRefused(
-                planned.Machine?.BootId is { } boot && boot != seen.BootId ? Restored([node.Name], $"{node.Name} has rebooted") : null,
-                State
-            );
+            ThrowIfRefused(FindChangedMachine(node, planned, seen), NotDeleted);
+            ThrowIfRefused(FindUnapprovedLoss(action, PendingVolumes.FindDisksAtBoot(node, seen) ?? []), NotDeleted);
+            if (planned.Machine?.BootId is { } plannedBoot && plannedBoot != seen.BootId)
+            {
+                throw Refuse(EtcdChanged([node.Name], $"{node.Name} has rebooted"), NotDeleted);
+            }
         }
 
-        ThrowIfRefused(health.HasQuorum && !hadQuorum ? Restored([], "etcd has a quorum again") : null, State);
+        if (health.HasQuorum && !hadQuorum)
+        {
+            throw Refuse(EtcdChanged([], "etcd has a quorum again"), NotDeleted);
+        }
 
-        static ChangeRefusal Restored(IReadOnlyList<string> nodes, string found) =>
+        static ChangeRefusal EtcdChanged(IReadOnlyList<string> nodes, string found) =>
             new(
                 nodes,
                 "etcd has changed since the plan was made",
@@ -177,7 +184,7 @@ internal sealed class DataGuard(
             );
     }
 
-    /// <summary>Before a restore, and for its plan: a member that the spec lacks would keep the old etcd.</summary>
+    /// <summary>Refuses a restore, or its plan, if the spec lacks an etcd member. That member would keep the previous data.</summary>
     public async Task CheckMembersAsync(EtcdHealth health, CancellationToken cancellationToken)
     {
         var refusal = DataLossRules.FindUnknownMembers(spec, health.Members ?? [], latest.Nodes);
@@ -192,7 +199,7 @@ internal sealed class DataGuard(
             refusal = DataLossRules.FindUnknownControlPlanes(spec, health, known.SelectMany(names => names));
         }
 
-        ThrowIfRefused(refusal, "no data were deleted");
+        ThrowIfRefused(refusal, NotDeleted);
     }
 
     private async Task CheckNameAsync(NodeSpec node, CancellationToken cancellationToken)
@@ -207,7 +214,7 @@ internal sealed class DataGuard(
             await nodes.ObserveEtcdAsync(cancellationToken);
         }
 
-        // With etcd there, an API that is away comes back.
+        // A voting validator must not be installed without this check. While etcd runs, the API is expected back, so wait.
         if (node.Client.Votes() && latest.Cluster.Etcd is { Count: > 0 })
         {
             await api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
@@ -221,12 +228,20 @@ internal sealed class DataGuard(
         ThrowIfRefused(NameRules.FindHolder(node, observed) ?? NameRules.FindUnasked(node, observed), NotSent);
     }
 
-    private ChangeRefusal? FindStranger(NodeSpec node, PlannedAction planned, NodeObservation seen) =>
-        seen.Mode != NodeMode.Configured
-            ? DataLossRules.Changed(planned, "mode", "running", "maintenance")
-            : DataLossRules.FindOtherMachine(spec, node, seen) ?? DataLossRules.FindOtherThanPlanned(planned, seen);
+    /// <summary>Returns a refusal unless the machine still runs as the node, and matches both the spec and the plan.</summary>
+    private ChangeRefusal? FindChangedMachine(NodeSpec node, PlannedAction planned, NodeObservation seen)
+    {
+        if (seen.Mode != NodeMode.Configured)
+        {
+            return DataLossRules.Changed(planned, "mode", "running", "maintenance");
+        }
 
-    /// <summary>Any approved action of the node may show the disk, such as the config change before an upgrade.</summary>
+        return DataLossRules.FindOtherMachine(spec, node, seen) ?? DataLossRules.FindOtherThanPlanned(planned, seen);
+    }
+
+    /// <summary>
+    /// Finds data loss that no approved action of the node shows. For example, the config change before an upgrade may show the disk.
+    /// </summary>
     private ChangeRefusal? FindUnapprovedLoss(PlannedAction action, IEnumerable<PlannedDisk> disks)
     {
         var actions = (approved?.Actions ?? []).Where(planned => planned.Node == action.Node).Append(FindApproved(action));
@@ -236,7 +251,7 @@ internal sealed class DataGuard(
     private PlannedAction FindApproved(PlannedAction action) =>
         approved?.Actions.FirstOrDefault(planned => planned.Phase == action.Phase && planned.Target == action.Target) ?? action;
 
-    private Task<NodeObservation> AskAsync(NodeSpec node, CancellationToken cancellationToken) =>
+    private Task<NodeObservation> ObserveAsync(NodeSpec node, CancellationToken cancellationToken) =>
         waiter.WaitAsync(
             node,
             "the machine says who it is, before any of its data is deleted",
