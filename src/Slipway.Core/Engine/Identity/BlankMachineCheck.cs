@@ -12,16 +12,15 @@ namespace Slipway.Core.Identity;
 public static partial class BlankMachineCheck
 {
     /// <summary>
-    /// For hints: a fingerprint that was right yesterday is another one today, without a reboot (Talos: controllers/secrets/api.go,
-    /// reconcileMaintenance).
-    /// The console's usage line with <c>--cert-fingerprint</c> is printed once and not corrected.
+    /// Explains in hints that a fingerprint can change without a reboot (Talos: controllers/secrets/api.go, reconcileMaintenance). The
+    /// console prints its usage line with <c>--cert-fingerprint</c> once and never updates it.
     /// </summary>
     public const string KeyRenewal =
         "A machine in maintenance mode creates a new key at each boot, every 12 hours, when its clock is set, and when its address or "
         + "hostname changes. The current fingerprint is in the last line 'server certificate issued' on its console";
 
     /// <summary>
-    /// Why nothing may be sent to the machine before an operator has confirmed its fingerprint; null when it may get its config.
+    /// Returns the reason why an operator must confirm the machine's fingerprint first, or null if it may get its config.
     /// </summary>
     public static UnprovenMachine? Find(NodeSpec node, NodeObservation seen, ClusterObservation cluster, bool isBootstrapped)
     {
@@ -30,16 +29,7 @@ public static partial class BlankMachineCheck
             return null;
         }
 
-        var reason =
-            node.MaintenanceFingerprint is { } pinned ? $"its fingerprint differs from the expected {pinned}"
-            : node.Role == NodeRole.ControlPlane
-                ? "the spec has no fingerprint for it (required for control planes, because their config contains all CA keys)"
-            : !isBootstrapped ? null
-            : cluster.Nodes is null
-                ? "the Kubernetes API does not answer, so it is unknown whether this machine was a node " + "of the cluster before"
-            : cluster.NodeFor(node) is not null
-                ? "it was a node of this cluster before: either it was wiped, or another machine has its address"
-            : null;
+        var reason = FindReasonToConfirm(node, cluster, isBootstrapped);
         return reason is null ? null : new UnprovenMachine(node, found, reason) { Address = seen.Machine.Lease ?? node.Address };
     }
 
@@ -51,7 +41,7 @@ public static partial class BlankMachineCheck
             .. nodes
                 .Select(node =>
                     observed.Nodes.TryGetValue(node.Name, out var seen)
-                        // A worker that Slipway has just wiped is judged as a new one, also where its Node was kept.
+                        // A worker that Slipway has just wiped is treated as new, even if its Node was kept.
                         ? Find(node, seen, observed.Cluster, isBootstrapped && !observed.Local.Wiped.Contains(node.Name))
                         : null
                 )
@@ -64,8 +54,35 @@ public static partial class BlankMachineCheck
 
     internal static string Warn(UnprovenMachine machine) => $"{machine}; 'slipway up' sends it nothing until you confirm the fingerprint";
 
-    /// <summary>For the daemon's texts: an approval proves nothing when its fingerprint was copied from them.</summary>
+    /// <summary>Hides fingerprints in the daemon's messages. An approval proves nothing if its fingerprint was copied from them.</summary>
     public static string HideFingerprints(string text) => Fingerprint().Replace(text, "(hidden)");
+
+    private static string? FindReasonToConfirm(NodeSpec node, ClusterObservation cluster, bool isBootstrapped)
+    {
+        if (node.MaintenanceFingerprint is { } pinned)
+        {
+            return $"its fingerprint differs from the expected {pinned}";
+        }
+
+        if (node.Role == NodeRole.ControlPlane)
+        {
+            return "the spec has no fingerprint for it (required for control planes, because their config contains all CA keys)";
+        }
+
+        if (!isBootstrapped)
+        {
+            return null;
+        }
+
+        if (cluster.Nodes is null)
+        {
+            return "the Kubernetes API does not answer, so it is unknown whether this machine was a node of the cluster before";
+        }
+
+        return cluster.NodeFor(node) is null
+            ? null
+            : "it was a node of this cluster before: either it was wiped, or another machine has its address";
+    }
 
     [GeneratedRegex("(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{43}=", RegexOptions.CultureInvariant)]
     private static partial Regex Fingerprint();

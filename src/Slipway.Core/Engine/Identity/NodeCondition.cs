@@ -22,7 +22,7 @@ internal enum NodeState
     /// <summary>Its machine runs at another address.</summary>
     Moved,
 
-    /// <summary>Its Talos API is silent, and Kubernetes has lost it too.</summary>
+    /// <summary>Its Talos API is unreachable, and Kubernetes has lost it too.</summary>
     Dead,
 
     /// <summary>Another machine answers at its address.</summary>
@@ -31,16 +31,16 @@ internal enum NodeState
     /// <summary>A running control plane that the current etcd no longer lists. It cannot rejoin until it is wiped.</summary>
     StaleMember,
 
-    /// <summary>The facts do not tell: it may boot, be slow or refuse us, or it has died within the last minute.</summary>
+    /// <summary>The state is unclear: the node may be booting, slow or rejecting us, or it died within the last minute.</summary>
     Unknown,
 }
 
 /// <summary>
-/// What has become of a node. Plans, phases, the daemon and all views read this. Right before data is deleted, the guard asks again.
+/// The state of a node, as plans, phases, the daemon and all views use it. The guard checks again before data is deleted.
 /// </summary>
 internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 {
-    /// <summary>Null for a running node. It never has a fingerprint, which only the machine's console may tell.</summary>
+    /// <summary>Null for a running node. Never contains a fingerprint, which must be read from the machine's console.</summary>
     public Advice? Advice { get; private init; }
 
     public string? Problem => Advice?.Cause;
@@ -50,7 +50,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     /// <summary>Nothing answers at the node's address.</summary>
     public bool IsSilent { get; private init; }
 
-    /// <summary>The cluster had the node, or may have had it, and does not have it as the spec says.</summary>
+    /// <summary>True if the node was, or may have been, part of the cluster, and does not run as the spec describes.</summary>
     public bool IsAway => State is not (NodeState.Running or NodeState.New);
 
     /// <summary>No run can reach or install the node. A blank machine whose fingerprint is confirmed is not missing.</summary>
@@ -113,7 +113,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         };
     }
 
-    /// <summary>The mark by which the machine is not the node's; null when nothing says so.</summary>
+    /// <summary>Finds an identifier that shows the machine is not the node's. Returns null if there is none.</summary>
     public static IdentityMismatch? FindForeignMark(ClusterSpec spec, NodeSpec node, NodeObservation machine, ClusterObservation cluster)
     {
         if (NodeIdentityCheck.Mismatches(node, machine) is [var mismatch, ..])
@@ -121,25 +121,28 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             return mismatch;
         }
 
-        var isConfirmed = node.MaintenanceFingerprint is not null && machine.Fingerprint == node.MaintenanceFingerprint;
-        return machine switch
+        if (machine.Hostname is { } hostname && DataLossRules.IsCalledOtherwise(node, machine) && IsOtherNode(hostname))
         {
-            { Hostname: { } name } when DataLossRules.IsCalledOtherwise(node, machine) && IsOtherNode(name) => new(
-                "hostname",
-                node.Name,
-                name
-            ),
-            { Mode: NodeMode.Maintenance } when node.Identity.IsEmpty && LacksInstallDisk() && FindDiskOwner() is { } owner => new(
-                "install disk of",
-                node.Name,
-                owner.Name
-            ),
-            { Mode: NodeMode.Maintenance } when node.Identity.IsEmpty && !isConfirmed => FindFormerUuid(node, cluster) is { } uuid
-            && !uuid.Equals(machine.Uuid, StringComparison.OrdinalIgnoreCase)
-                ? new("UUID", uuid, machine.Uuid ?? "nothing")
-                : null,
-            _ => null,
-        };
+            return new("hostname", node.Name, hostname);
+        }
+
+        if (machine.Mode != NodeMode.Maintenance || !node.Identity.IsEmpty)
+        {
+            return null;
+        }
+
+        if (LacksInstallDisk() && FindDiskOwner() is { } owner)
+        {
+            return new("install disk of", node.Name, owner.Name);
+        }
+
+        var isConfirmed = node.MaintenanceFingerprint is not null && machine.Fingerprint == node.MaintenanceFingerprint;
+        if (!isConfirmed && FindFormerUuid(node, cluster) is { } uuid && !uuid.Equals(machine.Uuid, StringComparison.OrdinalIgnoreCase))
+        {
+            return new("UUID", uuid, machine.Uuid ?? "nothing");
+        }
+
+        return null;
 
         // Another hostname alone proves nothing: a machine may have joined by a name of its own.
         bool IsOtherNode(string name) =>
@@ -212,21 +215,21 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var local = observed.Local;
         var isConfirmed = BlankMachineCheck.Find(spec, [node], observed).Count == 0;
         var hadCluster = HadCluster(observed);
-        var hasTakenQuorum = hadCluster && node.Role == NodeRole.ControlPlane && cluster.Etcd is not { Count: > 0 };
+        var lacksQuorum = hadCluster && node.Role == NodeRole.ControlPlane && cluster.Etcd is not { Count: > 0 };
         var wasNode =
             cluster.NodeFor(node) is not null
             || cluster.Etcd?.Any(member => member.IsOn(node)) == true
             || local.Wiped.Contains(node.Name)
-            || hasTakenQuorum;
-        var isUnasked =
+            || lacksQuorum;
+        var isHistoryUnknown =
             cluster.Nodes is null && node.Role == NodeRole.Worker && (hadCluster || observed.Nodes.Values.Any(ForeignSecrets.IsForeign));
-        var cause = (wasNode, isUnasked) switch
+        var cause = (wasNode, isHistoryUnknown) switch
         {
             (true, _) => $"{node.Name} was wiped: its machine is in maintenance mode",
             (_, true) => $"{node.Name} is in maintenance mode, and Kubernetes does not say whether it was a node",
             _ => $"{node.Name} is not installed: its machine is in maintenance mode",
         };
-        NextStep step = (hasTakenQuorum, wasNode, isUnasked) switch
+        NextStep step = (lacksQuorum, wasNode, isHistoryUnknown) switch
         {
             (true, _, _) => fixes.RestoreEtcd,
             (_, true, _) => fixes.Reprovision,
@@ -244,8 +247,8 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var isLate = seen.Failure?.IsLate == true;
         // A machine that is only slow may be NotReady too, but its kubelet still reports.
         var isLost = registered is { IsLost: true } && (!isLate || registered.IsKubeletSilent);
-        var mayBoot = observed.Local.IsDayZero || observed.Local.InProgress.Contains(node.Name);
-        if (isLost && !mayBoot)
+        var mayBeBooting = observed.Local.IsDayZero || observed.Local.InProgress.Contains(node.Name);
+        if (isLost && !mayBeBooting)
         {
             var cause =
                 $"{node.Name} is down: it does not answer at {node.Address}, and Kubernetes has lost it"
@@ -253,9 +256,9 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             return Create(node, NodeState.Dead, cause, WithLease(fixes.BringBack($"start {node.Name}")));
         }
 
-        var maySeemSlow = isLate && !mayBoot && (registered is not null || observed.Cluster.Nodes is null);
+        var mayBeSlow = isLate && !mayBeBooting && (registered is not null || observed.Cluster.Nodes is null);
         var hasCluster = EtcdBootstrap.HasHappened(fixes.Spec, observed) == true || HadCluster(observed);
-        var step = (maySeemSlow, hasCluster || observed.Local.IsDayZero) switch
+        var step = (mayBeSlow, hasCluster || observed.Local.IsDayZero) switch
         {
             (true, _) => fixes.AfterTimeout(hasCluster),
             (_, true) => WithLease(fixes.BringBack($"check the console and the network of {node.Name}")),
@@ -277,21 +280,18 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         IdentityMismatch? other,
         ObservedState observed,
         NodeFixes fixes
-    ) =>
-        HasSuccessor(node, observed.Cluster)
-            ? Create(
-                node,
-                NodeState.Stranger,
-                $"Kubernetes has {node.Name} on another machine than the spec, at {address}",
-                fixes.AcceptSuccessor(address)
-            )
-            : Create(
-                node,
-                NodeState.Moved,
-                $"{node.Name} runs at {address}, and {(other is null ? "nothing" : "another machine")} answers at {node.Address}, "
-                    + "its address in the spec",
-                fixes.FollowTo(address)
-            );
+    )
+    {
+        if (HasSuccessor(node, observed.Cluster))
+        {
+            var replaced = $"Kubernetes has {node.Name} on another machine than the spec, at {address}";
+            return Create(node, NodeState.Stranger, replaced, fixes.AcceptSuccessor(address));
+        }
+
+        var responder = other is null ? "nothing" : "another machine";
+        var moved = $"{node.Name} runs at {address}, and {responder} answers at {node.Address}, its address in the spec";
+        return Create(node, NodeState.Moved, moved, fixes.FollowTo(address));
+    }
 
     private static bool HasOnlyOtherRole(NodeSpec node, NodeObservation machine) =>
         machine.Hostname == node.Name && NodeIdentityCheck.Mismatches(node, machine with { MachineType = null }).Count == 0;
@@ -313,10 +313,13 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             && !registered.InternalAddresses.Intersect(NodeAddresses.List(node)).Any()
             // Behind a NAT or a tunnel, Kubernetes knows no node by its address in the spec.
             && spec.Nodes.Any(other => observed.Cluster.NodeFor(other)?.InternalAddresses.Contains(other.Address) == true);
-        return isElsewhere && IpText.TryParse(node.Address, out var former)
-            ? registered!.InternalAddresses.FirstOrDefault(text =>
-                IpText.TryParse(text, out var now) && now.AddressFamily == former.AddressFamily
-            )
-            : null;
+        if (!isElsewhere || !IpText.TryParse(node.Address, out var inSpec))
+        {
+            return null;
+        }
+
+        return registered!.InternalAddresses.FirstOrDefault(text =>
+            IpText.TryParse(text, out var current) && current.AddressFamily == inSpec.AddressFamily
+        );
     }
 }

@@ -2,7 +2,7 @@ using Slipway.Core.Etcd;
 
 namespace Slipway.Core.Identity;
 
-/// <summary>The nodes that a run goes on without, and what it says of them before it begins and at its end.</summary>
+/// <summary>Finds the nodes that a run skips, and describes them before and after the run.</summary>
 internal static class SkippedNodes
 {
     private const int MaxNames = 5;
@@ -11,7 +11,8 @@ internal static class SkippedNodes
         [.. NodeCondition.DecideAll(desired, observed).Where(condition => IsSkipped(desired, condition))];
 
     /// <summary>
-    /// A run stops at a machine that it is meant to change and may not trust: a new one, a stranger, or a wiped one that the command names.
+    /// True if the run continues without the node. It stops instead at an untrusted machine that it is meant to change: a new machine, an
+    /// unrecognized one, or a wiped one that the command names.
     /// </summary>
     public static bool IsSkipped(DesiredState desired, NodeCondition condition) =>
         condition.CanBeSpared
@@ -21,7 +22,7 @@ internal static class SkippedNodes
             || (condition.State is NodeState.Wiped or NodeState.StaleMember && desired.Scope is null)
         );
 
-    /// <summary>Says nothing of a silent node whose state is unknown: the run waits for that one.</summary>
+    /// <summary>Warns about skipped and unconfirmed nodes. Nodes in an unknown state are omitted, because the run waits for them.</summary>
     public static IEnumerable<PlanWarning> Warnings(DesiredState desired, ObservedState observed)
     {
         var skipped = Find(desired, observed).FindAll(condition => condition.State != NodeState.Unknown);
@@ -67,8 +68,9 @@ internal static class SkippedNodes
         };
         var late = skipped.Where(one => EtcdBootstrap.MayBeWaitingForBootstrap(desired.Spec, one.Node, observed)).ToList();
         var caveat = late.Count == 0 ? "" : $", but first wait for {Names(late)} to respond after the etcd bootstrap";
+        var allNeedReinstall = skipped.All(one => one.State is NodeState.Wiped or NodeState.StaleMember);
         return new(
-            skipped.All(one => one.State is NodeState.Wiped or NodeState.StaleMember) ? FailureReason.Unsafe : FailureReason.Unreachable,
+            allNeedReinstall ? FailureReason.Unsafe : FailureReason.Unreachable,
             isPreview ? $"a run would skip {names}{caveat}" : $"{happened}; all other nodes match the spec"
         )
         {
@@ -77,17 +79,18 @@ internal static class SkippedNodes
             Expected = "every node answers on its Talos API",
             Found = ShortList.Sentences([.. skipped.Select(DescribeFound)], MaxNames),
             Step = isFirstRun
-                ? LeasedMachine.AddStep(
-                    NextStep.Retry(
-                        "run the same command again: a worker that has its config from an earlier run is silent until a control plane "
-                            + "runs. If it stays silent, check the machine's console and the network"
-                    ),
-                    desired.Spec,
-                    skipped[0].Node,
-                    observed.Nodes[skipped[0].Node.Name]
-                )
+                ? SuggestRetry(skipped[0].Node)
                 : skipped.Take(MaxNames).Select(SuggestFix).Aggregate((first, next) => first.Or(next)),
         };
+
+        NextStep SuggestRetry(NodeSpec node)
+        {
+            var retry = NextStep.Retry(
+                "run the same command again: a worker that has its config from an earlier run is silent until a control plane "
+                    + "runs. If it stays silent, check the machine's console and the network"
+            );
+            return LeasedMachine.AddStep(retry, desired.Spec, node, observed.Nodes[node.Name]);
+        }
 
         NextStep SuggestFix(NodeCondition condition) =>
             desired.Spec.ValidatorOn(condition.Node.Name) is { VoteAccount: not null } validator

@@ -3,8 +3,10 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Identity.Effects;
 
-/// <summary>Finds the condition of every node. The run goes on without those that it can spare, and names them at its end.</summary>
-/// <remarks>This phase narrows its run, so it makes its helpers anew after each step.</remarks>
+/// <summary>
+/// Determines the condition of every node. The run skips missing nodes that it does not need, and reports them at the end.
+/// </summary>
+/// <remarks>This phase removes nodes from the run, so it creates its helpers again after each step.</remarks>
 internal sealed class ConnectPhase(RunContext run) : Phase
 {
     private const string Answers = "the node answers on its Talos API";
@@ -34,13 +36,13 @@ internal sealed class ConnectPhase(RunContext run) : Phase
             run.Skipped = SkippedNodes.CreateError(wanted, run.Wanted, run.Facts.Snapshot());
         }
 
-        // Nor does a run for some nodes wait for the install of another.
-        var others = conditions.Where(condition => IsBlankBeside(condition.Node));
+        // A run that is limited to some nodes does not wait for other nodes to be installed.
+        var others = conditions.Where(condition => IsBlankOutOfScope(condition.Node));
         run.LeaveOut([.. skipped.Union(others).Select(condition => condition.Node)]);
         FingerprintGate.For(run).ThrowIfUnproven(run.Wanted.ActiveNodes);
     }
 
-    /// <summary>Looks at the nodes again until each has answered or is known to be away, or until the time is up.</summary>
+    /// <summary>Observes the nodes until each has responded or is known to be down, or until the connect timeout.</summary>
     private async Task AwaitConditionsAsync(UnreachableNodes progress, CancellationToken cancellationToken)
     {
         var awaited = run.Wanted.ActiveNodes;
@@ -67,7 +69,7 @@ internal sealed class ConnectPhase(RunContext run) : Phase
         }
     }
 
-    /// <summary>Only etcd and Kubernetes tell a dead node from one that boots, and a wiped machine from a new one.</summary>
+    /// <summary>Also asks etcd and Kubernetes, to distinguish a dead node from a booting one, and a wiped machine from a new one.</summary>
     private async Task ObserveAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
@@ -88,10 +90,10 @@ internal sealed class ConnectPhase(RunContext run) : Phase
 
     private bool IsSkipped(NodeCondition condition) => SkippedNodes.IsSkipped(run.Wanted, condition);
 
-    /// <summary>Silent, or with an answer that may change, such as from a proxy that cannot connect.</summary>
+    /// <summary>True if the node is unreachable, or failed in a way that may pass, such as a proxy that cannot connect.</summary>
     private static bool IsUnanswered(NodeCondition condition) => condition.IsSilent || condition.State == NodeState.Unknown;
 
-    /// <summary>What a silent node needs is not known, which is not the same as nothing.</summary>
+    /// <summary>True if the run waits for the node. The pending changes of an unreachable node are unknown.</summary>
     private bool IsAwaited(NodeCondition condition) =>
         IsUnanswered(condition)
         && !MayBeWaitingForBootstrap(condition)
@@ -101,7 +103,7 @@ internal sealed class ConnectPhase(RunContext run) : Phase
     private bool MayBeWaitingForBootstrap(NodeCondition condition) =>
         EtcdBootstrap.MayBeWaitingForBootstrap(run.Wanted.Spec, condition.Node, run.Facts.Snapshot());
 
-    private bool IsBlankBeside(NodeSpec node) =>
+    private bool IsBlankOutOfScope(NodeSpec node) =>
         !run.Wanted.Concerns(node.Name) && run.Facts.Nodes[node.Name].IsBlank && run.Facts.Cluster.Etcd is { Count: > 0 };
 
     private void Report(NodeCondition condition, UnreachableNodes progress)
@@ -116,8 +118,9 @@ internal sealed class ConnectPhase(RunContext run) : Phase
 
         if (_reported.GetValueOrDefault(name) != text)
         {
+            _reported[name] = text;
             run.Log.Report(
-                new NodeProgress(name, _reported[name] = text)
+                new NodeProgress(name, text)
                 {
                     Time = run.Clock.Time.GetUtcNow(),
                     Timeout = isAwaited ? run.Options.ConnectTimeout : null,

@@ -13,22 +13,20 @@ internal sealed class NodeConnector(
     RunClock clock
 )
 {
-    /// <summary>For a node whose turn comes when others have used up the time: those that answer do so at once.</summary>
+    /// <summary>The minimum wait for a node that is contacted after others have used up the connect timeout.</summary>
     private static readonly TimeSpan s_minTime = TimeSpan.FromSeconds(30);
 
     public static NodeConnector For(RunContext run) =>
         new(NodeWaiter.For(run), FingerprintGate.For(run), KubernetesFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
 
-    /// <summary>
-    /// Observes nodes, waiting for those that do not answer: what a silent node needs is not known, which is not the same as nothing.
-    /// </summary>
-    /// <exception cref="SlipwayException">TimedOut: one of them stays silent.</exception>
+    /// <summary>Observes and identifies nodes. It waits for unreachable nodes, because their pending changes are unknown.</summary>
+    /// <exception cref="SlipwayException">TimedOut: a node stays unreachable.</exception>
     public async Task ReachAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         NodeSpec[] all = [.. nodes];
-        var silent = new UnreachableNodes(log, clock, all);
+        var unreachable = new UnreachableNodes(log, clock, all);
         var started = clock.Now;
-        await silent.ReportDuringAsync(
+        await unreachable.ReportDuringAsync(
             () => Parallel.ForEachAsync(all, clock.Parallel(cancellationToken), ReachOneAsync),
             cancellationToken
         );
@@ -38,12 +36,19 @@ internal sealed class NodeConnector(
         {
             var left = clock.Options.ConnectTimeout - started.Age;
             var timeout = left > s_minTime ? left : s_minTime;
-            Identify(node, await waiter.WaitAsync(node, "the node answers on its Talos API", timeout, seen => Answers(node, seen), token));
-            silent.Answered(node);
+            var machine = await waiter.WaitAsync(
+                node,
+                "the node answers on its Talos API",
+                timeout,
+                seen => HasResponded(node, seen),
+                token
+            );
+            Identify(node, machine);
+            unreachable.Answered(node);
         }
     }
 
-    /// <summary>Right before an effect on the node.</summary>
+    /// <summary>Observes and identifies one node, also by its hostname. Call this immediately before changing the node.</summary>
     public async Task<NodeObservation> ReachAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         await ReachAsync([node], cancellationToken);
@@ -78,12 +83,12 @@ internal sealed class NodeConnector(
         }
     }
 
-    /// <summary>Throws for an answer that will not change by waiting: of another machine, or of one that refuses us.</summary>
+    /// <summary>Throws if waiting cannot help: another machine responds, or the machine rejects our credentials.</summary>
     public void ThrowIfRefusing(NodeCondition condition)
     {
         var node = condition.Node;
         var seen = latest.Nodes[condition.Node.Name];
-        if (Answers(node, seen) && NodeCondition.FindForeignMark(desired.Spec, node, seen, latest.Cluster) is { } mark)
+        if (HasResponded(node, seen) && NodeCondition.FindForeignMark(desired.Spec, node, seen, latest.Cluster) is { } mark)
         {
             throw OtherMachine(node, NodeIdentityCheck.Mismatches(node, seen) is [_, ..] marks ? marks : [mark], condition.Advice!.Step);
         }
@@ -132,7 +137,7 @@ internal sealed class NodeConnector(
             Step = fix.After("nothing was sent to the machine"),
         };
 
-    /// <summary>Without its secrets every node of a running cluster looks like a stranger.</summary>
+    /// <summary>Without the secrets file, every node of a running cluster appears to belong to another cluster.</summary>
     private SlipwayException SecretsMissing(NodeSpec node, NodeFailure failure) =>
         new(failure.Reason, $"{desired.Spec.SecretsFile} does not exist, but {node.Name} ({node.Address}) already belongs to a cluster")
         {
@@ -142,18 +147,31 @@ internal sealed class NodeConnector(
             Step = MissingSecrets.Step.After("nothing was changed"),
         };
 
-    /// <summary>A node of another cluster, another fingerprint and a wrong password for the proxy will not change by waiting.</summary>
-    private bool Answers(NodeSpec node, NodeObservation seen) =>
-        seen.Failure is { IsOfOtherCluster: true } failure && !File.Exists(desired.SecretsPath) ? throw SecretsMissing(node, failure)
-        : seen.Failure is { Reason: FailureReason.BadInput } wrong
-            ? throw new SlipwayException(wrong.Reason, wrong.Message) { Node = node.Name }
-        :
-        // A blank machine with another fingerprint has answered: all of them are told together.
-        seen.Fingerprint
-            is not null
-            || (
-                NodeRefusal.Is(seen)
-                    ? throw NodeRefusal.Create(log.Phase, node, seen.Failure!, "a node in maintenance mode, or one of this cluster")
-                    : seen.Mode != NodeMode.Unreachable
-            );
+    /// <summary>Returns whether the machine has responded.</summary>
+    /// <exception cref="SlipwayException">Waiting cannot help, as with a node of another cluster or a wrong proxy password.</exception>
+    private bool HasResponded(NodeSpec node, NodeObservation seen)
+    {
+        if (seen.Failure is { IsOfOtherCluster: true } failure && !File.Exists(desired.SecretsPath))
+        {
+            throw SecretsMissing(node, failure);
+        }
+
+        if (seen.Failure is { Reason: FailureReason.BadInput } badInput)
+        {
+            throw new SlipwayException(badInput.Reason, badInput.Message) { Node = node.Name };
+        }
+
+        if (seen.Fingerprint is not null)
+        {
+            // An unexpected fingerprint counts as a response. The fingerprint gate reports all such machines together.
+            return true;
+        }
+
+        if (NodeRefusal.Is(seen))
+        {
+            throw NodeRefusal.Create(log.Phase, node, seen.Failure!, "a node in maintenance mode, or one of this cluster");
+        }
+
+        return seen.Mode != NodeMode.Unreachable;
+    }
 }
