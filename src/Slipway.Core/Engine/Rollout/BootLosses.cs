@@ -3,30 +3,36 @@ using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Rollouts;
 
-/// <summary>Kernel arguments and extensions that a node is without after a boot. What a pending upgrade would bring is no loss.</summary>
+/// <summary>Finds kernel arguments and extensions that a node lost in a boot. Those that a pending upgrade adds do not count.</summary>
 internal static class BootLosses
 {
-    /// <summary>The record of the upgrade from which the node came back wrong, while it is kept cordoned; null for any other.</summary>
-    public static UpgradeRecord? FindHeld(NodeSpec node, ObservedState observed) =>
-        observed.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true }
-        && observed.Local.FindUpgrade(node.Name, observed.Nodes.GetValueOrDefault(node.Name))
-            is ({ LacksArguments: true } or { LostExtensions: not null })
-                and var record
-            ? record
-            : null;
+    /// <summary>Returns the upgrade that left the node without arguments or extensions, while Slipway keeps the node cordoned.</summary>
+    public static UpgradeRecord? FindHeld(NodeSpec node, ObservedState observed)
+    {
+        if (observed.Cluster.NodeFor(node) is not { IsCordoned: true, IsCordonedByUs: true })
+        {
+            return null;
+        }
 
-    /// <summary>What the spec still wants of all that the node had, or was held for; null when it has that.</summary>
+        var upgrade = observed.Local.FindUpgrade(node.Name, observed.Nodes.GetValueOrDefault(node.Name));
+        return upgrade is { LacksArguments: true } or { LostExtensions: not null } ? upgrade : null;
+    }
+
+    /// <summary>
+    /// Describes what the node lacks, of everything that the spec still wants and that the node had before or is kept cordoned for. Returns
+    /// null if nothing is missing.
+    /// </summary>
     public static string? Find(ClusterSpec spec, NodeSpec node, NodeObservation before, NodeObservation seen, UpgradeRecord? held)
     {
         var wanted = NodeImage.Select(spec, node).KernelArguments;
-        var due = held is { LacksArguments: true } ? wanted : wanted.Intersect(Words(before) ?? []);
+        var required = held is { LacksArguments: true } ? wanted : wanted.Intersect(KernelArguments(before) ?? []);
         var extensions = (Extensions(before) ?? [])
             .Except(NodeImage.Droppable(spec, node))
             .Union(held?.LostExtensions ?? [])
             .Except(spec.DropExtensions);
         List<string> lost =
         [
-            .. due.Except(Words(seen) ?? due).Select(KernelArgumentText.Mask),
+            .. required.Except(KernelArguments(seen) ?? required).Select(KernelArgumentText.Mask),
             .. extensions.Except(Extensions(seen) ?? extensions),
         ];
         return lost.Count == 0 ? null : $"{node.Name} lacks {string.Join(", ", lost)}";
@@ -41,7 +47,8 @@ internal static class BootLosses
             Step = ImageFixes.CorrectOrRollBack(node.Name).After("no other node was begun"),
         };
 
-    private static string[]? Words(NodeObservation seen) => seen.Boot?.Cmdline?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+    private static string[]? KernelArguments(NodeObservation seen) =>
+        seen.Boot?.Cmdline?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
 
     private static IEnumerable<string>? Extensions(NodeObservation seen) => seen.Boot?.Extensions.Select(extension => extension.Name);
 }

@@ -2,15 +2,15 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Draining;
 
-/// <summary>Which pods have to leave a node before it reboots, and which must not be made to (kubectl: pkg/drain/filters.go).</summary>
+/// <summary>Decides which pods are evicted before a reboot, and which block the drain (kubectl: pkg/drain/filters.go).</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DrainRules
 {
-    /// <summary>Those that can run elsewhere. Pods of DaemonSets and static pods belong to the node and go down with it.</summary>
+    /// <summary>Returns the pods to evict. DaemonSet pods and static pods belong to the node and go down with it.</summary>
     public static IReadOnlyList<NodePod> Leaving(IEnumerable<NodePod> pods) =>
         [.. pods.Where(pod => !pod.IsMirror && (pod.Owner != "DaemonSet" || pod.IsFinished))];
 
-    /// <summary>The pods with the labels of <c>policies.validatorPods</c>, or else those in the network of a validator's node.</summary>
+    /// <summary>Finds the pods that match <c>policies.validatorPods</c>, or else the host-network pods on a validator's node.</summary>
     internal static IReadOnlyList<NodePod> FindValidators(IReadOnlyList<NodePod> pods, NodeSpec node, ClusterSpec spec)
     {
         var labels = spec.Policies.ValidatorPods;
@@ -21,15 +21,27 @@ public static class DrainRules
     }
 
     /// <summary>
-    /// Why a pod of <see cref="Leaving"/> is not evicted without the operator's word, and the option that is that word; null when it may
-    /// be.
+    /// Returns why a pod from <see cref="Leaving"/> must not be evicted, and the option that allows it. Returns null if it may be evicted.
     /// </summary>
-    public static DrainRefusal? Refusal(NodePod pod, DrainOptions options) =>
-        pod.IsFinished ? null
-        : pod.Owner is null && !options.Force ? new DrainRefusal(pod, "no controller recreates it", "--force-drain")
-        : LosesData(pod) && !options.DeleteEmptyDirData
-            ? new DrainRefusal(pod, "it would lose the data in its emptyDir volume", "--delete-emptydir-data")
-        : null;
+    public static DrainRefusal? Refusal(NodePod pod, DrainOptions options)
+    {
+        if (pod.IsFinished)
+        {
+            return null;
+        }
+
+        if (pod.Owner is null && !options.Force)
+        {
+            return new(pod, "no controller recreates it", "--force-drain");
+        }
+
+        if (LosesData(pod) && !options.DeleteEmptyDirData)
+        {
+            return new(pod, "it would lose the data in its emptyDir volume", "--delete-emptydir-data");
+        }
+
+        return null;
+    }
 
     /// <summary>The pods of Cilium and of the daemon keep nothing of worth in their emptyDir volumes.</summary>
     internal static bool LosesData(NodePod pod) => pod is { HasEmptyDir: true, IsFinished: false, IsOfCilium: false, IsOfDaemon: false };

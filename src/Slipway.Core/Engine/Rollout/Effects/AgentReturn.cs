@@ -4,7 +4,7 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Rollouts;
 
 /// <summary>
-/// Waits for Cilium's agent on a node. A rebooted Node is Ready at once, because the network plugin's file is still there, and the agent's
+/// Waits for Cilium's agent on a node. A rebooted Node is Ready at once, because the CNI config file is still there, and the agent's
 /// pod has its status from before the reboot until the kubelet reports another.
 /// </summary>
 internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
@@ -20,7 +20,7 @@ internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFa
         CiliumPods.ByNode(agents).GetValueOrDefault(latest.Cluster.NodeFor(node)?.Name ?? node.Name);
 
     /// <summary>Looks at the agent of a node that is about to go down.</summary>
-    /// <returns>Null when the node has none, and when the API does not answer: a reboot may be what mends the API.</returns>
+    /// <returns>Null when the node has none, and when the API does not answer: a reboot may be what repairs the API.</returns>
     public async Task<ClusterPod?> FindAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
@@ -37,19 +37,20 @@ internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFa
     }
 
     /// <summary>Returns when the node has a ready agent that has started since <paramref name="before"/> was seen.</summary>
-    /// <param name="next">What to do once the agent is mended.</param>
+    /// <param name="next">What to do once the agent is repaired.</param>
     /// <exception cref="SlipwayException">TimedOut.</exception>
     public Task WaitAsync(NodeSpec node, ClusterPod before, string next, CancellationToken cancellationToken)
     {
-        string? told = null;
+        string? lastReported = null;
         return clock.RetryUntilAsync(
             clock.Options.CiliumTimeout,
             async token =>
             {
                 var reason = await FindProblemAsync(node, before, token);
-                if (reason is not null && reason != told)
+                if (reason is not null && reason != lastReported)
                 {
-                    log.ReportWait(node, "waiting for its Cilium agent", clock.Options.CiliumTimeout, told = reason);
+                    lastReported = reason;
+                    log.ReportWait(node, "waiting for its Cilium agent", clock.Options.CiliumTimeout, reason);
                 }
 
                 return reason;

@@ -20,15 +20,19 @@ internal sealed class DrainSurvey(ICluster kubernetes, ClusterSpec spec, IFacts 
         var refusals = nodes.Zip(pods, (node, leaving) =>
             node is null ? null : DrainRules.FindRefusal(node, leaving, options, "no node was changed")
         );
-        var actions = plan.Actions.Select(action =>
-            drains.IndexOf(action) is >= 0 and var index && pods[index].Where(DrainRules.LosesData).ToList() is [_, ..] losing
-                ? action with
-                {
-                    Consequences = [.. action.Consequences, Describe(losing)],
-                }
-                : action
-        );
-        return (plan with { Actions = [.. actions] }, refusals.FirstOrDefault(refusal => refusal is not null));
+        return (plan with { Actions = [.. plan.Actions.Select(AddDataLoss)] }, refusals.FirstOrDefault(refusal => refusal is not null));
+
+        PlannedAction AddDataLoss(PlannedAction action)
+        {
+            var index = drains.IndexOf(action);
+            if (index < 0)
+            {
+                return action;
+            }
+
+            var losing = pods[index].Where(DrainRules.LosesData).ToList();
+            return losing.Count == 0 ? action : action with { Consequences = [.. action.Consequences, Describe(losing)] };
+        }
     }
 
     private static string Describe(List<NodePod> losing) =>

@@ -6,8 +6,8 @@ using Slipway.Core.Rollouts;
 namespace Slipway.Core.Draining.Effects;
 
 /// <summary>
-/// Takes Kubernetes' work off a node before it goes down and gives the node back afterwards, as kubectl cordon, drain and uncordon
-/// do. Where there is no Kubernetes yet nothing is done.
+/// Cordons and drains a node before it goes down, and uncordons it afterwards, as kubectl does. Does nothing if the cluster has no
+/// Kubernetes yet.
 /// </summary>
 /// <param name="approved">Null approves whatever the run finds to do.</param>
 internal sealed class NodeDrain(
@@ -23,7 +23,7 @@ internal sealed class NodeDrain(
     RunClock clock
 )
 {
-    /// <summary>For kubelet to kill a pod whose grace period is over, and to report that.</summary>
+    /// <summary>The time for kubelet to kill a pod after its grace period, and to report that.</summary>
     private static readonly TimeSpan s_killTime = TimeSpan.FromMinutes(1);
 
     public static NodeDrain For(RunContext run, IValidatorGate validators) =>
@@ -42,13 +42,13 @@ internal sealed class NodeDrain(
 
     private DrainOptions Options => clock.Options.Drain;
 
-    /// <summary>False while there is no Kubernetes or no workload yet, and where the operator said so.</summary>
-    private bool IsWanted =>
+    /// <summary>False if there is no Kubernetes or no workload yet, or if the operator turned drains off.</summary>
+    private bool ShouldDrain =>
         !Options.Skip
         && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true
         && !EtcdBootstrap.IsCreatedByThisRun(desired.Spec, latest.Local, latest.Blank);
 
-    /// <summary>Refuses, before any of the nodes is touched, when a pod must not be evicted without the operator's word.</summary>
+    /// <summary>Throws, before any node is touched, if a pod must not be evicted without the operator's consent.</summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public async Task CheckAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
@@ -56,7 +56,7 @@ internal sealed class NodeDrain(
         {
             if (await FindNameAsync(node, cancellationToken) is { } name)
             {
-                Refuse(node, await FindLeavingAsync(name, cancellationToken), "no node was changed");
+                ThrowIfRefused(node, await FindLeavingAsync(name, cancellationToken), "no node was changed");
             }
         }
     }
@@ -69,7 +69,7 @@ internal sealed class NodeDrain(
     /// <exception cref="SlipwayException">Unsafe: one of them is not back.</exception>
     public async Task ResumeAsync(IReadOnlyList<NodeSpec> next, CancellationToken cancellationToken)
     {
-        if (next.Count == 0 || !IsWanted)
+        if (next.Count == 0 || !ShouldDrain)
         {
             return;
         }
@@ -78,7 +78,7 @@ internal sealed class NodeDrain(
         var others = desired.Spec.Nodes.Except(next).Where(node => desired.Concerns(node.Name));
         foreach (var node in others.Where(node => latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true }).ToList())
         {
-            // Of several that went down together, those that still need the change are finished first.
+            // If several nodes went down together, those that still need the change are finished first.
             if (!next.Any(other => latest.Cluster.NodeFor(other) is { IsCordonedByUs: true }))
             {
                 await AwaitReadyAsync(node, cancellationToken);
@@ -110,8 +110,9 @@ internal sealed class NodeDrain(
     /// Returns when every pod that can run elsewhere has left. The validator leaves last: it can run on no other node, so it would stay
     /// down for as long as another pod holds up the drain.
     /// </summary>
-    /// <exception cref="SlipwayException">TimedOut: the node stays cordoned, as kubectl drain leaves it. Unsafe: a pod is not evicted
-    /// without the operator's word.</exception>
+    /// <exception cref="SlipwayException">
+    /// TimedOut: the node stays cordoned, as after kubectl drain. Unsafe: an eviction needs the operator's consent.
+    /// </exception>
     public async Task EmptyAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (await FindNameAsync(node, cancellationToken) is not { } name || !await CordonAsync(node, name, cancellationToken))
@@ -119,12 +120,12 @@ internal sealed class NodeDrain(
             return;
         }
 
-        // Those that are there now, and no others: a pod that tolerates the cordon may come back to the very node.
+        // Evict only the pods that are there now: a pod that tolerates the cordon may be scheduled on the same node again.
         var leaving = await FindLeavingAsync(name, cancellationToken);
-        Refuse(node, leaving, "the node stays cordoned and was not rebooted");
-        var last = DrainRules.FindValidators(leaving, node, desired.Spec);
+        ThrowIfRefused(node, leaving, "the node stays cordoned and was not rebooted");
+        var validatorPods = DrainRules.FindValidators(leaving, node, desired.Spec);
         await effects.StepAsync(node.Name, "evict the node's pods", () =>
-            EvictAsync(node, name, leaving.Except(last), null, cancellationToken)
+            EvictAsync(node, name, leaving.Except(validatorPods), block: null, cancellationToken)
         );
         IAsyncDisposable? block;
         try
@@ -140,17 +141,19 @@ internal sealed class NodeDrain(
         }
 
         await using var untilEvicted = block;
-        if (last.Count > 0)
+        if (validatorPods.Count > 0)
         {
-            await effects.StepAsync(node.Name, "evict the node's validator", () => EvictAsync(node, name, last, block, cancellationToken));
+            await effects.StepAsync(node.Name, "evict the node's validator", () =>
+                EvictAsync(node, name, validatorPods, block, cancellationToken)
+            );
         }
     }
 
-    /// <summary>After the reboot. Only what carries our mark is uncordoned.</summary>
+    /// <summary>Uncordons the node after its reboot, but only if Slipway cordoned it.</summary>
     public Task UncordonAsync(NodeSpec node, CancellationToken cancellationToken) =>
-        IsWanted
+        ShouldDrain
             ? effects.StepAsync(node.Name, "uncordon the node, if Slipway cordoned it", () =>
-                AskAsync(token => kubernetes.UncordonAsync(latest.Cluster.NodeFor(node)?.Name ?? node.Name, token), cancellationToken)
+                CallApiAsync(token => kubernetes.UncordonAsync(latest.Cluster.NodeFor(node)?.Name ?? node.Name, token), cancellationToken)
             )
             : Task.CompletedTask;
 
@@ -160,9 +163,9 @@ internal sealed class NodeDrain(
             async token =>
             {
                 IReadOnlyList<ClusterPod> pods = [];
-                await AskAsync(async asking => pods = await agents.ListAsync(asking), token);
+                await CallApiAsync(async asking => pods = await agents.ListAsync(asking), token);
 
-                // Without a CNI no node and no agent is ready, and that tells nothing about this one.
+                // Without a CNI, no node and no agent is ready. So this node is awaited only if another node or agent is ready.
                 var reason = latest.Cluster.NodeFor(node) switch
                 {
                     { Ready: false } seen when latest.Cluster.Nodes!.Any(other => other.Ready) => seen.NotReadyReason ?? "not ready",
@@ -209,16 +212,16 @@ internal sealed class NodeDrain(
     /// <returns>Null where no drain is wanted, and for a machine that this run has installed and that has not joined yet.</returns>
     private async Task<string?> FindNameAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        if (IsWanted && latest.Cluster.NodeFor(node) is null)
+        if (ShouldDrain && latest.Cluster.NodeFor(node) is null)
         {
             await clock.RetryUntilAsync(clock.Options.CheckupTime, FindAsync, Unknown, cancellationToken);
         }
 
-        return IsWanted ? latest.Cluster.NodeFor(node)?.Name : null;
+        return ShouldDrain ? latest.Cluster.NodeFor(node)?.Name : null;
 
         async Task<string?> FindAsync(CancellationToken token)
         {
-            await AskAsync(_ => Task.CompletedTask, token);
+            await CallApiAsync(_ => Task.CompletedTask, token);
             return latest.Cluster.NodeFor(node) is null && !latest.Blank.Contains(node.Name)
                 ? $"Kubernetes has no node with the name {node.Name} or the address {node.Address}"
                 : null;
@@ -241,7 +244,7 @@ internal sealed class NodeDrain(
     {
         var outcome = CordonOutcome.NoNode;
         await effects.StepAsync(node.Name, "cordon the node in Kubernetes", () =>
-            AskAsync(async token => outcome = await kubernetes.CordonAsync(name, token), cancellationToken)
+            CallApiAsync(async token => outcome = await kubernetes.CordonAsync(name, token), cancellationToken)
         );
         if (outcome == CordonOutcome.Foreign)
         {
@@ -254,13 +257,13 @@ internal sealed class NodeDrain(
     private async Task<IReadOnlyList<NodePod>> FindLeavingAsync(string name, CancellationToken cancellationToken)
     {
         IReadOnlyList<NodePod> pods = [];
-        await AskAsync(async token => pods = await kubernetes.PodsAsync(name, token), cancellationToken);
+        await CallApiAsync(async token => pods = await kubernetes.PodsAsync(name, token), cancellationToken);
         return DrainRules.Leaving(pods);
     }
 
     /// <summary>
-    /// Asks for evictions until all are granted. An eviction cannot be taken back, so a pod that is ending is then waited for until its
-    /// grace period is over: to give up earlier would leave it stopped, on a cordoned node.
+    /// Requests evictions until all are granted, and then waits for each pod's grace period. An eviction cannot be undone, so giving up
+    /// earlier would leave the pod stopped and the node cordoned.
     /// </summary>
     /// <param name="block">Is disposed as soon as all evictions are granted.</param>
     private async Task EvictAsync(
@@ -273,24 +276,35 @@ internal sealed class NodeDrain(
     {
         var started = clock.Now;
         var left = pods.ToList();
-        var told = "";
-        await UntilAsync(() => left.TrueForAll(pod => pod.IsTerminating), Options.Timeout);
-        await (block?.DisposeAsync() ?? ValueTask.CompletedTask);
-        var granted = started.Age;
-        await UntilAsync(() => left.Count == 0, left.Select(pod => granted + GraceLeft(pod) + s_killTime).Append(Options.Timeout).Max());
+        var lastReported = "";
+        await EvictUntilAsync(() => left.TrueForAll(pod => pod.IsTerminating), Options.Timeout);
+        if (block is not null)
+        {
+            await block.DisposeAsync();
+        }
 
-        Task UntilAsync(Func<bool> isDone, TimeSpan limit) =>
+        var granted = started.Age;
+        var terminationLimit = left.Select(pod => granted + GraceLeft(pod) + s_killTime).Append(Options.Timeout).Max();
+        await EvictUntilAsync(() => left.Count == 0, terminationLimit);
+
+        Task EvictUntilAsync(Func<bool> isDone, TimeSpan limit) =>
             clock.RetryUntilAsync(
                 limit - started.Age,
                 async token =>
-                    isDone() ? null
-                    : await RoundAsync(limit, token) is var reason && isDone() ? null
-                    : reason,
+                {
+                    if (isDone())
+                    {
+                        return null;
+                    }
+
+                    var reason = await EvictOnceAsync(limit, token);
+                    return isDone() ? null : reason;
+                },
                 reason => OutOfTime(node, name, limit, reason),
                 cancellationToken
             );
 
-        async Task<string> RoundAsync(TimeSpan limit, CancellationToken token)
+        async Task<string> EvictOnceAsync(TimeSpan limit, CancellationToken token)
         {
             string reason;
             try
@@ -302,9 +316,10 @@ internal sealed class NodeDrain(
                 reason = error.Message;
             }
 
-            if (reason != told)
+            if (reason != lastReported)
             {
-                log.ReportWait(node, $"draining, {left.Count} {(left.Count == 1 ? "pod" : "pods")} left", limit, told = reason);
+                lastReported = reason;
+                log.ReportWait(node, $"draining, {left.Count} {(left.Count == 1 ? "pod" : "pods")} left", limit, reason);
             }
 
             return reason;
@@ -324,7 +339,8 @@ internal sealed class NodeDrain(
         {
             var denied = pod.IsTerminating ? null : await kubernetes.EvictAsync(pod, cancellationToken);
             left.Add(pod with { IsTerminating = denied is null });
-            reasons.Add($"{pod}: {(denied is null ? Ending(pod) : pod.Problem is null ? denied : $"{denied} ({pod.Problem})")}");
+            var problem = pod.Problem is null ? "" : $" ({pod.Problem})";
+            reasons.Add(denied is null ? $"{pod}: {DescribeTermination(pod)}" : $"{pod}: {denied}{problem}");
         }
 
         return (left, ShortList.Sentences([.. reasons.Order(StringComparer.Ordinal)], 5));
@@ -334,12 +350,15 @@ internal sealed class NodeDrain(
     private TimeSpan GraceLeft(NodePod pod) =>
         pod.GraceEnds - clock.Time.GetUtcNow() is { } left && left < pod.GracePeriod ? left : pod.GracePeriod;
 
-    private static string Ending(NodePod pod) =>
+    private static string DescribeTermination(NodePod pod) =>
         string.Create(CultureInfo.InvariantCulture, $"is ending, with a grace period of {pod.GracePeriod.TotalSeconds:0} s")
         + (pod.Finalizers.Count == 0 ? "" : $" and the finalizers {ShortList.Names(pod.Finalizers, 3)}");
 
-    /// <summary>Waits for the API where it is away, and tells an operator who upgrades for that very reason how to do it without.</summary>
-    private async Task AskAsync(Func<CancellationToken, Task> ask, CancellationToken cancellationToken)
+    /// <summary>
+    /// Calls the Kubernetes API, and waits while it is down. A timeout suggests --no-drain, because the reboot may be meant to repair the
+    /// API.
+    /// </summary>
+    private async Task CallApiAsync(Func<CancellationToken, Task> ask, CancellationToken cancellationToken)
     {
         try
         {
@@ -356,7 +375,7 @@ internal sealed class NodeDrain(
         }
     }
 
-    private void Refuse(NodeSpec node, IReadOnlyList<NodePod> leaving, string consequence)
+    private void ThrowIfRefused(NodeSpec node, IReadOnlyList<NodePod> leaving, string consequence)
     {
         if (DrainRules.FindRefusal(node, leaving, Options, consequence) is { } refusal)
         {

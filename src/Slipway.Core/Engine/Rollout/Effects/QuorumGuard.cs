@@ -3,8 +3,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// No control plane goes down while another is away: since 1.13 Talos does not look after that itself. A cluster without
-/// etcd members has nothing to lose, and one with a single member has no other way.
+/// Keeps a control plane up while another is down, which Talos no longer checks since 1.13. The exceptions are a cluster without etcd
+/// members, which has nothing to lose, and a single member, which cannot reboot without an outage.
 /// </summary>
 internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
@@ -26,26 +26,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
     public Task AwaitAsync(NodeSpec node, CancellationToken cancellationToken) =>
         clock.RetryUntilAsync(
             clock.Options.EtcdTimeout,
-            async token =>
-            {
-                var reason = await ReasonAsync(node, token);
-                if (reason is not null && StaysAtTwoMembers())
-                {
-                    throw Refuse(node, reason, SuggestThirdMember());
-                }
-
-                if (reason is not null && FindMissing() is { State: not NodeState.Unknown } missing)
-                {
-                    throw Refuse(node, missing.Problem!, missing.Advice!.Step);
-                }
-
-                if (reason is not null)
-                {
-                    log.ReportWait(node, "waiting for the other control planes", clock.Options.EtcdTimeout, reason + WayOut());
-                }
-
-                return reason;
-            },
+            token => FindReasonToWaitAsync(node, token),
             reason => Refuse(node, reason, SuggestAfterTimeout()),
             cancellationToken
         );
@@ -78,6 +59,28 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
                 cancellationToken
             );
 
+    /// <summary>Returns null if the node may go down, and throws if waiting cannot help.</summary>
+    private async Task<string?> FindReasonToWaitAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (await FindQuorumRiskAsync(node, cancellationToken) is not { } reason)
+        {
+            return null;
+        }
+
+        if (StaysAtTwoMembers())
+        {
+            throw Refuse(node, reason, SuggestThirdMember());
+        }
+
+        if (FindMissing() is { State: not NodeState.Unknown } missing)
+        {
+            throw Refuse(node, missing.Problem!, missing.Advice!.Step);
+        }
+
+        log.ReportWait(node, "waiting for the other control planes", clock.Options.EtcdTimeout, reason + DescribeFix());
+        return reason;
+    }
+
     private static SlipwayException Refuse(NodeSpec node, string reason, NextStep step) =>
         new(FailureReason.Unsafe, $"{node.Name} ({node.Address}) was not rebooted, because etcd could lose quorum")
         {
@@ -105,25 +108,29 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
         return step.After(Text);
     }
 
-    private string WayOut() => FindMissing() is { } missing ? $"; {missing.Fix}" : "";
+    private string DescribeFix() => FindMissing() is { } missing ? $"; {missing.Fix}" : "";
 
     private NodeCondition? FindMissing() =>
         NodeCondition
             .DecideAll(desired.Spec, desired.Spec.ControlPlanes, latest.Snapshot())
             .FirstOrDefault(condition => condition is { IsAway: true, CanBeSpared: true });
 
-    /// <summary>Why not; null when the node may go down.</summary>
-    private async Task<string?> ReasonAsync(NodeSpec node, CancellationToken cancellationToken)
+    /// <summary>Observes etcd, and returns why the node must stay up, or null if it may go down.</summary>
+    private async Task<string?> FindQuorumRiskAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         var controlPlanes = desired.Spec.ControlPlanes.ToList();
         await nodeFacts.ObserveAsync(controlPlanes, ObservationDepth.Full, cancellationToken);
         await nodeFacts.ObserveEtcdAsync(controlPlanes, cancellationToken);
         var seen = latest.Snapshot();
-        return seen.Cluster.Etcd is { Count: > 0 } ? QuorumRule.FindForReboot(controlPlanes, seen, node)
-            : seen.Nodes.Values.Any(other => other.EtcdMemberId is not null)
+        if (seen.Cluster.Etcd is { Count: > 0 })
+        {
+            return QuorumRule.FindForReboot(controlPlanes, seen, node);
+        }
+
+        var hasEtcd =
+            seen.Nodes.Values.Any(other => other.EtcdMemberId is not null)
             || seen.Local.Bootstrap is { Confirmed: true }
-            || await RunsEtcdAsync(node, cancellationToken)
-                ? "no control plane lists etcd's members"
-            : null;
+            || await RunsEtcdAsync(node, cancellationToken);
+        return hasEtcd ? "no control plane lists etcd's members" : null;
     }
 }

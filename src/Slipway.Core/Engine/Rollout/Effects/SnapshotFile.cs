@@ -5,7 +5,9 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>etcd snapshots on this machine: mode 0600, and whole or not there at all. They hold every secret of Kubernetes.</summary>
+/// <summary>
+/// Saves and checks local etcd snapshots. They contain every Kubernetes Secret, and are written atomically with mode 0600.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SnapshotFile
 {
@@ -13,7 +15,7 @@ public static class SnapshotFile
     private const int Sector = 512;
 
     /// <summary>Saves a snapshot of a node's etcd, once its checksum is proven.</summary>
-    /// <exception cref="SlipwayException">Unsafe: the file is there; Rejected: what came is no whole snapshot.</exception>
+    /// <exception cref="SlipwayException">Unsafe: the file exists; Rejected: the node sent an incomplete snapshot.</exception>
     public static Task<EtcdSnapshot> SaveAsync(ITalosNode node, string path, bool replace, CancellationToken cancellationToken) =>
         SaveAsync(target => node.EtcdSnapshotAsync(target, cancellationToken), isCopy: false, path, replace, cancellationToken);
 
@@ -98,28 +100,7 @@ public static class SnapshotFile
                 throw Damaged(path, $"{file.Length:N0} bytes without a checksum, in which pages of the database are missing or damaged");
             }
 
-            file.Position = 0;
-            using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            var buffer = new byte[1 << 20];
-            var kept = 0;
-            var marks = new SnapshotMarks();
-            for (var left = data; left > 0; )
-            {
-                var read = await file.ReadAsync(buffer.AsMemory(kept, (int)Math.Min(left, buffer.Length - kept)), cancellationToken);
-                if (read == 0)
-                {
-                    throw Damaged(path, "it became shorter while it was read");
-                }
-
-                hash.AppendData(buffer.AsSpan(kept, read));
-                left -= read;
-                var pages = buffer.AsSpan(0, kept + read);
-                marks.Read(pages);
-                kept = Math.Min(SnapshotMarks.Overlap, pages.Length);
-                pages[^kept..].CopyTo(buffer);
-            }
-
-            var found = hash.GetHashAndReset();
+            var (found, marks) = await ScanAsync(file, path, data, cancellationToken);
             var stored = new byte[file.Length - data];
             await file.ReadExactlyAsync(stored, cancellationToken);
             if (!isCopy && !found.AsSpan().SequenceEqual(stored))
@@ -145,7 +126,39 @@ public static class SnapshotFile
         }
     }
 
-    /// <summary>A copied file has the time of the copy, so the data themselves are asked first.</summary>
+    /// <summary>Reads the database once, to compute its checksum and to find the cluster and the time that it comes from.</summary>
+    private static async Task<(byte[] Sha256, SnapshotMarks Marks)> ScanAsync(
+        FileStream file,
+        string path,
+        long length,
+        CancellationToken cancellationToken
+    )
+    {
+        file.Position = 0;
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = new byte[1 << 20];
+        var overlap = 0;
+        var marks = new SnapshotMarks();
+        for (var left = length; left > 0; )
+        {
+            var read = await file.ReadAsync(buffer.AsMemory(overlap, (int)Math.Min(left, buffer.Length - overlap)), cancellationToken);
+            if (read == 0)
+            {
+                throw Damaged(path, "it became shorter while it was read");
+            }
+
+            hash.AppendData(buffer.AsSpan(overlap, read));
+            left -= read;
+            var pages = buffer.AsSpan(0, overlap + read);
+            marks.Read(pages);
+            overlap = Math.Min(SnapshotMarks.Overlap, pages.Length);
+            pages[^overlap..].CopyTo(buffer);
+        }
+
+        return (hash.GetHashAndReset(), marks);
+    }
+
+    /// <summary>Prefers the time in the data, because a copied file has the time of the copy.</summary>
     private static string Age(SnapshotMarks marks, DateTime written) =>
         marks.Newest is { } newest
             ? newest.ToString("yyyy-MM-dd HH:mm'Z'", CultureInfo.InvariantCulture)
