@@ -24,29 +24,41 @@ internal static class ApiServerRestarts
         "KubeServiceAccountConfig",
     ];
 
-    /// <summary>For a change of the machine config; nothing when it leaves the API server alone.</summary>
+    /// <summary>Describes the restart that a config change causes. Empty if the change does not affect the API server.</summary>
     public static IEnumerable<string> Describe(ClusterSpec spec, NodeSpec node, IEnumerable<ConfigChange> changes) =>
-        changes.Any(change =>
-            change.IsInLegacyDocument
-                ? s_fields.Any(field => ConfigPaths.IsBelow(change.Path, field))
-                : s_kinds.Contains(change.DocumentKind)
-        )
-            ? Describe(spec, node)
-            : [];
+        changes.Any(RestartsApiServer) ? Describe(spec, node) : [];
 
-    /// <summary>Nothing for a worker, and where the endpoint is another control plane.</summary>
+    /// <summary>Describes how a restart affects the endpoint. Empty for a worker, and if the endpoint is another control plane.</summary>
     public static IEnumerable<string> Describe(ClusterSpec spec, NodeSpec node)
     {
-        const string Silent = "is silent for about 40 s";
+        if (node.Role != NodeRole.ControlPlane || DescribeEndpointOutage(spec, node) is not { } outage)
+        {
+            return [];
+        }
+
+        return [$"restarts the API server: the endpoint {spec.Endpoint.Authority} {outage}; pods keep running"];
+    }
+
+    private static bool RestartsApiServer(ConfigChange change) =>
+        change.IsInLegacyDocument ? s_fields.Any(field => ConfigPaths.IsBelow(change.Path, field)) : s_kinds.Contains(change.DocumentKind);
+
+    private static string? DescribeEndpointOutage(ClusterSpec spec, NodeSpec node)
+    {
+        const string Outage = "is silent for about 40 s";
+        if (spec.ControlPlanes.Count() == 1)
+        {
+            return Outage;
+        }
+
         var host = spec.Endpoint.DnsSafeHost;
-        var owners = spec.NodesWith(spec.Endpoint.DnsSafeHost);
-        var effect =
-            node.Role != NodeRole.ControlPlane ? null
-            : spec.ControlPlanes.Count() == 1 ? Silent
-            : owners.Count > 0 ? (owners.Any(owner => owner.Name == node.Name) ? Silent : null)
-            : spec.NetworkOf(node).VirtualIps.Any(vip => $"{vip}" == host || !IpText.TryParse(host, out _))
-                ? $"{Silent} if this node holds the virtual IP"
-            : "drops the connections that lead to this node";
-        return effect is null ? [] : [$"restarts the API server: the endpoint {spec.Endpoint.Authority} {effect}; pods keep running"];
+        var owners = spec.NodesWith(host);
+        if (owners.Count > 0)
+        {
+            return owners.Any(owner => owner.Name == node.Name) ? Outage : null;
+        }
+
+        var isDnsName = !IpText.TryParse(host, out _);
+        var mayBeVirtualIp = spec.NetworkOf(node).VirtualIps.Any(vip => isDnsName || $"{vip}" == host);
+        return mayBeVirtualIp ? $"{Outage} if this node holds the virtual IP" : "drops the connections that lead to this node";
     }
 }

@@ -19,7 +19,7 @@ public static class ConfigPlanner
     public static IReadOnlyList<PlannedAction> Workers(DesiredState desired, ObservedState observed) =>
         Plan(NodeRole.Worker, desired, observed);
 
-    /// <summary>Network changes that cannot be tried: a run refuses them unless it was told that it may lose the node.</summary>
+    /// <summary>Finds network changes that cannot be tested first. A run refuses them unless the operator allows them.</summary>
     public static IEnumerable<PlannedAction> Untried(DesiredState desired, ObservedState observed) =>
         ControlPlanes(desired, observed).Concat(Workers(desired, observed)).Where(action => action.Trial is { Refusal: not null });
 
@@ -39,7 +39,7 @@ public static class ConfigPlanner
             ),
         ];
 
-    /// <summary>Says whom Talos' firewall lets in where it is new or changes; once for nodes with the same rules.</summary>
+    /// <summary>Adds the sources that a new or changed Talos firewall allows, once for all nodes with the same rules.</summary>
     private static IEnumerable<PlannedAction> WithFirewall(DesiredState desired, IEnumerable<PlannedAction> actions)
     {
         var told = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -153,7 +153,7 @@ public static class ConfigPlanner
         var differences = ConfigDiff.Compare(live, wanted);
         if (differences.Count > 0 && KubernetesImages.Compare(live, wanted) is { Count: > 0 } images)
         {
-            // They have a phase of their own before this one.
+            // An earlier phase changes the Kubernetes images.
             live = KubernetesImages.Replace(live, images);
             differences = ConfigDiff.Compare(live, wanted);
         }
@@ -164,7 +164,7 @@ public static class ConfigPlanner
             return FilterSettings.FindStart(config, seen) is { } start ? PlannedAction.Execute(node.Name, start) : null;
         }
 
-        // The config is sent after the upgrade, so what it costs is up to the Talos that the node has then.
+        // The config is sent after the upgrade, so its cost depends on the Talos version that the node runs by then.
         var talos = seen.Boot is null ? seen.Talos : desired.Spec.TalosOf(node);
         var settings = SettingRisks.Assess(differences, talos);
         var changes = differences.Select(one => one.Change).ToList();
@@ -172,31 +172,39 @@ public static class ConfigPlanner
         var cost = rebooting.Count > 0 ? ActionCost.Reboot : ActionCost.Live;
         var trial = NetworkTrial.For(changes, cost, talos, () => NetworkFirst.Select(live, wanted, talos) is not null);
         var volumes = PendingVolumes.ForChange(seen, config, reboots: cost == ActionCost.Reboot);
-        var action = new PlannedAction
+        List<string> consequences = [.. RebootCause(rebooting), .. Unsaved(seen, config)];
+        if (cost == ActionCost.Live)
         {
-            Disks = volumes.Count == 0 ? null : PlannedDisk.ForConfig(node, seen, volumes),
-            Machine = volumes.Count == 0 ? null : PlannedMachine.From(seen),
-            Target = node.Name,
-            Kind = ActionKind.Update,
-            Cost = cost,
-            Summary = $"change {changes.Count} {(changes.Count == 1 ? "setting" : "settings")} of the machine config",
-            Consequences =
-            [
-                .. RebootCause(rebooting),
-                .. Unsaved(seen, config),
-                .. cost == ActionCost.Live && FilterSettings.FindStart(config, seen) is { } step ? new[] { step } : [],
-                .. cost == ActionCost.Live ? FilterSettings.DescribeSlotChange(config, seen) : [],
-                .. TakenSpace(node, seen, volumes),
-                .. cost == ActionCost.Live ? ApiServerRestarts.Describe(desired.Spec, node, changes) : [],
-            ],
-            Trial = trial,
-        }.With(settings);
-        return trial is null
-            ? action
-            : action with
-            {
-                Changes = [.. action.Changes.Select(change => NetworkChanges.Touches(change) ? change with { Note = trial.Note } : change)],
-            };
+            consequences.AddRange(DescribeFilterEffects(seen, config));
+        }
+
+        consequences.AddRange(TakenSpace(node, seen, volumes));
+        if (cost == ActionCost.Live)
+        {
+            consequences.AddRange(ApiServerRestarts.Describe(desired.Spec, node, changes));
+        }
+
+        var summary = $"change {changes.Count} {(changes.Count == 1 ? "setting" : "settings")} of the machine config";
+        var action = PlannedAction.Update(node.Name, summary, cost).With(settings) with { Consequences = [.. consequences] };
+        if (volumes.Count > 0)
+        {
+            action = action with { Disks = PlannedDisk.ForConfig(node, seen, volumes), Machine = PlannedMachine.From(seen) };
+        }
+
+        return trial is null ? action : WithTrial(action, trial);
+    }
+
+    private static PlannedAction WithTrial(PlannedAction action, NetworkTrial trial)
+    {
+        var changes = action.Changes.Select(change => NetworkChanges.Touches(change) ? change with { Note = trial.Note } : change);
+        return action with { Trial = trial, Changes = [.. changes] };
+    }
+
+    private static IEnumerable<string> DescribeFilterEffects(NodeObservation seen, Sensitive config)
+    {
+        var start = FilterSettings.FindStart(config, seen);
+        var slotChange = FilterSettings.DescribeSlotChange(config, seen);
+        return start is null ? slotChange : slotChange.Prepend(start);
     }
 
     private static IEnumerable<string> RebootCause(IEnumerable<PlannedChange> rebooting)

@@ -11,8 +11,8 @@ internal static partial class SettingRisks
     private const string Filter = $"ExtensionServiceConfig/{FilterExtension.Name}";
 
     /// <summary>
-    /// Sysctls that are harmless to raise, each with what a node has while its config does not set it: the default of Linux or of Talos,
-    /// and the least where that depends on the machine. For open files it is what a validator needs (60-solana-sysctls.yaml).
+    /// Sysctls that are safe to raise, with the value that applies if the config does not set them: the Linux or Talos default, or its
+    /// minimum if it depends on the machine. For open files, it is the value that a validator needs (60-solana-sysctls.yaml).
     /// </summary>
     private static readonly Dictionary<string, string> s_limits = new(StringComparer.Ordinal)
     {
@@ -62,16 +62,26 @@ internal static partial class SettingRisks
     private static string Name(string document, string path) =>
         document == ConfigDocument.LegacyKind ? path : $"{document.Split('/')[0]}.{path}".TrimEnd('.');
 
-    private static Risks FindHarm(PlannedChange change) =>
-        NetworkChanges.Touches(change.Shown) ? Risks.Network
-        : change.Shown.IsMoved ? Risks.None
-        : (Takes(change) ? Risks.Validator : Risks.None)
-            | (
-                Data().IsMatch(change.Path) ? Risks.Data
-                : Network().IsMatch(change.Path) ? Risks.Network
-                : IsKnown(change) ? Risks.None
-                : Risks.Unknown
-            );
+    private static Risks FindHarm(PlannedChange change)
+    {
+        if (NetworkChanges.Touches(change.Shown))
+        {
+            return Risks.Network;
+        }
+
+        if (change.Shown.IsMoved)
+        {
+            return Risks.None;
+        }
+
+        var validatorRisk = MayHarmValidator(change) ? Risks.Validator : Risks.None;
+        var settingRisk =
+            Data().IsMatch(change.Path) ? Risks.Data
+            : Network().IsMatch(change.Path) ? Risks.Network
+            : IsKnown(change) ? Risks.None
+            : Risks.Unknown;
+        return validatorRisk | settingRisk;
+    }
 
     private static bool IsKnown(PlannedChange change) =>
         change.Shown.Document == Filter
@@ -79,7 +89,7 @@ internal static partial class SettingRisks
         || FindDefault(change) is not null
         || Tuning().IsMatch(change.Path);
 
-    private static bool Takes(PlannedChange change) =>
+    private static bool MayHarmValidator(PlannedChange change) =>
         change switch
         {
             { Shown.Document: Filter, Before: { } before } when OfModeOff().IsMatch(before.Reveal()) => false,
@@ -88,7 +98,10 @@ internal static partial class SettingRisks
             _ => FindDefault(change) is { } usual && IsLowered(change.Before?.Reveal() ?? usual, change.After.Reveal()),
         };
 
-    /// <summary>A limit in the place of a default or of "none" may be lower. Another source of stake may know fewer peers.</summary>
+    /// <summary>
+    /// True if the filter may drop more after the change. A rate limit that replaces a default or "none" may be lower, and another stake
+    /// source may list fewer peers.
+    /// </summary>
     private static bool Narrows(PlannedChange change) =>
         change.Before is { } before
             ? change.Path.EndsWith(".mode", StringComparison.Ordinal)
@@ -104,7 +117,7 @@ internal static partial class SettingRisks
     private static bool IsLowered(string before, string after) =>
         ReadNumbers(before).Zip(ReadNumbers(after)).Any(pair => pair.Second < pair.First);
 
-    /// <summary>A sysctl may have several, as tcp_rmem does. Other text counts as 0, also a number that Linux reads as octal.</summary>
+    /// <summary>Parses a sysctl's numbers; tcp_rmem has several. Other text counts as 0, and so does an octal number.</summary>
     private static IEnumerable<decimal> ReadNumbers(string value) =>
         value
             .Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
@@ -130,7 +143,9 @@ internal static partial class SettingRisks
     [GeneratedRegex(@"^(off|lo|\W+name\W+lo\W+slot\W+off\W+)$")]
     private static partial Regex OfModeOff();
 
-    /// <summary>Beyond <see cref="NetworkChanges"/>. Policies find a validator's node by its label.</summary>
+    /// <summary>
+    /// Network settings that <see cref="NetworkChanges"/> omits. Network policies select a validator's node by its label.
+    /// </summary>
     [GeneratedRegex(
         $$"""
             ^( Kube(Prism|Network)Config | machine\.features\.kubePrism | (machine\.kubelet|KubeNodeConfig)\.nodeIP

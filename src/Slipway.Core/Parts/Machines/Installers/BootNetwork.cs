@@ -23,7 +23,8 @@ internal static class BootNetwork
         var network = spec.NetworkOf(node);
         var links = network.Links.Where(link => link.Kind is LinkKind.Nic or LinkKind.Bond or LinkKind.Vlan).ToList();
         var reached = IpText.TryParse(node.Address, out var parsed) ? parsed : null;
-        var first = (reached is null ? null : network.LinkWith(reached))
+        var linkWithAddress = reached is null ? null : network.LinkWith(reached);
+        var first = linkWithAddress
             ?? links.Find(link => link.UsesDhcp)
             ?? links.Find(link => link.Routes.Any(route => route.IsDefault))
             ?? links.Find(link => link.Addresses.Count > 0);
@@ -35,10 +36,13 @@ internal static class BootNetwork
         var routed = links.Prepend(first).FirstOrDefault(link => link.UsesDhcp || link.Routes.Any(route => route.IsDefault));
         List<string> arguments = [.. new[] { first, routed ?? first }.Distinct().SelectMany(link => ForLink(node, links, link, reached))];
         arguments = [.. arguments.Distinct()];
-        return arguments.GroupBy(argument => argument.Split('=')[0]).FirstOrDefault(same => same.Key != "ip" && same.Count() > 1) is { } two
-                ? throw Undescribable(node, $"Talos takes only one {two.Key}= argument")
-            : first is { Kind: LinkKind.Nic, UsesDhcp: true, Addresses.Count: 0 } ? []
-            : arguments;
+        var repeated = arguments.GroupBy(argument => argument.Split('=')[0]).FirstOrDefault(same => same.Key != "ip" && same.Count() > 1);
+        if (repeated is not null)
+        {
+            throw Undescribable(node, $"Talos takes only one {repeated.Key}= argument");
+        }
+
+        return first is { Kind: LinkKind.Nic, UsesDhcp: true, Addresses.Count: 0 } ? [] : arguments;
     }
 
     private static List<string> ForLink(NodeSpec node, List<NetworkLink> links, NetworkLink link, IPAddress? reached)
@@ -68,9 +72,12 @@ internal static class BootNetwork
         var bond = node.Interfaces.FirstOrDefault(link => link.Name == name && link.Bond is not null)?.Bond
             ?? throw Undescribable(node, $"{name} comes from a patch, not from 'interface'");
         var members = bond.Members.Select(member =>
-            member.Name
-            ?? (member.Mac is { } mac ? $"enx{mac.Replace(":", "", StringComparison.Ordinal)}" : null)
-            ?? throw Undescribable(node, $"{name} names a member by its PCI address")
+            member switch
+            {
+                { Name: { } linkName } => linkName,
+                { Mac: { } mac } => $"enx{mac.Replace(":", "", StringComparison.Ordinal)}",
+                _ => throw Undescribable(node, $"{name} names a member by its PCI address"),
+            }
         );
         (string Name, string? Value)[] options =
         [

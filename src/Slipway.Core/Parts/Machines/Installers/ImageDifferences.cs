@@ -26,20 +26,39 @@ internal static class ImageDifferences
         ];
     }
 
-    /// <summary>
-    /// True for a wiped machine whose disk still boots the spec's archive. Without the mark of an upgrade it must show an extension of the
-    /// archive: a stock system of the same version shows no difference either.
-    /// </summary>
-    public static bool BootsArchive(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local) =>
-        NodeImage.Select(spec, node) is { Archive: { } archive } image
-        && local.Archives.GetValueOrDefault(archive)?.Digest is { } digest
-        && seen is { Mode: NodeMode.Maintenance, Boot: { Installing: false } boot }
-        && seen.Talos == image.Talos
-        && MemoryBoot.FindSign(seen) is null
-        && (local.FindUpgrade(node.Name, seen)?.Image ?? digest) == digest
-        && (LastUpgrade.Find(seen, local)?.Progress == UpgradeProgress.RunsNew || image.Extensions.Count > 0)
-        && !(image.IsBuiltHere && MissingArguments(image, boot).Any())
-        && RoleChanges(spec, node, image, boot).Count == 0;
+    /// <summary>True for a wiped machine whose disk still boots the spec's archive.</summary>
+    public static bool BootsArchive(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
+    {
+        var image = NodeImage.Select(spec, node);
+        if (image.Archive is null || local.Archives.GetValueOrDefault(image.Archive)?.Digest is not { } digest)
+        {
+            return false;
+        }
+
+        if (seen is not { Mode: NodeMode.Maintenance, Boot: { Installing: false } boot })
+        {
+            return false;
+        }
+
+        if (seen.Talos != image.Talos || MemoryBoot.FindSign(seen) is not null)
+        {
+            return false;
+        }
+
+        if (local.FindUpgrade(node.Name, seen)?.Image is { } installed && installed != digest)
+        {
+            return false;
+        }
+
+        // Without a recorded upgrade, only an extension distinguishes the archive from a stock image of the same version.
+        if (LastUpgrade.Find(seen, local)?.Progress != UpgradeProgress.RunsNew && image.Extensions.Count == 0)
+        {
+            return false;
+        }
+
+        var lacksArguments = image.IsBuiltHere && MissingArguments(image, boot).Any();
+        return !lacksArguments && RoleChanges(spec, node, image, boot).Count == 0;
+    }
 
     public static IEnumerable<ConfigChange> MissingArguments(NodeImage image, BootObservation boot) =>
         boot.Cmdline is { } cmdline ? Differences("kernelArguments", [], [.. image.KernelArguments.Except(cmdline.Split())]) : [];

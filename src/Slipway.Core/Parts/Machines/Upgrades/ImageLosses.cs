@@ -9,8 +9,8 @@ using Slipway.MachineConfig.Comparing;
 namespace Slipway.Core.Upgrades;
 
 /// <summary>
-/// A new image loses nothing unasked: compares all that a machine booted with to what its next image has. Of an installer that the operator
-/// made, only what the spec lists is known.
+/// Prevents an upgrade from silently removing anything, by comparing what a machine booted with to its next image. For a custom installer,
+/// only the content that the spec lists is known.
 /// </summary>
 internal static class ImageLosses
 {
@@ -18,7 +18,7 @@ internal static class ImageLosses
 
     private const string UsesImage = "machine.install.grubUseUKICmdline";
 
-    /// <summary>Talos gives them to every image, or did in some release (pkg/machinery/kernel, DefaultArgs; platform/metal).</summary>
+    /// <summary>Default arguments of current or earlier Talos releases (pkg/machinery/kernel, DefaultArgs; platform/metal).</summary>
     private static readonly string[] s_defaults =
     [
         $"{Platform}=metal",
@@ -54,7 +54,7 @@ internal static class ImageLosses
         "net.ifnames",
     ];
 
-    /// <summary>Names that may stand several times, each for a thing of its own.</summary>
+    /// <summary>Arguments that may appear several times, with independent values.</summary>
     private static readonly string[] s_repeatable = ["console", "vlan", "bond", "ip"];
 
     /// <summary>One refusal with all losses; null for none.</summary>
@@ -62,6 +62,9 @@ internal static class ImageLosses
     {
         var image = NodeImage.Select(spec, node);
         var grub = FindGrubEntry(seen, boot);
+        var grubHint = grub.IgnoresImage ? $"GRUB ignores an image's arguments: first apply a patch with {UsesImage}: true; then " : "";
+        var platformHint =
+            boot.Platform is { } platform && platform != image.Platform ? $"set 'platform: {platform}' in the node's talos; " : "";
         (string Kind, List<string> Items, string Hint)[] all =
         [
             (
@@ -78,12 +81,8 @@ internal static class ImageLosses
             (
                 "kernel argument",
                 FindArguments(spec, node, image, grub, boot),
-                (grub.IgnoresImage ? $"GRUB ignores an image's arguments: first apply a patch with {UsesImage}: true; then " : "")
-                    + (
-                        boot.Platform is { } platform && platform != image.Platform
-                            ? $"set 'platform: {platform}' in the node's talos; "
-                            : ""
-                    )
+                grubHint
+                    + platformHint
                     + "add kernel arguments to kernelArgs of the profile or of the node's talos (and to your own installer); list those "
                     + "that may be removed in talos.dropKernelArgs, by their names without '=' and a value"
             ),
@@ -99,8 +98,12 @@ internal static class ImageLosses
                 NextStep.Do(ImageFixes.SetInstaller(node.Name), string.Join("; ", lost.Select(loss => loss.Hint)))
             );
 
-        static string Describe(string kind, List<string> items) =>
-            (kind.Length == 0 ? "" : $"the {kind}{(items.Count == 1 ? "" : "s")} ") + string.Join(", ", items);
+        static string Describe(string kind, List<string> items)
+        {
+            var names = string.Join(", ", items);
+            var plural = items.Count == 1 ? "" : "s";
+            return kind.Length == 0 ? names : $"the {kind}{plural} {names}";
+        }
     }
 
     /// <summary>Kernel arguments that somebody added to the running system's image or boot entry.</summary>
@@ -114,7 +117,7 @@ internal static class ImageLosses
         return (boot.Schematic?.KernelArguments ?? []).Union(added);
     }
 
-    /// <summary>The name of an image factory's installer tells, whatever the spec says. An archive replaces that installer.</summary>
+    /// <summary>For a factory installer, the image name decides, whatever the spec says. An archive replaces that installer.</summary>
     private static bool HasSecureBoot(NodeImage image) => image.Archive is null ? image.HasSignedReference : image.SecureBoot;
 
     private static List<string> FindExtensions(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot) =>
@@ -154,7 +157,7 @@ internal static class ImageLosses
 
     private static bool KeepsSchematic(NodeImage image, BootObservation boot) => boot.SchematicId is { } id && id == image.SchematicId;
 
-    /// <summary>Where the node does not tell the schematic's content, it is what the node booted with.</summary>
+    /// <summary>Falls back to the booted arguments if the node does not report its schematic's content.</summary>
     private static IEnumerable<string> ArgumentsOfSchematic(BootObservation boot) =>
         boot.Schematic?.KernelArguments ?? FindAddedArguments(boot).Where(word => NameOf(word) != Platform);
 

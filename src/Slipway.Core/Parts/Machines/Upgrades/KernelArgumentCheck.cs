@@ -33,10 +33,8 @@ public static class KernelArgumentCheck
         var reasons = missing
             .GroupBy(argument => argument.Why, StringComparer.Ordinal)
             .Select(same => $"{string.Join(", ", same.Select(argument => KernelArgumentText.Mask(argument.Argument)))} ({same.Key})");
-        return missing.Count == 0
-            ? null
-            : $"{node.Name} lacks {(missing.Count == 1 ? "the kernel argument" : $"{missing.Count} kernel arguments:")} "
-                + string.Join("; ", reasons);
+        var subject = missing.Count == 1 ? "the kernel argument" : $"{missing.Count} kernel arguments:";
+        return missing.Count == 0 ? null : $"{node.Name} lacks {subject} {string.Join("; ", reasons)}";
     }
 
     private static string Why(

@@ -20,7 +20,7 @@ public static class UpgradePlanner
     public static IReadOnlyList<PlannedAction> AfterConfig(DesiredState desired, ObservedState observed) =>
         Plan(UpgradeStage.AfterConfig, desired, observed);
 
-    /// <summary>One action a node, control planes first: they are done one at a time.</summary>
+    /// <summary>Returns one action per node. Control planes come first, and are upgraded one at a time.</summary>
     private static IReadOnlyList<PlannedAction> Plan(UpgradeStage moment, DesiredState desired, ObservedState observed) =>
         [
             .. desired
@@ -34,7 +34,8 @@ public static class UpgradePlanner
     /// <summary>Null when the node needs no upgrade at this moment, or is not in a state in which that can be known.</summary>
     public static PlannedAction? ForNode(UpgradeStage moment, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
-        // A node of a new cluster that is silent or installs still lacks its archive, if that is noted: only an upgrade brings one.
+        // In a new cluster, a node that is unreachable or still installing lacks its archive if the record says so. Only an upgrade
+        // installs an archive.
         var isInstalling =
             local.IsDayZero
             && seen is { Mode: NodeMode.Unreachable } or { Stage: NodeStage.Installing or NodeStage.Rebooting } or { Boot.Installing: true }
@@ -71,8 +72,7 @@ public static class UpgradePlanner
     }
 
     /// <summary>
-    /// Plans from the known facts of a machine without a config. One that was wiped still has Talos on its disk: it goes on with that, and
-    /// installs nothing.
+    /// Plans the upgrade of a blank machine. A wiped machine still has Talos on its disk, and keeps it instead of installing.
     /// </summary>
     private static PlannedAction? AfterInstall(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
@@ -156,13 +156,13 @@ public static class UpgradePlanner
             changes.AddRange(ExtensionChanges(image, boot));
             if (image.IsBuiltHere && IsArchiveUnknown(image, node, seen, local))
             {
-                // Its name says that it has the arguments, so a node without them runs another one.
+                // The image's name shows that it has these arguments, so a node without them runs another image.
                 changes.AddRange(MissingArguments(image, boot));
             }
 
             if (
                 changes.Count == 0
-                && (image.Archive is { } archive ? IsAnotherArchive(archive, node, seen, local) : IsAnotherImage(image, node, seen, local))
+                && (image.Archive is { } archive ? FindOtherImage(archive, node, seen, local) : IsAnotherImage(image, node, seen, local))
                     is { } before
             )
             {
@@ -175,7 +175,7 @@ public static class UpgradePlanner
         return changes;
     }
 
-    /// <summary>Differences that an image cannot have from itself, by what the node tells of the one that it runs.</summary>
+    /// <summary>Lists the differences, reported by the node, that prove it runs another image.</summary>
     private static List<ConfigChange> ReleaseChanges(NodeImage image, NodeObservation seen, BootObservation boot)
     {
         var changes = new List<ConfigChange>();
@@ -205,29 +205,33 @@ public static class UpgradePlanner
     private static IEnumerable<ConfigChange> SchematicChanges(NodeImage image, BootObservation boot)
     {
         var changes = new List<ConfigChange>();
-        // An image without a schematic and without extensions has nothing added.
-        if (
-            image.Schematic is { } wanted
-            && (boot.Schematic ?? (boot is { SchematicId: null, Extensions.Count: 0 } ? Schematic.Empty : null)) is { } runs
-        )
+        var runs = boot.Schematic;
+        if (runs is null && boot is { SchematicId: null, Extensions.Count: 0 })
+        {
+            // An image without a schematic and without extensions is stock Talos.
+            runs = Schematic.Empty;
+        }
+
+        if (image.Schematic is { } wanted && runs is not null)
         {
             changes.AddRange(Differences("kernelArguments", runs.KernelArguments, wanted.KernelArguments));
             changes.AddRange(Differences("extensions", runs.Extensions, wanted.Extensions));
         }
 
-        // Where the node does not tell the content of its schematic, the two ids alone would say nothing.
+        // If the node does not report the content of its schematic, describe the new one. The two IDs alone explain nothing.
         var content = image.Schematic?.Extensions.Concat(image.Schematic.KernelArguments.Select(KernelArgumentText.Mask)).ToList();
-        var note =
-            changes.Count == 0 && content is not null
-                ? $"the new one adds {(content is [] ? "nothing" : string.Join(", ", content))} to Talos"
-                : null;
+        string? note = null;
+        if (changes.Count == 0 && content is not null)
+        {
+            note = $"the new one adds {string.Join(", ", content.DefaultIfEmpty("nothing"))} to Talos";
+        }
+
         return changes.Append(Change("schematic", boot.SchematicId, image.SchematicId) with { Note = note });
     }
 
     /// <summary>
-    /// For an image from elsewhere a node tells nothing but what is in it. Whether it is another one than the node runs is known
-    /// from what an earlier run noted and from the config that the node has, which stays the former one until the upgrade is done.
-    /// Either is out of date when its tag names another Talos than the node runs.
+    /// A node reports only the content of a custom image, not its name. The name comes from an earlier run's record and from the node's
+    /// config, which is not changed until the upgrade is done. Either is outdated if its tag names another Talos than the node runs.
     /// </summary>
     /// <returns>The image that the node runs; null when it is the wanted one, or not known.</returns>
     private static string? IsAnotherImage(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
@@ -248,7 +252,7 @@ public static class UpgradePlanner
         return runs == image.Reference ? null : runs;
     }
 
-    /// <summary>False when it was written in this boot: it waits for the next one.</summary>
+    /// <summary>False if the image was written during the current boot, so that it runs only after the next one.</summary>
     private static bool HasBooted(UpgradeRecord record, NodeObservation seen) =>
         record.WrittenIn is null || record.WrittenIn != seen.BootId;
 
@@ -258,16 +262,19 @@ public static class UpgradePlanner
         || (tagged.Major, tagged.Minor, tagged.Patch) == (talos.Major, talos.Minor, talos.Patch);
 
     /// <summary>
-    /// The config names only what the node was installed by at first. Of a node without a mark or a record
-    /// nothing is known, and one that shows no difference is not taken down to find out.
+    /// Returns the image that the node runs, unless it is this archive or unknown. The config names only the first installer, so the image
+    /// is unknown without an upgrade mark or record. A node that shows no difference is not rebooted just to find out.
     /// </summary>
-    /// <returns>The image that the node runs; null when it is that archive's image.</returns>
-    private static string? IsAnotherArchive(string archive, NodeSpec node, NodeObservation seen, LocalObservation local) =>
-        local.Archives.GetValueOrDefault(archive)?.Digest is not { } digest
-        || local.FindUpgrade(node.Name, seen) is not { } record
-        || (record.Image == digest && HasBooted(record, seen))
-            ? null
-            : record.Image;
+    private static string? FindOtherImage(string archive, NodeSpec node, NodeObservation seen, LocalObservation local)
+    {
+        if (local.Archives.GetValueOrDefault(archive)?.Digest is not { } digest || local.FindUpgrade(node.Name, seen) is not { } record)
+        {
+            return null;
+        }
+
+        var runsArchive = record.Image == digest && HasBooted(record, seen);
+        return runsArchive ? null : record.Image;
+    }
 
     private static List<ConfigChange> ArgumentChanges(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot) =>
         ArgumentPlaces.Find(spec, node) == ArgumentPlace.MachineConfig && boot is { Uki: false, Cmdline: { } cmdline }

@@ -49,9 +49,9 @@ public static class UpgradeRefusals
     }
 
     /// <summary>
-    /// Talos takes hosts up to two lines older (pkg/machinery/compatibility, MinimumHostUpgradeVersion of talos110 to talos114).
-    /// It would take newer ones too, but the config on such a node may have kinds that the older line does not know, and it
-    /// would come up in maintenance mode.
+    /// Talos upgrades from up to two minor versions back (pkg/machinery/compatibility, MinimumHostUpgradeVersion of talos110 to talos114).
+    /// It also accepts downgrades, but the config may have kinds that the older version does not know, and the node would then boot into
+    /// maintenance mode.
     /// </summary>
     private static ChangeRefusal? Versions(NodeSpec node, ReleaseVersion runs, ReleaseVersion wanted) =>
         runs.Major != wanted.Major || wanted.Minor - runs.Minor > 2
@@ -84,21 +84,35 @@ public static class UpgradeRefusals
         : null;
 
     /// <summary>
-    /// The node boots the new Talos with the config that it has: 1.14 refuses it for a Kubernetes that it does not support, and the node
-    /// never comes back (controllers/config/acquire.go); 1.11 to 1.13 take no change of it that leaves kubelet as it is.
+    /// Refuses a Talos version that does not support the Kubernetes version in the node's current config. Talos 1.14 rejects such a config
+    /// at boot, and the node never comes back (controllers/config/acquire.go). Talos 1.11 to 1.13 reject every config change that keeps
+    /// the kubelet version.
     /// </summary>
-    private static ChangeRefusal? Kubernetes(NodeSpec node, NodeObservation seen, ReleaseVersion runs, ReleaseVersion wanted) =>
-        runs.Line != wanted.Line
-        && TalosRelease.Assume(wanted) is var release
-        && seen.Config is { } config
-        && RunningSettings.Read(config.Reveal(), runs).Kubernetes.Values.Where(version => !release.Supports(version)).Min()
-            is { } kubernetes
-            ? new ChangeRefusal(
-                [node.Name],
-                $"Talos {wanted} does not support Kubernetes {kubernetes}, which the node runs",
-                $"Kubernetes {release.KubernetesRange}",
-                kubernetes.ToString(),
-                NextStep.Do(ImageFixes.SetVersion(node, runs), $"first upgrade Kubernetes alone: keep talos.version at {runs} for that run")
-            )
-            : null;
+    private static ChangeRefusal? Kubernetes(NodeSpec node, NodeObservation seen, ReleaseVersion runs, ReleaseVersion wanted)
+    {
+        if (runs.Line == wanted.Line)
+        {
+            return null;
+        }
+
+        var release = TalosRelease.Assume(wanted);
+        if (seen.Config is null)
+        {
+            return null;
+        }
+
+        var versions = RunningSettings.Read(seen.Config.Reveal(), runs).Kubernetes.Values;
+        if (versions.Where(version => !release.Supports(version)).Min() is not { } unsupported)
+        {
+            return null;
+        }
+
+        return new ChangeRefusal(
+            [node.Name],
+            $"Talos {wanted} does not support Kubernetes {unsupported}, which the node runs",
+            $"Kubernetes {release.KubernetesRange}",
+            unsupported.ToString(),
+            NextStep.Do(ImageFixes.SetVersion(node, runs), $"first upgrade Kubernetes alone: keep talos.version at {runs} for that run")
+        );
+    }
 }

@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Upgrades;
 
-/// <summary>Whether a node has what it was upgraded for.</summary>
+/// <summary>Checks that an upgrade had the intended result.</summary>
 internal static class UpgradeResult
 {
     /// <summary>
@@ -113,7 +113,8 @@ internal static class UpgradeResult
         );
 
     /// <summary>
-    /// What a bad image left the node without; null for nothing. Such a node needs no upgrade by the plan: it runs the image of the spec.
+    /// Describes what the node lacks because of a faulty image, or returns null. The plan has no upgrade for such a node, because it runs
+    /// the spec's image.
     /// </summary>
     public static string? FindLacks(ClusterSpec spec, NodeSpec node, NodeObservation? seen, LocalObservation local)
     {
@@ -153,7 +154,7 @@ internal static class UpgradeResult
         where next.Count > 0 && !observed.Local.IsDayZero
         let image = NodeImage.Select(desired.Spec, node).Name
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
-        // The image's name tells of a run that left no mark.
+        // The image name reveals an upgrade by a run that left no mark.
         where
             observed.Local.FindUpgrade(node.Name, seen) is not null
             || next.Any(other => NodeImage.Select(desired.Spec, other).Name == image)
@@ -175,24 +176,28 @@ internal static class UpgradeResult
         return string.Join("; ", hasFallenBack ? left.Append($"boot entry {seen.Boot!.Entry}, as before the upgrade") : left);
     }
 
-    /// <summary>Extensions that the node had, and those that the spec lists for the image.</summary>
+    /// <summary>Lists the missing extensions, of those that the node had before and those that the spec lists for the image.</summary>
     public static List<string> FindLostExtensions(
         ClusterSpec spec,
         NodeSpec node,
         NodeImage image,
         NodeObservation before,
         NodeObservation seen
-    ) =>
-        seen.Boot is { } boot
-            ?
-            [
-                .. (before.Boot?.Extensions ?? [])
-                    .Select(had => had.Name)
-                    .Except(NodeImage.Droppable(spec, node))
-                    // A factory's name for an extension may differ from the extension's own.
-                    .Union(image.SchematicId is null ? image.Extensions : [])
-                    .Except(boot.Extensions.Select(has => has.Name))
-                    .Order(StringComparer.Ordinal),
-            ]
-            : [];
+    )
+    {
+        if (seen.Boot is not { } boot)
+        {
+            return [];
+        }
+
+        var expected = (before.Boot?.Extensions ?? []).Select(extension => extension.Name).Except(NodeImage.Droppable(spec, node));
+
+        // The spec's list is not used for a factory image, because the factory's name for an extension may differ from its own.
+        if (image.SchematicId is null)
+        {
+            expected = expected.Union(image.Extensions);
+        }
+
+        return [.. expected.Except(boot.Extensions.Select(extension => extension.Name)).Order(StringComparer.Ordinal)];
+    }
 }

@@ -6,10 +6,10 @@ using Slipway.MachineConfig.Comparing;
 namespace Slipway.Core.Upgrades;
 
 /// <summary>
-/// The second law, for images: a change keeps its way back. A disk holds two systems. The installer keeps the one that would boot next and
-/// overwrites the other (Talos: bootloader/sdboot, Upgrade; bootloader/grub, flip). So it runs at most once in a boot, never with an image
-/// that the node has booted in vain, and over the last system that worked only when an operator has read that in the plan.
-/// <see cref="Effects.NodeUpgrader"/> is the only caller of the installer, and asks these rules before each call.
+/// Ensures that an upgrade can be rolled back. A disk holds two systems. The installer keeps the one that would boot next and overwrites
+/// the other (Talos: bootloader/sdboot, Upgrade; bootloader/grub, flip). So the installer runs at most once per boot, never with an image
+/// that the node has booted without the intended result, and overwrites the last working system only if the plan says so.
+/// <see cref="Effects.NodeUpgrader"/> is the only caller of the installer, and checks these rules before each call.
 /// </summary>
 internal static class WayBack
 {
@@ -17,18 +17,19 @@ internal static class WayBack
     public static UpgradeMark CreateMark(UpgradeStage stage, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         var image = NodeImage.Select(spec, node);
+
+        // Many archives have the same image name, so an archive is identified by its digest.
+        var archiveDigest = image.Archive is { } path ? local.Archives.GetValueOrDefault(path)?.Digest : null;
+        var hasArgumentsInConfig = stage == UpgradeStage.AfterConfig && ArgumentPlaces.Find(spec, node) == ArgumentPlace.MachineConfig;
+        var changesSchematic = image.SchematicId is { } id && id != seen.Boot?.SchematicId;
         return new()
         {
             Machine = seen.Uuid,
-            // An archive has the name that its maker gave it, which is the same for many.
-            Image = (image.Archive is { } path ? local.Archives.GetValueOrDefault(path)?.Digest : null) ?? image.Reference,
-            Arguments =
-                stage == UpgradeStage.AfterConfig && ArgumentPlaces.Find(spec, node) == ArgumentPlace.MachineConfig
-                    ? BootedSystem.Hash(image.KernelArguments.Select(KernelArgumentText.Mask))
-                    : null,
+            Image = archiveDigest ?? image.Reference,
+            Arguments = hasArgumentsInConfig ? BootedSystem.Hash(image.KernelArguments.Select(KernelArgumentText.Mask)) : null,
             Talos = image.Talos.ToString(),
             Extensions = UpgradeResult.FindLostExtensions(spec, node, image, seen, seen with { Boot = new() }),
-            IsDistinct = image.Talos != seen.Talos || (image.SchematicId is { } id && id != seen.Boot?.SchematicId),
+            IsDistinct = image.Talos != seen.Talos || changesSchematic,
             BootId = seen.BootId,
             AwaitsReady = seen.Ready && !local.IsDayZero,
             Former = BootedSystem.From(seen) with { HasFailed = LastUpgrade.Find(seen, local)?.RunsFailed == true },
@@ -39,7 +40,7 @@ internal static class WayBack
     public static bool Repeats(this UpgradeMark next, LastUpgrade last) =>
         next.Image == last.Mark.Image && (next.Arguments is null || next.Arguments == last.Mark.Arguments);
 
-    /// <summary>Adds to an upgrade what it means for the node's way back.</summary>
+    /// <summary>Adds the upgrade's consequences for a rollback to the action.</summary>
     public static PlannedAction Judge(PlannedAction upgrade, UpgradeMark next, LastUpgrade last, LocalObservation local)
     {
         var loss = FindLoss(next, last, local);
@@ -57,7 +58,9 @@ internal static class WayBack
         };
     }
 
-    /// <summary>How the upgrade takes the last system that worked; null when it does not, or is refused. A new cluster has none.</summary>
+    /// <summary>
+    /// Describes how the upgrade overwrites the last working system. Returns null if it does not, if it is refused, or in a new cluster.
+    /// </summary>
     public static string? FindLoss(UpgradeMark next, LastUpgrade last, LocalObservation local)
     {
         var name = last.Seen.Name;
@@ -109,7 +112,7 @@ internal static class WayBack
         );
     }
 
-    /// <summary>The node runs this very image, and the plan still wants it.</summary>
+    /// <summary>True if the node already runs this image and the plan still wants an upgrade, so another install cannot help.</summary>
     private static bool IsInVain(UpgradeMark next, LastUpgrade last) =>
         last is { Progress: UpgradeProgress.RunsNew, Mark.New: null or { HasFailed: true } } && next.Repeats(last);
 }

@@ -158,7 +158,12 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
             // The clock is asked first, or a late answer would count as time that the pods have run.
             var nodeTime = await fleet.Node(node).ClockAsync(cancellationToken);
             var (pods, asked) = await clock.AskAsync(() => fleet.Node(node).ControlPlanePodsAsync(cancellationToken));
-            return judge(pods) ?? (steady.Problem(pods, asked, nodeTime?.Earliest) is { } young ? (young, false) : null);
+            if (judge(pods) is { } problem)
+            {
+                return problem;
+            }
+
+            return steady.Problem(pods, asked, nodeTime?.Earliest) is { } notYetStable ? (notYetStable, Fails: false) : null;
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
         {

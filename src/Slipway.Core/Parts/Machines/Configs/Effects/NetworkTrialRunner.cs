@@ -105,10 +105,14 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             {
                 answer ??= "an answer, but the new settings are not active";
             }
-            else if ((answer = Shortfall(node, seen)) is null && started.IsWithin(trial.Length))
+            else
             {
-                NodeConnector.Identify(node, seen);
-                return null;
+                answer = Shortfall(node, seen);
+                if (answer is null && started.IsWithin(trial.Length))
+                {
+                    NodeConnector.Identify(node, seen);
+                    return null;
+                }
             }
 
             await backoff.WaitAsync(cancellationToken);

@@ -12,7 +12,7 @@ using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Core.Configs.Effects;
 
-/// <summary>Brings one config onto a node: its network first, then the rest, with the reboot that it needs.</summary>
+/// <summary>Applies a config to a node: the network settings first, then the rest, with a reboot if needed.</summary>
 internal sealed class NodeConfigurer(
     ConfigSender sender,
     NetworkTrialRunner trials,
@@ -52,7 +52,7 @@ internal sealed class NodeConfigurer(
             run.Options
         );
 
-    /// <summary>If a network change cuts off one node, the others are not cut off.</summary>
+    /// <summary>A network change is applied to one node first, so that a mistake cuts off only that node.</summary>
     public bool GoesAhead(NodeSpec node, PlannedAction action) => action.Trial is not null;
 
     public async Task<NodeChange?> BeginAsync(
@@ -81,59 +81,62 @@ internal sealed class NodeConfigurer(
         var trial = before.Mode == NodeMode.Configured && action.Trial is { Refusal: null } ? action.Trial : null;
         var change = new NodeChange
         {
-            Prepare = async token =>
-            {
-                log.Report(node, "sending the machine config");
-                if (trial is not null)
-                {
-                    await ChangeNetworkAsync(node, before, wanted, trial, token);
-                }
-
-                // Talos does not drain a node for a changed config.
-                return Takedown.Drain;
-            },
+            Prepare = PrepareAsync,
             Act = token => SendAsync(trial is null ? ApplyMode.Auto : ApplyMode.NoReboot, token),
             Expected = Running,
-            AwaitServing = async token =>
-            {
-                if (isControlPlane)
-                {
-                    await AwaitControlPlaneAsync(node, before, podsBefore, token);
-                }
-
-                // After a reboot the agent starts with its file, and its trouble must not keep a validator's node cordoned.
-                if (
-                    action.Cost == ActionCost.Live
-                    && (FilterSettings.AreChangedBy(action.Changes) || FilterSettings.FindStart(wanted, before) is not null)
-                )
-                {
-                    await filter.AwaitAsync(node, before, wanted, token);
-                }
-            },
+            AwaitServing = AwaitServingAsync,
         };
-        return action.Cost != ActionCost.Reboot
-            ? change
-            : change with
+
+        // The config is staged first, so that a node still reports its pending change if the run ends before the reboot.
+        return action.Cost == ActionCost.Reboot ? change with { Stage = StageAsync, Act = RebootAsync } : change;
+
+        async Task<Takedown> PrepareAsync(CancellationToken token)
+        {
+            log.Report(node, "sending the machine config");
+            if (trial is not null)
             {
-                // Staged, so that a run which ends before the reboot leaves a node that says what it still needs.
-                Stage = async token =>
-                {
-                    // The disks may have changed during the drain.
-                    await guard.CheckConfigAsync(node, action, wanted, token);
-                    await SendAsync(ApplyMode.Staged, token);
-                },
-                Act = async token =>
-                {
-                    await guard.CheckRebootAsync(node, action, token);
-                    await request.StepAsync(
-                        node,
-                        before,
-                        "reboot into the new config",
-                        () => fleet.Node(node).RebootAsync(CancellationToken.None),
-                        token
-                    );
-                },
-            };
+                await ChangeNetworkAsync(node, before, wanted, trial, token);
+            }
+
+            // Talos does not drain a node for a changed config.
+            return Takedown.Drain;
+        }
+
+        async Task StageAsync(CancellationToken token)
+        {
+            // The disks may have changed during the drain.
+            await guard.CheckConfigAsync(node, action, wanted, token);
+            await SendAsync(ApplyMode.Staged, token);
+        }
+
+        async Task RebootAsync(CancellationToken token)
+        {
+            await guard.CheckRebootAsync(node, action, token);
+            await request.StepAsync(
+                node,
+                before,
+                "reboot into the new config",
+                () => fleet.Node(node).RebootAsync(CancellationToken.None),
+                token
+            );
+        }
+
+        async Task AwaitServingAsync(CancellationToken token)
+        {
+            if (isControlPlane)
+            {
+                await AwaitControlPlaneAsync(node, before, podsBefore, token);
+            }
+
+            // After a reboot the filter agent starts with its new file, and its failure must not keep a validator's node cordoned.
+            if (
+                action.Cost == ActionCost.Live
+                && (FilterSettings.AreChangedBy(action.Changes) || FilterSettings.FindStart(wanted, before) is not null)
+            )
+            {
+                await filter.AwaitAsync(node, before, wanted, token);
+            }
+        }
 
         async Task SendAsync(ApplyMode mode, CancellationToken token)
         {
@@ -152,8 +155,8 @@ internal sealed class NodeConfigurer(
         CancellationToken cancellationToken
     )
     {
-        // Before etcd's bootstrap no node gets ready, and one that still installs says that it is. The control plane's pods tell more:
-        // settings that they refuse keep the node from getting ready at all.
+        // No node becomes ready before the etcd bootstrap, although a node reports ready while it installs. If there are control plane
+        // pods, they are checked instead: settings that they reject would keep the node from ever becoming ready.
         var wasReady =
             podsBefore.Count == 0
             && before is { Ready: true, Stage: NodeStage.Running or NodeStage.Booting }
@@ -168,7 +171,7 @@ internal sealed class NodeConfigurer(
         await pods.AwaitNewSettingsAsync(node, podsBefore, changed: [], cancellationToken);
     }
 
-    /// <summary>Tries the new network and, where the rest needs a reboot, keeps it before that.</summary>
+    /// <summary>Tests the new network settings, and confirms them first if the rest of the config needs a reboot.</summary>
     private async Task ChangeNetworkAsync(
         NodeSpec node,
         NodeObservation before,
@@ -188,7 +191,7 @@ internal sealed class NodeConfigurer(
             return;
         }
 
-        Keep($"{node.Name}.network-first.yaml", first);
+        SaveRedacted($"{node.Name}.network-first.yaml", first);
         await TryAsync(node, first, trial, cancellationToken);
         await effects.StepAsync(node.Name, "confirm the new network settings; changes that need a reboot follow", () =>
             sender.SendAsync(node, first, before.Mode, ApplyMode.NoReboot, cancellationToken)
@@ -200,18 +203,18 @@ internal sealed class NodeConfigurer(
             trials.RunAsync(node, config, trial, cancellationToken)
         );
 
-    /// <summary>Keeps what a node had and gets, for whoever wonders later. The secrets have one home, and it is not here.</summary>
+    /// <summary>Saves the previous config for a rollback, and redacted copies of the previous and the new config for the record.</summary>
     private void Record(NodeSpec node, NodeObservation before, Sensitive wanted)
     {
         FormerFiles.KeepConfig(effects, desired, before);
-        Keep($"{node.Name}.before.yaml", before.Config);
-        Keep($"{node.Name}.after.yaml", wanted);
+        SaveRedacted($"{node.Name}.before.yaml", before.Config);
+        SaveRedacted($"{node.Name}.after.yaml", wanted);
         if (before.Mode != NodeMode.Maintenance || ImageDifferences.BootsArchive(desired.Spec, node, before, latest.Local))
         {
             return;
         }
 
-        // Afterwards nothing else tells a node that still has to be upgraded from one that was.
+        // After the install, only this record shows that the node still needs its upgrade.
         var image = NodeImage.Select(desired.Spec, node);
         if (image.Archive is not null)
         {
@@ -223,7 +226,7 @@ internal sealed class NodeConfigurer(
         }
     }
 
-    private void Keep(string name, Sensitive? config)
+    private void SaveRedacted(string name, Sensitive? config)
     {
         if (config is not null)
         {

@@ -80,16 +80,18 @@ internal static class CiliumDeviceRules
             $"{own.Address}" == node.Address || (node.Role == NodeRole.ControlPlane && network.EtcdAddresses.Contains(own.Address))
         );
 
-    /// <summary>A lease may bring the default route, unless a device has one or may get one.</summary>
-    private static bool LeadsOutside(NodeNetwork network, NetworkLink link, IReadOnlyList<string> devices) =>
-        HasDefaultRoute(link)
-        || link.Addresses.Any(own => own is { IsGlobal: true, IsPrivate: false })
-        || (
-            link.Dhcp4
-            && !network.Links.Any(other =>
-                HasDefaultRoute(other) || (other.Dhcp4 && (other.IsSelected || CiliumDevices.Selects(devices, other.Name)))
-            )
-        );
+    private static bool LeadsOutside(NodeNetwork network, NetworkLink link, IReadOnlyList<string> devices)
+    {
+        if (HasDefaultRoute(link) || link.Addresses.Any(own => own is { IsGlobal: true, IsPrivate: false }))
+        {
+            return true;
+        }
+
+        // DHCP may provide the default route, unless a link already has one or a Cilium device may get one.
+        return link.Dhcp4 && !network.Links.Any(other => HasDefaultRoute(other) || IsDeviceWithDhcp(other));
+
+        bool IsDeviceWithDhcp(NetworkLink other) => other.Dhcp4 && (other.IsSelected || CiliumDevices.Selects(devices, other.Name));
+    }
 
     private static bool HasDefaultRoute(NetworkLink link) => link.Routes.Any(route => route.IsDefault);
 }

@@ -148,9 +148,8 @@ internal static class ClusterNetworkRules
 
         const string Feature = "machine.features.kubePrism";
         var document = config.Documents.LastOrDefault(document => document.Kind == "KubePrismConfig")?.Root;
-        var at = document is not null
-            ? document.Find("port") ?? document
-            : config.Written(config.Find(port is null ? $"{Feature}.enabled" : $"{Feature}.port"), config.Find(Feature));
+        var legacyField = port is null ? $"{Feature}.enabled" : $"{Feature}.port";
+        var at = document is not null ? document.Find("port") ?? document : config.Written(config.Find(legacyField), config.Find(Feature));
         var message =
             $"KubePrism is {(port is null ? "off" : $"on port {port}")}, but Cilium's agents use localhost:{expected} for "
             + $"the Kubernetes API ({PortKey})";
@@ -187,8 +186,8 @@ internal static class ClusterNetworkRules
             : null;
 
     /// <summary>
-    /// Neither flannel nor kube-proxy beside Cilium. Talos creates their manifests at the bootstrap and never takes them away again, so
-    /// this must be right before the first control plane gets its config. Only control planes render them.
+    /// Rejects flannel and kube-proxy alongside Cilium. Talos creates their manifests at bootstrap and never removes them, so this must be
+    /// correct before the first control plane gets its config. Only control planes render these manifests.
     /// </summary>
     public static void CheckTalosNetworking(ValidationContext config, RenderRequest request)
     {
@@ -197,27 +196,43 @@ internal static class ClusterNetworkRules
             return;
         }
 
+        CheckOtherCni(config);
+        CheckKubeProxy(config, request);
+    }
+
+    private static void CheckOtherCni(ValidationContext config)
+    {
         var flannel = config.Documents.FirstOrDefault(document => document.Kind == "KubeFlannelCNIConfig")?.Root;
-        var old = config.Find("cluster.network");
+        var legacy = config.Find("cluster.network");
         var name = config.Find("cluster.network.cni.name");
-        // Without a word about the CNI Talos takes flannel, but only where the old section is there at all.
-        if (flannel is not null || (old is YamlMappingNode && name.Text() != "none"))
+        if (flannel is not null)
         {
+            Report(flannel, "KubeFlannelCNIConfig", "flannel");
+        }
+        else if (legacy is YamlMappingNode && name.Text() != "none")
+        {
+            // Talos defaults to flannel, but only if the config has the legacy section.
+            Report(name ?? legacy, "cluster.network.cni.name", name.Text() ?? "flannel");
+        }
+
+        void Report(YamlNode at, string path, string cni) =>
             config.Error(
-                flannel ?? name ?? old,
-                flannel is null ? "cluster.network.cni.name" : "KubeFlannelCNIConfig",
-                $"the CNI {(flannel is null ? name.Text() ?? "flannel" : "flannel")} would run beside Cilium; {Forever}",
+                at,
+                path,
+                $"the CNI {cni} would run beside Cilium; {Forever}",
                 "none",
                 "remove it from the patch: Cilium is the cluster's CNI"
             );
-        }
+    }
 
+    private static void CheckKubeProxy(ValidationContext config, RenderRequest request)
+    {
         var document = config.Documents.FirstOrDefault(document => document.Kind == "KubeProxyConfig")?.Root;
         var (section, field, path, off) = document is not null
             ? (document, "enabled", "KubeProxyConfig.enabled", "false")
             : (config.Find("cluster.proxy") as YamlMappingNode, "disabled", "cluster.proxy.disabled", "true");
         var setting = section?.Find(field);
-        // Where nothing is said, kube-proxy is on.
+        // kube-proxy is on by default.
         var isOn = setting.IsNil() || Scalars.IsTrue(setting) != (off == "true");
         var isByHand = request.Spec.Cilium.Defaults == CiliumDefaults.Chart;
         var isReplaced = !isByHand || request.CiliumValues is not { } values || ChartDefaults.IsOn(values, "kubeProxyReplacement");

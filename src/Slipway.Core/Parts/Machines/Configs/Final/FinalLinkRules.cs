@@ -44,16 +44,17 @@ internal static class FinalLinkRules
         }
     }
 
-    /// <summary>The real name of a VLAN that is written as PARENT.ID.</summary>
-    private static string? Shortened(NodeNetwork network, NetworkLink link) =>
-        network
-            .Links.FirstOrDefault(vlan =>
-                vlan is { Kind: LinkKind.Vlan, Lower: [var parent] }
-                && vlan.Name != link.Name
-                && vlan.Name.LastIndexOf('.') is > 0 and var dot
-                && parent + vlan.Name[dot..] == link.Name
-            )
-            ?.Name;
+    /// <summary>Finds the real, shortened name of a VLAN that is written as PARENT.ID.</summary>
+    private static string? Shortened(NodeNetwork network, NetworkLink link)
+    {
+        return network.Links.FirstOrDefault(vlan => vlan.Name != link.Name && FullName(vlan) == link.Name)?.Name;
+
+        static string? FullName(NetworkLink vlan)
+        {
+            var dot = vlan.Name.LastIndexOf('.');
+            return vlan is { Kind: LinkKind.Vlan, Lower: [var parent] } && dot > 0 ? parent + vlan.Name[dot..] : null;
+        }
+    }
 
     /// <summary>Only a warning: the platform or the kernel's command line may give the link further addresses.</summary>
     private static void CheckGateways(ValidationContext config, NetworkLink link)

@@ -9,26 +9,26 @@ using Slipway.MachineConfig.Validation;
 namespace Slipway.Core.Configs.Final;
 
 /// <summary>
-/// Talos' firewall passes what is connected already, so neither a trial nor the run notices a closed port; the next connection does.
-/// (Talos: internal/app/machined/pkg/controllers/network/nftables_chain_config.go)
+/// Checks that Talos' firewall leaves the required ports open. The firewall allows established connections, so neither a network trial nor
+/// the run would notice a closed port (Talos: internal/app/machined/pkg/controllers/network/nftables_chain_config.go).
 /// </summary>
 /// <remarks>
-/// Up to Talos 1.13.9 it does so only where the default is to block. Else a rule also drops the replies to what the node itself asked
-/// (siderolabs/talos#13926).
+/// Up to Talos 1.13.9, established connections are allowed only if the default action is block. Otherwise a rule also drops the replies to
+/// the node's outgoing connections (siderolabs/talos#13926).
 /// </remarks>
 internal static class FirewallRule
 {
     private const int MaxSubnetsInHint = 8;
 
-    /// <summary>A rule on fewer of the node's own ports, such as that of the Talos API, seldom meets a reply.</summary>
-    private const int FewPorts = 100;
+    /// <summary>A rule that covers fewer ephemeral ports, such as the rule for the Talos API, rarely drops a reply.</summary>
+    private const int MinEphemeralOverlap = 100;
 
-    private const string Everybody = "0.0.0.0/0";
+    private const string AnySource = "0.0.0.0/0";
 
-    /// <summary>Linux takes the node's own ports from here.</summary>
-    private static readonly (int From, int To) s_ownPorts = (32768, 60999);
+    /// <summary>The default range of source ports for outgoing connections on Linux.</summary>
+    private static readonly (int From, int To) s_ephemeralPorts = (32768, 60999);
 
-    private static readonly ReleaseVersion s_passesReplies = new(1, 13, 10);
+    private static readonly ReleaseVersion s_firstToPassReplies = new(1, 13, 10);
 
     public static FirewallChain Read(ValidationContext config, RenderRequest request)
     {
@@ -48,75 +48,97 @@ internal static class FirewallRule
         }
 
         CheckLoadBalancer(config, request, chain);
-        var action = DefaultAction(config);
-        var blocks = chain.Blocks;
-        var rules = chain.Rules;
-        var dropsReplies = !blocks && request.Spec.Talos < s_passesReplies;
-        foreach (var rule in rules.Where(rule => dropsReplies && !rule.Admits(Everybody) && rule.Ports.Any(TakesOwnPorts)))
-        {
-            rule.Document.Warning(
-                $"Talos {request.Spec.Talos} also drops replies to connections of the node itself on ports "
-                    + $"{s_ownPorts.From}-{s_ownPorts.To}, such as DNS and image pulls (siderolabs/talos#13926)",
-                $"ports below {s_ownPorts.From}, or ingress: block in a NetworkDefaultActionConfig"
-            );
-        }
+        var firewall = new NodeFirewall(chain, DefaultAction(config), request.Spec.Talos);
+        CheckDroppedReplies(firewall);
 
         var hasKubeSpan = NodeNetworkReader.Read(config.Documents, request.Node.Address).HasKubeSpan;
-        if (blocks && !hasKubeSpan && request.Spec.Nodes.Count > 1 && new ValueReader(request.CiliumValues ?? []).HasIpsec)
+        if (!hasKubeSpan)
         {
-            action!.Warning(
+            CheckIpsec(firewall, request);
+        }
+
+        var ownAddresses = NodeAddresses.Collect([request.Node]);
+        foreach (var need in FirewallNeeds.For(request))
+        {
+            var filtered = need.Sources.Where(source => !(source.IsNodes && hasKubeSpan));
+            var blocked = filtered.Where(source => !IsOpen(firewall, need, source, ownAddresses)).ToList();
+            if (blocked.Count > 0)
+            {
+                ReportClosedPort(firewall, need, blocked);
+            }
+        }
+    }
+
+    private static void CheckDroppedReplies(NodeFirewall firewall)
+    {
+        if (!firewall.DropsReplies)
+        {
+            return;
+        }
+
+        foreach (var rule in firewall.Chain.Rules.Where(rule => !rule.Admits(AnySource) && rule.Ports.Any(OverlapsEphemeralPorts)))
+        {
+            rule.Document.Warning(
+                $"Talos {firewall.Talos} also drops replies to connections of the node itself on ports "
+                    + $"{s_ephemeralPorts.From}-{s_ephemeralPorts.To}, such as DNS and image pulls (siderolabs/talos#13926)",
+                $"ports below {s_ephemeralPorts.From}, or ingress: block in a NetworkDefaultActionConfig"
+            );
+        }
+    }
+
+    private static void CheckIpsec(NodeFirewall firewall, RenderRequest request)
+    {
+        if (firewall.Chain.Blocks && request.Spec.Nodes.Count > 1 && new ValueReader(request.CiliumValues ?? []).HasIpsec)
+        {
+            firewall.DefaultAction!.Warning(
                 "no rule of Talos' firewall can admit Cilium's IPsec (ESP): a node drops the traffic of another's pods until it has sent "
                     + "some to that node itself",
                 "'encryption: {enabled: true, type: wireguard}' in cilium.values, or no firewall of Talos"
             );
         }
+    }
+
+    /// <summary>True if every peer of the source can reach all the needed ports.</summary>
+    private static bool IsOpen(NodeFirewall firewall, FirewallNeed need, FirewallSource source, IEnumerable<string> ownAddresses)
+    {
+        if (source.Peers.Count > 0)
+        {
+            return Ports(need).All(port => source.Peers.All(peer => peer.Any(range => CanReach(range, port))));
+        }
+
+        // The operator chooses the allowed clients, but replies must be allowed from anywhere.
+        var needsAnySource = firewall.DropsReplies && need.Protocol == FirewallNeeds.Udp;
+        return Ports(need).All(port => firewall.Chain.Admits(need.Protocol, port, AdmitsClients));
+
+        bool AdmitsClients(FirewallOpening rule) => needsAnySource ? rule.Admits(AnySource) : rule.Subnets.Count > 0;
 
         // A node reaches itself over lo, which Talos leaves open.
-        var self = NodeAddresses.Collect([request.Node]);
-        foreach (var need in FirewallNeeds.For(request))
+        bool CanReach(string range, int port) =>
+            ownAddresses.Contains(range) || firewall.Chain.Admits(need.Protocol, port, rule => rule.Admits(range));
+    }
+
+    private static void ReportClosedPort(NodeFirewall firewall, FirewallNeed need, List<FirewallSource> blocked)
+    {
+        const string Expected = "a rule that opens it";
+        var subject = $"port {need.Ports.Text}/{need.Protocol} ({need.Service})";
+        var place = firewall.Chain.Blocks
+            ? firewall.DefaultAction!
+            : firewall.Chain.Rules.First(rule => Ports(need).Any(port => rule.Concerns(need.Protocol, port))).Document;
+        if (need.IsOptional)
         {
-            var closed = need
-                .Sources.Where(source => !(source.IsNodes && hasKubeSpan) && !Ports(need).All(port => IsOpen(port, source)))
-                .ToList();
-            if (closed.Count == 0)
-            {
-                continue;
-            }
-
-            var place = blocks ? action! : rules.First(rule => Ports(need).Any(port => rule.Concerns(need.Protocol, port))).Document;
-            if (need.IsOptional)
-            {
-                place.Warning(
-                    $"port {need.Ports.Text}/{need.Protocol} ({need.Service}) is closed to other nodes or pods",
-                    "a rule that opens it"
-                );
-                continue;
-            }
-
-            place.Error(
-                $"port {need.Ports.Text}/{need.Protocol} ({need.Service}) would be closed to "
-                    + $"{string.Join(", ", closed.Select(source => source.Name))}: "
-                    + (
-                        dropsReplies
-                            ? $"Talos {request.Spec.Talos} drops open connections and replies, too"
-                            : "open connections go on, and new ones fail"
-                    ),
-                "a rule that opens it",
-                blocks
-                    ? $"add {Opening(need)}, or set policies.hostFirewall: true in the spec"
-                    : $"add {(closed.Exists(source => source.Peers.Count == 0) ? Everybody : "their addresses")} to the rule's ingress"
-            );
-
-            bool IsOpen(int port, FirewallSource source)
-            {
-                return source.Peers.Count == 0
-                    // The operator chooses the allowed clients, but replies must be allowed from anywhere.
-                    ? Admits(rule => dropsReplies && need.Protocol == FirewallNeeds.Udp ? rule.Admits(Everybody) : rule.Subnets.Count > 0)
-                    : source.Peers.All(peer => peer.Any(range => self.Contains(range) || Admits(rule => rule.Admits(range))));
-
-                bool Admits(Func<FirewallOpening, bool> namesSender) => chain.Admits(need.Protocol, port, namesSender);
-            }
+            place.Warning($"{subject} is closed to other nodes or pods", Expected);
+            return;
         }
+
+        var names = string.Join(", ", blocked.Select(source => source.Name));
+        var effect = firewall.DropsReplies
+            ? $"Talos {firewall.Talos} drops open connections and replies, too"
+            : "open connections go on, and new ones fail";
+        var missing = blocked.Exists(source => source.Peers.Count == 0) ? AnySource : "their addresses";
+        var hint = firewall.Chain.Blocks
+            ? $"add {FormatRule(need)}, or set policies.hostFirewall: true in the spec"
+            : $"add {missing} to the rule's ingress";
+        place.Error($"{subject} would be closed to {names}: {effect}", Expected, hint);
     }
 
     private static ConfigValue? DefaultAction(ValidationContext config) =>
@@ -151,12 +173,12 @@ internal static class FirewallRule
         );
     }
 
-    private static bool TakesOwnPorts((int From, int To) ports) =>
-        Math.Min(ports.To, s_ownPorts.To) - Math.Max(ports.From, s_ownPorts.From) >= FewPorts;
+    private static bool OverlapsEphemeralPorts((int From, int To) ports) =>
+        Math.Min(ports.To, s_ephemeralPorts.To) - Math.Max(ports.From, s_ephemeralPorts.From) >= MinEphemeralOverlap;
 
     private static IEnumerable<int> Ports(FirewallNeed need) => Enumerable.Range(need.Ports.First, need.Ports.Last - need.Ports.First + 1);
 
-    private static string Opening(FirewallNeed need)
+    private static string FormatRule(FirewallNeed need)
     {
         var ranges = need
             .Sources.SelectMany(source => source.Peers.Count == 0 ? ["0.0.0.0/0", "::/0"] : source.Peers.SelectMany(peer => peer))
@@ -170,19 +192,25 @@ internal static class FirewallRule
                 + $"{(ranges.Count > MaxSubnetsInHint ? $" with {ranges.Count - MaxSubnetsInHint} subnets more" : "")}"
         );
     }
+
+    /// <param name="DefaultAction">The setting in the config, at which findings are reported. Never null if the chain blocks.</param>
+    private sealed record NodeFirewall(FirewallChain Chain, ConfigValue? DefaultAction, ReleaseVersion Talos)
+    {
+        public bool DropsReplies => !Chain.Blocks && Talos < s_firstToPassReplies;
+    }
 }
 
 /// <summary>A port of a node, and who has to reach it.</summary>
 /// <param name="Service">The service on that port.</param>
 internal sealed record FirewallNeed(PortRange Ports, string Protocol, string Service, IReadOnlyList<FirewallSource> Sources)
 {
-    /// <summary>True when the cluster works with the port closed, and only shows less.</summary>
+    /// <summary>True if closing the port affects only observability.</summary>
     public bool IsOptional { get; init; }
 }
 
 /// <param name="Name">Display name, in the plural.</param>
 /// <param name="Peers">
-/// The addresses of each of them, one of which is enough; empty where anybody may come, and the operator decides who.
+/// The addresses of each peer; one allowed address is enough. Empty for a public port, whose clients the operator chooses.
 /// </param>
 internal sealed record FirewallSource(string Name, IReadOnlyList<IReadOnlyList<string>> Peers)
 {
@@ -191,7 +219,7 @@ internal sealed record FirewallSource(string Name, IReadOnlyList<IReadOnlyList<s
 }
 
 /// <summary>
-/// The ports that a cluster dies without. The host firewall of the spec opens these and a few more (talos-patches/97-host-firewall.yaml).
+/// The ports that a cluster requires. The spec's host firewall opens these and a few more (talos-patches/97-host-firewall.yaml).
 /// </summary>
 internal static class FirewallNeeds
 {
@@ -269,7 +297,7 @@ internal static class FirewallNeeds
     private static FirewallNeed Need(int port, string service, params ReadOnlySpan<FirewallSource> sources) =>
         new(new PortRange(port, port), Tcp, service, Known(sources));
 
-    /// <summary>Without those whose addresses the spec does not say.</summary>
+    /// <summary>Omits sources whose addresses are not in the spec.</summary>
     private static IReadOnlyList<FirewallSource> Known(params ReadOnlySpan<FirewallSource> sources) =>
         [.. sources.ToArray().Where(source => source.Peers.Count > 0)];
 }

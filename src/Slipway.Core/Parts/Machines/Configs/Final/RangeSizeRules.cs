@@ -109,10 +109,13 @@ internal static class RangeSizeRules
             : 24;
     }
 
-    private static string MaskSetting(ValidationContext config, Cidr range) =>
-        config.Values("KubeNetworkConfig").Any()
-            ? $"nodeCIDRMaskSizeIPv{(range.IsIpv6 ? 6 : 4)} of KubeNetworkConfig in a patch for all nodes"
-            : $"cluster.controllerManager.extraArgs.node-cidr-mask-size-ipv{(range.IsIpv6 ? 6 : 4)} in a patch for control planes";
+    private static string MaskSetting(ValidationContext config, Cidr range)
+    {
+        var ipVersion = range.IsIpv6 ? 6 : 4;
+        return config.Values("KubeNetworkConfig").Any()
+            ? $"nodeCIDRMaskSizeIPv{ipVersion} of KubeNetworkConfig in a patch for all nodes"
+            : $"cluster.controllerManager.extraArgs.node-cidr-mask-size-ipv{ipVersion} in a patch for control planes";
+    }
 
     private static YamlNode? Flag(ValidationContext config, KubernetesPart part, string name) =>
         config.Setting(part.Kind, $"extraArgs.{name}", $"{part.Field}.extraArgs.{name}").Value;

@@ -35,19 +35,22 @@ internal static partial class SystemDiskRule
         }
     }
 
-    /// <summary>True when no other disk can match. What else an expression selects, only the machine knows.</summary>
-    private static bool NeedsSystemDisk(string expression, InstallSpec install) =>
-        !expression.Contains("||", StringComparison.Ordinal)
-        && !expression.Contains("!(", StringComparison.Ordinal)
-        && expression
+    /// <summary>True if the selector can match only the system disk. Alternatives and negated groups are not evaluated.</summary>
+    private static bool NeedsSystemDisk(string expression, InstallSpec install)
+    {
+        if (expression.Contains("||", StringComparison.Ordinal) || expression.Contains("!(", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var installDisk = install.Serial ?? install.Wwid ?? install.Disk;
+        return expression
             .Split("&&")
             .Select(condition => Condition().Match(condition))
-            .Any(condition =>
-                condition.Success
-                && (
-                    condition.Groups["mark"] is not { Success: true } mark || mark.Value == (install.Serial ?? install.Wwid ?? install.Disk)
-                )
-            );
+            .Where(match => match.Success)
+            .Select(match => match.Groups["mark"])
+            .Any(namedDisk => !namedDisk.Success || namedDisk.Value == installDisk);
+    }
 
     [GeneratedRegex(
         """^[\s(]*(system_disk(\s*==\s*true)?|disk\.\w+\s*==\s*["'](?<mark>.*)["']|["'](?<mark>.*)["']\s+in\s+disk\.symlinks)[\s)]*$""",

@@ -19,6 +19,7 @@ internal static class ClassicDialect
     private static YamlMappingNode Machine(GenerateRequest request, VersionContract contract)
     {
         var controlPlane = request.Role == NodeRole.ControlPlane;
+        var featureFlag = contract.FeatureFlags ? Tree.True : null;
         return Tree.Map(
             ("type", controlPlane ? "controlplane" : "worker"),
             ("token", request.Secrets.TrustdToken.Reveal()),
@@ -36,9 +37,9 @@ internal static class ClassicDialect
             (
                 "features",
                 Tree.Map(
-                    ("rbac", contract.FeatureFlags ? Tree.True : null),
-                    ("stableHostname", contract.FeatureFlags ? Tree.True : null),
-                    ("apidCheckExtKeyUsage", contract.FeatureFlags ? Tree.True : null),
+                    ("rbac", featureFlag),
+                    ("stableHostname", featureFlag),
+                    ("apidCheckExtKeyUsage", featureFlag),
                     ("diskQuotaSupport", Tree.True),
                     ("kubePrism", Tree.Map(("enabled", Tree.True), ("port", Tree.Number(7445)))),
                     ("hostDNS", Tree.Map(("enabled", Tree.True), ("forwardKubeDNSToHost", Tree.True)))

@@ -16,14 +16,25 @@ public static class ConfigGenerator
     public static string Generate(GenerateRequest request)
     {
         var contract = VersionContract.For(request.Talos);
-        List<YamlMappingNode> documents = contract.KubernetesDocuments
-            ?
-            [
-                DocumentsDialect.Main(request),
-                .. DocumentsDialect.ForEveryNode(request),
-                .. request.Role == NodeRole.ControlPlane ? DocumentsDialect.ForControlPlanes(request) : [],
-            ]
-            : [ClassicDialect.Main(request, contract), .. contract.HostnameDocument ? [StableHostname()] : Array.Empty<YamlMappingNode>()];
+        List<YamlMappingNode> documents = [];
+        if (contract.KubernetesDocuments)
+        {
+            documents.Add(DocumentsDialect.Main(request));
+            documents.AddRange(DocumentsDialect.ForEveryNode(request));
+            if (request.Role == NodeRole.ControlPlane)
+            {
+                documents.AddRange(DocumentsDialect.ForControlPlanes(request));
+            }
+        }
+        else
+        {
+            documents.Add(ClassicDialect.Main(request, contract));
+            if (contract.HostnameDocument)
+            {
+                documents.Add(StableHostname());
+            }
+        }
+
         return string.Join("---\n", documents.Select(ConfigWriter.Write));
     }
 

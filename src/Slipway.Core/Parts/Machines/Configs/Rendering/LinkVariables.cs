@@ -11,19 +11,8 @@ internal static class LinkVariables
     /// <param name="link">Null when the spec names no interface.</param>
     public static IEnumerable<(string Name, string Value)> Conditions(NodeSpec node, InterfaceSpec? link) =>
         [
-            (
-                "link",
-                link is null ? "unnamed"
-                : node.SharesLink(link) ? "shared"
-                : link.Bond is null ? "named"
-                : "bond"
-            ),
-            (
-                "members",
-                link?.Bond is not { } bond ? "none"
-                : bond.Members.All(member => member.Name is not null) ? "named"
-                : "found"
-            ),
+            ("link", ClassifyLink(node, link)),
+            ("members", ClassifyBondMembers(link)),
             ("lacp", link?.Bond?.LacpRate is null ? "unset" : "set"),
             ("hash", link?.Bond?.XmitHashPolicy is null ? "unset" : "set"),
             // A link beneath a VLAN has no addresses unless it is given some; every other link has some or DHCP.
@@ -32,16 +21,30 @@ internal static class LinkVariables
             ("vlan", link?.Vlan is { } vlan ? Addressing(vlan) : "none"),
         ];
 
-    /// <summary>The condition <c>vip</c>. The user's own setting for the same address may name another link, or a hoster's API.</summary>
-    public static string VirtualIp(RenderRequest request, InterfaceSpec? link) =>
-        DeclaredNetwork.VirtualIpPlace(request.Node, request.Spec.Network) is not var (holder, isVlan)
-        || !ReferenceEquals(holder, link)
-        || request.Patches.Prepend(request.BaseConfig).Any(own => Raises(own, request.Spec.Network.VirtualIp!))
-            ? "none"
-        : isVlan ? "vlan"
-        : "link";
+    /// <summary>Returns the condition <c>vip</c>: whether the virtual IP is configured on this link, on its VLAN, or on neither.</summary>
+    public static string VirtualIp(RenderRequest request, InterfaceSpec? link)
+    {
+        if (DeclaredNetwork.VirtualIpPlace(request.Node, request.Spec.Network) is not { } place)
+        {
+            return "none";
+        }
 
-    private static bool Raises(PatchSource? source, IPAddress address) =>
+        var (holder, isVlan) = place;
+        if (!ReferenceEquals(holder, link))
+        {
+            return "none";
+        }
+
+        // The user's own setting for this address takes precedence. It may name another link, or a hosting provider's API.
+        if (request.Patches.Prepend(request.BaseConfig).Any(own => ConfiguresVirtualIp(own, request.Spec.Network.VirtualIp!)))
+        {
+            return "none";
+        }
+
+        return isVlan ? "vlan" : "link";
+    }
+
+    private static bool ConfiguresVirtualIp(PatchSource? source, IPAddress address) =>
         source is not null && NodeNetworkReader.ReadVirtualIps(source.Text).Contains(address);
 
     /// <param name="classic">True for machine.network.interfaces, false for documents.</param>
@@ -122,4 +125,23 @@ internal static class LinkVariables
         member.Name ?? string.Create(CultureInfo.InvariantCulture, $"{bond}-{index}");
 
     private static YamlScalarNode? Optional(string? text) => text is null ? null : Tree.Text(text);
+
+    private static string ClassifyLink(NodeSpec node, InterfaceSpec? link) =>
+        link switch
+        {
+            null => "unnamed",
+            _ when node.SharesLink(link) => "shared",
+            { Bond: null } => "named",
+            _ => "bond",
+        };
+
+    private static string ClassifyBondMembers(InterfaceSpec? link)
+    {
+        if (link?.Bond is not { } bond)
+        {
+            return "none";
+        }
+
+        return bond.Members.All(member => member.Name is not null) ? "named" : "found";
+    }
 }

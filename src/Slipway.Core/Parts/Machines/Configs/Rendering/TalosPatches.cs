@@ -118,17 +118,17 @@ internal static class KernelMinimums
         foreach (var (key, value) in parameters.Children.ToList())
         {
             // Talos merges the two, and the document wins.
-            if (
-                (Find(config.Find("SysctlConfig", "params"), key) ?? Find(config.Find(ConfigDocument.LegacyKind, "machine.sysctls"), key))
-                is not var (name, there)
-            )
+            var existing = Find(config.Find("SysctlConfig", "params"), key)
+                ?? Find(config.Find(ConfigDocument.LegacyKind, "machine.sysctls"), key);
+            if (existing is null)
             {
                 continue;
             }
 
-            if (value is YamlScalarNode minimum && Number(there) > Number(minimum))
+            var (name, current) = existing.Value;
+            if (value is YamlScalarNode minimum && Number(current) > Number(minimum))
             {
-                minimum.Value = there.Text();
+                minimum.Value = current.Text();
             }
 
             if (name.KeyText() != key.KeyText())

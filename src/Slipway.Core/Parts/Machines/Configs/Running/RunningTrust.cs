@@ -4,8 +4,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// The credentials with which a node's config signs, verifies, decrypts and joins with. Secrets in etcd, tokens in pods and certificates on
-/// other nodes outlive a change of it. Texts are compared and never shown, except addresses.
+/// The credentials that a node's config uses to sign, verify, decrypt and join. Secrets in etcd, tokens in pods and certificates on other
+/// nodes still depend on them after the config changes. Except for addresses, the values are only compared, never shown.
 /// </summary>
 internal sealed record RunningTrust
 {
@@ -46,50 +46,14 @@ internal sealed record RunningTrust
     public static RunningTrust Read(BaseConfig config)
     {
         var endpoint = config.Text("KubeClusterConfig", "endpoint") ?? config.Text(Old, "cluster.controlPlane.endpoint");
-        // A flag overrides what Talos makes up (control_plane_static_pod.go and control_plane_final.go, MergePolicies).
-        var flag = Texts(
-            config.Find("KubeAPIServerConfig", "extraArgs.service-account-issuer")
-                ?? config.Find(Old, "cluster.apiServer.extraArgs.service-account-issuer")
-        );
         return new RunningTrust
         {
             EncryptionKeys = [.. Keys(config).Order(StringComparer.Ordinal)],
-            TokenKeys =
-            [
-                .. Some(config.Text(ServiceAccounts, "issuer.privateKey") ?? config.Text(Old, "cluster.serviceAccount.key"))
-                    .Concat(Texts(config.Find(ServiceAccounts, "accepted.publicKeys")))
-                    .Select(PemIdentity.Compute),
-            ],
-            Issuers =
-                flag.Count > 0
-                    ? flag
-                    :
-                    [
-                        .. Some(config.Text(ServiceAccounts, "issuer.issuerURL") ?? endpoint)
-                            .Concat(Texts(config.Find(ServiceAccounts, "accepted.issuers"))),
-                    ],
-            KubernetesCas =
-            [
-                .. Some(config.Text("KubeAPIServerCAConfig", "issuingCA.cert") ?? config.Text(Old, "cluster.ca.crt"))
-                    .Concat(Texts(config.Find("KubeAPIServerCAConfig", "acceptedCAs")))
-                    .Concat(config.Find(Old, "cluster.acceptedCAs").Maps().Select(item => item.Find("crt").Text()).OfType<string>())
-                    .Select(PemIdentity.Compute),
-            ],
-            TalosCas =
-            [
-                .. Some(config.Text(Old, "machine.ca.crt"))
-                    .Concat(config.Find(Old, "machine.acceptedCAs").Maps().Select(item => item.Find("crt").Text()).OfType<string>())
-                    .Select(PemIdentity.Compute),
-            ],
-            Shared = new (string Path, string? Value)[]
-            {
-                ("machine.token", config.Text(Old, "machine.token")),
-                ("cluster.token", config.Text(Old, "cluster.token")),
-                ("cluster.id", config.Text("DiscoveryIdentityConfig", "clusterID") ?? config.Text(Old, "cluster.id")),
-                ("cluster.secret", config.Text("DiscoveryIdentityConfig", "clusterSecret") ?? config.Text(Old, "cluster.secret")),
-            }
-                .Where(field => !string.IsNullOrEmpty(field.Value))
-                .ToDictionary(field => field.Path, field => field.Value!),
+            TokenKeys = [.. ReadTokenKeys(config).Select(PemIdentity.Compute)],
+            Issuers = [.. ReadIssuers(config, endpoint)],
+            KubernetesCas = [.. ReadKubernetesCas(config).Select(PemIdentity.Compute)],
+            TalosCas = [.. ReadTalosCas(config).Select(PemIdentity.Compute)],
+            Shared = ReadSharedSecrets(config),
             EtcdCa = config.Text(Old, "cluster.etcd.ca.crt") is { } etcd ? PemIdentity.Compute(etcd) : null,
             Endpoint = endpoint,
             CertificateNames =
@@ -98,6 +62,49 @@ internal sealed record RunningTrust
                 .. Texts(config.Find(Old, "cluster.apiServer.certSANs")),
             ],
         };
+    }
+
+    private static IEnumerable<string> ReadTokenKeys(BaseConfig config) =>
+        Some(config.Text(ServiceAccounts, "issuer.privateKey") ?? config.Text(Old, "cluster.serviceAccount.key"))
+            .Concat(Texts(config.Find(ServiceAccounts, "accepted.publicKeys")));
+
+    private static IEnumerable<string> ReadIssuers(BaseConfig config, string? endpoint)
+    {
+        // The flag overrides the issuers that Talos derives (control_plane_static_pod.go and control_plane_final.go, MergePolicies).
+        var fromFlag = Texts(
+            config.Find("KubeAPIServerConfig", "extraArgs.service-account-issuer")
+                ?? config.Find(Old, "cluster.apiServer.extraArgs.service-account-issuer")
+        );
+        if (fromFlag.Count > 0)
+        {
+            return fromFlag;
+        }
+
+        var issuer = config.Text(ServiceAccounts, "issuer.issuerURL") ?? endpoint;
+        return Some(issuer).Concat(Texts(config.Find(ServiceAccounts, "accepted.issuers")));
+    }
+
+    private static IEnumerable<string> ReadKubernetesCas(BaseConfig config) =>
+        Some(config.Text("KubeAPIServerCAConfig", "issuingCA.cert") ?? config.Text(Old, "cluster.ca.crt"))
+            .Concat(Texts(config.Find("KubeAPIServerCAConfig", "acceptedCAs")))
+            .Concat(ReadLegacyCertificates(config, "cluster.acceptedCAs"));
+
+    private static IEnumerable<string> ReadTalosCas(BaseConfig config) =>
+        Some(config.Text(Old, "machine.ca.crt")).Concat(ReadLegacyCertificates(config, "machine.acceptedCAs"));
+
+    private static IEnumerable<string> ReadLegacyCertificates(BaseConfig config, string path) =>
+        config.Find(Old, path).Maps().Select(item => item.Find("crt").Text()).OfType<string>();
+
+    private static Dictionary<string, string> ReadSharedSecrets(BaseConfig config)
+    {
+        (string Path, string? Value)[] fields =
+        [
+            ("machine.token", config.Text(Old, "machine.token")),
+            ("cluster.token", config.Text(Old, "cluster.token")),
+            ("cluster.id", config.Text("DiscoveryIdentityConfig", "clusterID") ?? config.Text(Old, "cluster.id")),
+            ("cluster.secret", config.Text("DiscoveryIdentityConfig", "clusterSecret") ?? config.Text(Old, "cluster.secret")),
+        ];
+        return fields.Where(field => !string.IsNullOrEmpty(field.Value)).ToDictionary(field => field.Path, field => field.Value!);
     }
 
     /// <summary>v1alpha1 names its keys as Talos does (k8stemplates/apiserver.go).</summary>

@@ -3,8 +3,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Installers.Effects;
 
 /// <summary>
-/// Tells the image factory what the nodes' installers have to carry. It makes images only of schematics that it knows, and a node that asks
-/// for another one waits for its installer for ever.
+/// Registers the nodes' schematics with the image factory. The factory builds images only for registered schematics, and a node that
+/// requests any other would wait for its installer forever.
 /// </summary>
 internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState desired, IFacts latest, RunLog log) : IPreflightCheck
 {
@@ -24,20 +24,29 @@ internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState
 
         var needed = desired
             .ActiveNodes.Select(node => (node.Name, Image: NodeImage.Select(desired.Spec, node)))
-            .Where(node =>
-                node.Image.ReferenceSchematic is { IsEmpty: false } schematic
-                && latest.Nodes.GetValueOrDefault(node.Name) is var seen
-                // With an archive, only a blank machine pulls the factory's image.
-                && (node.Image.Archive is null ? seen?.Boot?.SchematicId != schematic.Id : seen?.Boot is null)
-            )
-            .GroupBy(node => node.Image.ReferenceSchematic!.Id, node => (node.Name, node.Image.ReferenceSchematic!));
-        foreach (var same in needed)
+            .Where(node => WillPullSchematic(node.Name, node.Image))
+            .Select(node => (node.Name, Schematic: node.Image.ReferenceSchematic!))
+            .DistinctBy(node => node.Schematic.Id)
+            .ToList();
+        foreach (var (name, schematic) in needed)
         {
-            await ReportAsync(same.Key, same.First().Item2, same.First().Name, cancellationToken);
+            await ReportAsync(schematic.Id, schematic, name, cancellationToken);
         }
     }
 
-    /// <summary>The factory keeps what it is told, so it is told nothing before the approval.</summary>
+    private bool WillPullSchematic(string node, NodeImage image)
+    {
+        if (image.ReferenceSchematic is not { IsEmpty: false } schematic)
+        {
+            return false;
+        }
+
+        // With an archive, only a blank machine pulls the factory's image.
+        var boot = latest.Nodes.GetValueOrDefault(node)?.Boot;
+        return image.Archive is null ? boot?.SchematicId != schematic.Id : boot is null;
+    }
+
+    /// <summary>Does nothing. The factory stores every schematic, so none is sent before the approval.</summary>
     public Task PreviewAsync(Plan plan, CancellationToken cancellationToken) => Task.CompletedTask;
 
     private async Task ReportAsync(string id, Schematic schematic, string node, CancellationToken cancellationToken)
