@@ -51,6 +51,18 @@ public sealed class RolloutGateTests : RunningClusterTests
         Assert.Equal(["await turn", "await turn", "cp1 cordoned"], Log.Take(3));
     }
 
+    [Fact]
+    public async Task The_holder_of_a_staked_identity_reboots_after_the_other_validator()
+    {
+        SetSpec(Fake.Nodes["w1"].Spec with { Profile = "agave" });
+        SetSpec(Fake.Nodes["w2"].Spec with { Profile = "agave" });
+        _steps.Holder = "w1";
+
+        await RollOutAsync(nodes: "w1 w2");
+
+        Assert.Equal(["w2 reboots", "w1 reboots"], Log.Where(step => step.EndsWith("reboots", StringComparison.Ordinal)));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -138,7 +150,7 @@ public sealed class RolloutGateTests : RunningClusterTests
         Fake.Options = Fake.Options with { Supervisor = supervisor };
         _steps.During["await turn"] = hasNoticed ? stopping.Cancel : () => supervisor.Reason = "paused";
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => RollOutAsync(node: "w1"));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => RollOutAsync(nodes: "w1"));
 
         Assert.DoesNotContain("w1 cordoned", Log);
     }
@@ -185,11 +197,12 @@ public sealed class RolloutGateTests : RunningClusterTests
         Assert.DoesNotContain(step, Log);
     }
 
-    private async Task RollOutAsync(ActionCost cost = ActionCost.Reboot, string node = "cp1")
+    private async Task RollOutAsync(ActionCost cost = ActionCost.Reboot, string nodes = "cp1")
     {
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         var run = await StartRunAsync(journal);
-        await Rollout.For(run, _steps).RunAsync([PlannedAction.Update(node, "change", cost)], _steps, Cancel);
+        var actions = nodes.Split(' ').Select(node => PlannedAction.Update(node, "change", cost));
+        await Rollout.For(run, _steps).RunAsync([.. actions], _steps, Cancel);
     }
 
     private sealed class FakeSupervisor : IRunSupervisor
@@ -205,6 +218,8 @@ public sealed class RolloutGateTests : RunningClusterTests
     private sealed class RecordedSteps(FakeCluster cluster) : INodeChanger, IValidatorGate
     {
         public Dictionary<string, Action> During { get; } = [];
+
+        public string? Holder { get; set; }
 
         public Takedown Takedown { get; set; } = Takedown.Drain;
 
@@ -235,7 +250,8 @@ public sealed class RolloutGateTests : RunningClusterTests
             };
         }
 
-        public Task<ValidatorRank> RankAsync(NodeSpec node, CancellationToken cancellationToken) => Task.FromResult(ValidatorRank.Ordinary);
+        public Task<ValidatorRank> RankAsync(NodeSpec node, CancellationToken cancellationToken) =>
+            Task.FromResult(node.Name == Holder ? ValidatorRank.Holder : ValidatorRank.Ordinary);
 
         public Task CheckReturnAsync(NodeSpec node, CancellationToken cancellationToken) => RecordAsync("check return");
 

@@ -11,7 +11,7 @@ using Slipway.Tests.Planning;
 namespace Slipway.Tests.Guard;
 
 /// <summary>The rules that tell one machine, disk or etcd member from another. Each case differs in a single identifier.</summary>
-public sealed class IdentityRulesTests
+public sealed class MachineIdentityTests
 {
     private static readonly DesiredState s_desired = Sample.Desired();
     private static readonly ClusterSpec s_spec = s_desired.Spec;
@@ -163,6 +163,16 @@ public sealed class IdentityRulesTests
         };
 
         Assert.Equal(mark, NodeCondition.FindForeignMark(s_spec, s_withoutIdentity, seen, cluster)?.Mark);
+    }
+
+    [Fact]
+    public void The_pinned_fingerprint_of_a_worker_is_enforced_even_on_day_0()
+    {
+        var seen = s_blank with { Fingerprint = "new" };
+
+        var unproven = BlankMachineCheck.Find(s_w1, seen, ClusterObservation.Nothing, isBootstrapped: false);
+
+        Assert.StartsWith("its fingerprint differs", unproven?.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
