@@ -121,43 +121,12 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             return mismatch;
         }
 
-        if (machine.Hostname is { } hostname && DataLossRules.IsCalledOtherwise(node, machine) && IsOtherNode(hostname))
+        if (DataLossRules.IsCalledOtherwise(node, machine) && RunsAsOtherNode(spec, node, machine, cluster))
         {
-            return new("hostname", node.Name, hostname);
+            return new("hostname", node.Name, machine.Hostname!);
         }
 
-        if (machine.Mode != NodeMode.Maintenance || !node.Identity.IsEmpty)
-        {
-            return null;
-        }
-
-        if (LacksInstallDisk() && FindDiskOwner() is { } owner)
-        {
-            return new("install disk of", node.Name, owner.Name);
-        }
-
-        var isConfirmed = node.MaintenanceFingerprint is not null && machine.Fingerprint == node.MaintenanceFingerprint;
-        if (!isConfirmed && FindFormerUuid(node, cluster) is { } uuid && !uuid.Equals(machine.Uuid, StringComparison.OrdinalIgnoreCase))
-        {
-            return new("UUID", uuid, machine.Uuid ?? "nothing");
-        }
-
-        return null;
-
-        // Another hostname alone proves nothing: a machine may have joined by a name of its own.
-        bool IsOtherNode(string name) =>
-            spec.Nodes.Any(other => other.Name == name)
-            || (node.Identity.IsEmpty && ((IsRegistered(name) && IsRegistered(node.Name)) || LacksInstallDisk()));
-
-        bool LacksInstallDisk() =>
-            node.Install.Disk is null && machine.Disks.Count > 0 && InstallDisk.Find(node.Install, machine.Disks) is null;
-
-        NodeSpec? FindDiskOwner() =>
-            spec.Nodes.FirstOrDefault(other =>
-                other.Install.Serial is { } serial && machine.Disks.Any(disk => disk.Serial == serial) && other.Name != node.Name
-            );
-
-        bool IsRegistered(string name) => cluster.Nodes?.Any(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) == true;
+        return machine.Mode == NodeMode.Maintenance && node.Identity.IsEmpty ? FindMismatchOfBlank(spec, node, machine, cluster) : null;
     }
 
     /// <summary>Finds the other node of the spec at whose address this node's machine runs.</summary>
@@ -173,6 +142,48 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     /// <summary>The UUID of the machine that Kubernetes last saw as this node.</summary>
     public static string? FindFormerUuid(NodeSpec node, ClusterObservation cluster) =>
         NameRules.FindUuid(cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name)?.SystemUuid);
+
+    /// <summary>Another hostname alone proves nothing, because a machine may have joined under a name of its own.</summary>
+    private static bool RunsAsOtherNode(ClusterSpec spec, NodeSpec node, NodeObservation machine, ClusterObservation cluster)
+    {
+        if (spec.Nodes.Any(other => other.Name == machine.Hostname))
+        {
+            return true;
+        }
+
+        var areBothRegistered = IsRegistered(machine.Hostname) && IsRegistered(node.Name);
+        return node.Identity.IsEmpty && (areBothRegistered || LacksInstallDisk(node, machine));
+
+        bool IsRegistered(string? name) => cluster.Nodes?.Any(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) == true;
+    }
+
+    /// <summary>Checks a blank machine by its disks and by the UUID in Kubernetes, for a node that has no identity in the spec.</summary>
+    private static IdentityMismatch? FindMismatchOfBlank(
+        ClusterSpec spec,
+        NodeSpec node,
+        NodeObservation machine,
+        ClusterObservation cluster
+    )
+    {
+        if (LacksInstallDisk(node, machine) && spec.Nodes.FirstOrDefault(OwnsDisk) is { } owner)
+        {
+            return new("install disk of", node.Name, owner.Name);
+        }
+
+        var isConfirmed = node.MaintenanceFingerprint is not null && machine.Fingerprint == node.MaintenanceFingerprint;
+        if (!isConfirmed && FindFormerUuid(node, cluster) is { } uuid && !uuid.Equals(machine.Uuid, StringComparison.OrdinalIgnoreCase))
+        {
+            return new("UUID", uuid, machine.Uuid ?? "nothing");
+        }
+
+        return null;
+
+        bool OwnsDisk(NodeSpec other) =>
+            other.Install.Serial is { } serial && machine.Disks.Any(disk => disk.Serial == serial) && other.Name != node.Name;
+    }
+
+    private static bool LacksInstallDisk(NodeSpec node, NodeObservation machine) =>
+        node.Install.Disk is null && machine.Disks.Count > 0 && InstallDisk.Find(node.Install, machine.Disks) is null;
 
     private static NodeCondition Create(NodeSpec node, NodeState state, string cause, NextStep step) =>
         new(node, state) { Advice = new(cause, step) { AwayNode = node.Name } };
