@@ -259,8 +259,9 @@ public sealed class RepairRestraintTests : DaemonTests
     {
         await StartAsync(DaemonPolicy.Manage);
         Want(Sysctl, "cp1", "w1");
-        Fake.OnApply = _ => throw new SlipwayException(FailureReason.Interrupted, "Ctrl-C");
-        await Assert.ThrowsAsync<SlipwayException>(() => Colleague(Spec).RunAsync(UpOperation.Create(), Cancel));
+        using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        Fake.OnApply = _ => interrupt.Cancel();
+        await Assert.ThrowsAsync<SlipwayException>(() => Colleague(Spec).RunAsync(UpOperation.Create(), interrupt.Token));
         Fake.OnApply = null;
 
         Assert.False(await SettleAsync());
