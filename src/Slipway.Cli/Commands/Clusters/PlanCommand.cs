@@ -1,5 +1,8 @@
+using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Operating;
+using Slipway.Core.Running;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -21,11 +24,40 @@ internal sealed class PlanCommand()
 
     public override bool GivesAdvice => true;
 
-    protected override bool ReportsRefusal => true;
+    protected override async Task<int> ReportAsync(
+        CommandContext context,
+        RunContext run,
+        ClusterStatus seen,
+        CancellationToken cancellationToken
+    )
+    {
+        var preview = await UpPreview.CreateAsync(run, seen.Pending, cancellationToken);
+        PrintResult(context, seen with { Pending = preview.Plan });
+        if (preview.IsRefused && context.Settings.Format == OutputFormat.Table)
+        {
+            context.Output.Warn("'slipway up' would be refused: the reason is above the plan");
+        }
 
-    protected override bool IsAsWanted(ClusterStatus seen) => seen.Pending is { ChangesCluster: false, Leftovers: [], Edits: [] };
+        return WantsDetailedExitCode(context) ? GetDetailedExitCode(preview) : ExitCodes.Ok;
+    }
 
-    protected override void PrintResult(CommandContext context, ClusterStatus seen)
+    private static int GetDetailedExitCode(UpPreview preview)
+    {
+        var endsUnsafe = preview.Ending is { } error && ExitCodes.For(error.Reason) == ExitCodes.Unsafe;
+        if (preview.IsRefused || endsUnsafe)
+        {
+            return ExitCodes.Unsafe;
+        }
+
+        if (preview.Plan.Unknown.Count > 0)
+        {
+            return ExitCodes.Unreachable;
+        }
+
+        return preview.Plan is { ChangesCluster: false, Leftovers: [], Edits: [] } ? ExitCodes.Ok : ExitCodes.ChangesPending;
+    }
+
+    private void PrintResult(CommandContext context, ClusterStatus seen)
     {
         var unchanged =
             IsLimited(context) && seen.Pending is { Unknown.Count: 0, Problems.Count: 0, Edits.Count: 0 }

@@ -17,16 +17,30 @@ internal sealed class StatusCommand()
         new("slipway status -f cluster.yaml -o json", "for a script"),
     ];
 
-    protected override bool EndsWithUnknown => true;
-
     protected override async Task<ClusterStatus> GatherAsync(RunContext run, CancellationToken cancellationToken)
     {
         var seen = await base.GatherAsync(run, cancellationToken);
         return await seen.CompleteAsync(run, cancellationToken);
     }
 
-    protected override bool IsAsWanted(ClusterStatus seen) => seen.Converged;
-
-    protected override void PrintResult(CommandContext context, ClusterStatus seen) =>
+    protected override Task<int> ReportAsync(
+        CommandContext context,
+        RunContext run,
+        ClusterStatus seen,
+        CancellationToken cancellationToken
+    )
+    {
         context.Output.Write("ClusterStatus", seen, console => StatusView.Write(console, seen));
+        return Task.FromResult(GetExitCode(context, seen));
+    }
+
+    private int GetExitCode(CommandContext context, ClusterStatus seen)
+    {
+        if (seen.Pending.Unknown.Count > 0)
+        {
+            return ExitCodes.Unreachable;
+        }
+
+        return WantsDetailedExitCode(context) && !seen.Converged ? ExitCodes.ChangesPending : ExitCodes.Ok;
+    }
 }

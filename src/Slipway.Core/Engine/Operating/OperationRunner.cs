@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Slipway.Core.Daemon;
-using Slipway.Core.Draining.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Maintenance.Effects;
 using Slipway.Core.Reporting;
@@ -11,56 +10,61 @@ using Slipway.Core.Rollbacks.Effects;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// The one way to change a cluster: lock, plan, refuse or approve, run and journal. The state folder is locked from before the plan;
-/// the cluster's lease is taken before the first change (<see cref="PhaseRunner"/>), so that a plan on a screen blocks no colleague.
+/// Runs every operation that changes a cluster: it locks, plans, asks for approval, and executes the phases with a journal. The state
+/// directory is locked before planning. The cluster lease is acquired only before the first change (see <see cref="PhaseRunner"/>), so a
+/// plan that awaits approval does not block other operators.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOptions Options, StateFolder Folder, IApprover Approver)
 {
-    /// <summary>The most plans for one operation. If its plan changes more often, somebody else is changing the cluster.</summary>
+    /// <summary>The maximum number of plans for one operation. Needing more means that someone else is changing the cluster.</summary>
     public int MaxPlans { get; init; } = 5;
 
     /// <summary>True when the caller holds the folder's <see cref="RunLock"/>.</summary>
     public bool HoldsLock { get; init; }
 
-    /// <summary>A rescue goes on beside any other run. It is a switch of identity, which <see cref="IdentityLock"/> guards.</summary>
+    /// <summary>True for an identity switch, which may run concurrently with any other run. <see cref="IdentityLock"/> guards it.</summary>
     internal bool IsRescue { get; init; }
 
-    /// <summary>Gets sentences for the operator, never while a run reports its progress.</summary>
+    /// <summary>Receives messages for the operator. Never called while a run is reporting progress.</summary>
     public Action<string> Note { get; init; } = _ => { };
 
     /// <inheritdoc cref="Note"/>
     public Action<string> Warn { get; init; } = _ => { };
 
-    /// <summary>Makes a reporter for one run, beside that of the ports. It is disposed when the run ends, if it can be.</summary>
+    /// <summary>
+    /// Creates a reporter for one run, in addition to <see cref="RunPorts.Reporter"/>. If it is an <see cref="IAsyncDisposable"/>, it is
+    /// disposed when the run ends.
+    /// </summary>
     public Func<IReporter> Progress { get; init; } = () => new CompositeReporter();
 
-    /// <summary>Wraps the journal of a run, for a host that has to see each effect.</summary>
+    /// <summary>Wraps the journal of a run, so that a host can observe each effect.</summary>
     public Func<IJournal, IJournal> Journal { get; init; } = journal => journal;
 
-    /// <summary>Writes the approved plan for plan.json in the run's folder.</summary>
+    /// <summary>Serializes the approved plan for plan.json in the run's directory.</summary>
     public Func<Plan, string> PlanJson { get; init; } = plan => JsonSerializer.Serialize(plan, RunJson.Default.Plan);
 
-    /// <summary>A dry run: the proposal with its refusal. Takes no lock and changes nothing.</summary>
+    /// <summary>Performs a dry run: returns the proposal, including any refusal. Takes no lock and changes nothing.</summary>
     public Task<Proposal> PlanAsync(Operation operation, CancellationToken cancellationToken) =>
         ProposeAsync(operation, isDryRun: true, cancellationToken);
 
     /// <summary>
-    /// Makes only the changes of an approved plan. If the run finds more to do, such as on a node that did not answer before, it stops
-    /// first, and a new plan goes to the approver.
+    /// Plans the operation and makes the approved changes. If the run finds further changes, for example on a node that was unreachable
+    /// during planning, it stops before making them and submits a new plan to the approver.
     /// </summary>
-    /// <returns>A report without phases when there was nothing to do and nothing to check.</returns>
-    /// <exception cref="SlipwayException">Unsafe: locked, refused or not approved. Else the run failed.</exception>
+    /// <returns>The report. It has no phases if there was nothing to change or verify.</returns>
+    /// <exception cref="SlipwayException">The run failed. The reason is Unsafe if it was locked out, refused or not approved.</exception>
     public async Task<RunReport> RunAsync(Operation operation, CancellationToken cancellationToken)
     {
-        using var held = HoldsLock ? null : LockFolder();
-        var isLocked = HoldsLock || held is not null;
+        using var folderLock = HoldsLock ? null : LockFolder();
+        var isLocked = HoldsLock || folderLock is not null;
         for (var plans = 1; ; plans++)
         {
-            var proposal = await ApproveAsync(await ProposeAsync(operation, isDryRun: false, cancellationToken), cancellationToken);
+            var proposal = await ProposeAsync(operation, isDryRun: false, cancellationToken);
+            proposal = await ApproveAsync(proposal, cancellationToken);
             try
             {
-                return await CarryOutAsync(proposal, isLocked, cancellationToken);
+                return await ExecuteAsync(proposal, isLocked, cancellationToken);
             }
             catch (SlipwayException error) when (error.Reason == FailureReason.NotApproved && plans < MaxPlans)
             {
@@ -70,19 +74,19 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     }
 
     /// <summary>
-    /// For a change that must not wait: it takes neither lock, knows no maintenance window, reads no earlier journal, and is made also
-    /// when its own journal cannot be written.
+    /// Runs an emergency change. It takes neither the directory lock nor the cluster lease, ignores maintenance windows and earlier
+    /// journals, and proceeds even if its own journal cannot be written.
     /// </summary>
     internal async Task<T> RunUnlockedAsync<T>(Proposal proposal, Func<RunContext, Task<T>> change, CancellationToken cancellationToken)
     {
         await ApproveAsync(proposal, cancellationToken);
         using var journal = new OptionalJournal(Folder, Ports.Time);
         journal.Keep(JournalReader.UnlockedMark, "");
-        var run = Context(Desired, Journal(journal), Ports.Reporter, proposal.Plan, isLocked: false);
-        // Beside the change, which must not wait for it.
-        var held = DaemonNotice.For(run, proposal.Phases)?.HoldAsync(cancellationToken);
+        var run = CreateContext(Desired, Journal(journal), Ports.Reporter, proposal.Plan, isLocked: false);
+        // The daemon is notified concurrently, so that the change is not delayed.
+        var daemonHold = DaemonNotice.For(run, proposal.Phases)?.HoldAsync(cancellationToken);
         var result = await change(run);
-        if (held is not null && await held is { } warning)
+        if (daemonHold is not null && await daemonHold is { } warning)
         {
             Warn(warning);
         }
@@ -95,7 +99,8 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         return result;
     }
 
-    internal RunContext ReadOnlyContext() => Context(Desired, new ReadOnlyJournal(Folder.Path), new CompositeReporter(), approved: null);
+    internal RunContext ReadOnlyContext() =>
+        CreateContext(Desired, new ReadOnlyJournal(Folder.Path), new CompositeReporter(), approved: null);
 
     private RunLock? LockFolder() => IsRescue ? RunLock.TryAcquire(Folder) : RunLock.Acquire(Folder);
 
@@ -103,43 +108,41 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     {
         var readOnly = ReadOnlyContext();
         var proposal = await operation(readOnly, cancellationToken);
-        var refusal = proposal.Refusal ?? MaintenanceGate.For(readOnly).FindRefusal(proposal.Plan);
+        proposal = proposal with { Refusal = proposal.Refusal ?? MaintenanceGate.For(readOnly).FindRefusal(proposal.Plan) };
 
-        var (plan, ofDrain) = await DrainSurvey.For(readOnly).DescribeAsync(proposal.Plan, cancellationToken);
-        // Where nobody is asked, the run's own checks come next.
-        if (isDryRun || (Approver.IsPerson && !plan.IsEmpty))
-        {
-            refusal ??= (proposal.Preview is { } preview ? await preview(cancellationToken) : null) ?? ofDrain;
-        }
-
-        return proposal with
-        {
-            Plan = plan,
-            Refusal = refusal,
-        };
+        // Without a prompt there is no need to predict a refusal, because the run's own checks follow immediately.
+        var predictRefusal = isDryRun || (Approver.IsPerson && !proposal.Plan.IsEmpty);
+        return await ProposalPreview.CompleteAsync(readOnly, proposal, predictRefusal, cancellationToken);
     }
 
     private async Task<Proposal> ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
     {
-        proposal = proposal with { Refusal = proposal.Refusal ?? (Approver.IsPerson ? null : proposal.Unconfirmed) };
-        await Approver.ApproveAsync(proposal, cancellationToken);
-        return proposal is { Refusal: { } refusal, RunRefusesItself: false } ? throw refusal : proposal;
-    }
-
-    private async Task<RunReport> CarryOutAsync(Proposal proposal, bool isLocked, CancellationToken cancellationToken)
-    {
-        var last = JournalReader.LockedRuns(Folder, Ports.Time.GetUtcNow()).TakeLast(1).Select(JournalReader.Read).FirstOrDefault();
-        // After an interruption the waits are still to be done, although no change is left.
-        var continues = isLocked && last is { Finished: false } && proposal.Phases.All.Count > 0;
-        if (proposal.Plan.IsEmpty && !proposal.Phases.AlwaysRuns && !continues)
+        if (proposal.Refusal is null && !Approver.IsPerson)
         {
-            return new PhaseRunner(ReadOnlyContext(), proposal.Phases).Report(Ports.Time.GetUtcNow(), TimeSpan.Zero);
+            proposal = proposal with { Refusal = proposal.Unconfirmed };
         }
 
-        if (continues)
+        await Approver.ApproveAsync(proposal, cancellationToken);
+        if (proposal.Refusal is { } refusal && !proposal.RunRefusesItself)
         {
-            var where = last!.Unfinished is [var line, ..] ? $" during: {line.Target}: {line.Text}" : "";
-            Note($"the last run was interrupted{where}; continuing from the current state");
+            throw refusal;
+        }
+
+        return proposal;
+    }
+
+    private async Task<RunReport> ExecuteAsync(Proposal proposal, bool isLocked, CancellationToken cancellationToken)
+    {
+        var lastRun = JournalReader.LockedRuns(Folder, Ports.Time.GetUtcNow()).TakeLast(1).Select(JournalReader.Read).FirstOrDefault();
+        if (isLocked && lastRun is { Finished: false } && proposal.Phases.All.Count > 0)
+        {
+            // The run starts even if no change is left, because the interrupted run may not have verified its changes.
+            var step = lastRun.Unfinished is [var line, ..] ? $" during: {line.Target}: {line.Text}" : "";
+            Note($"the last run was interrupted{step}; continuing from the current state");
+        }
+        else if (proposal.Plan.IsEmpty && !proposal.Phases.AlwaysRuns)
+        {
+            return new PhaseRunner(ReadOnlyContext(), proposal.Phases).Report(Ports.Time.GetUtcNow(), TimeSpan.Zero);
         }
 
         if (isLocked && !IsRescue)
@@ -158,30 +161,12 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         journal.Keep("plan.json", PlanJson(proposal.Plan));
         try
         {
-            var progress = Progress();
-            await using (progress as IAsyncDisposable)
-            {
-                var approved = Approver.ApprovesUnplanned ? null : proposal.Plan;
-                var run = Context(
-                    proposal.Desired ?? Desired,
-                    journal,
-                    new CompositeReporter(progress, Ports.Reporter),
-                    approved,
-                    isLocked
-                );
-                return await new PhaseRunner(run, proposal.Phases).RunAsync(cancellationToken);
-            }
+            return await RunPhasesAsync(proposal, journal, isLocked, cancellationToken);
         }
         catch (Exception error)
         {
             Note($"journal: {journal.Folder}");
-            // A run that changed nothing or stopped for a new plan has done nothing wrong. A failed rollback is continued, not undone.
-            if (
-                error is not SlipwayException { Reason: FailureReason.NotApproved }
-                && JournalReader.Effects(journal.Folder).Count > 0
-                && FormerFiles.CanUndo(journal.Folder)
-                && FormerFiles.FindUndone(journal.Folder) is null
-            )
+            if (ShouldSuggestRollback(error, journal.Folder))
             {
                 Note($"to undo this run: slipway rollback {Path.GetFileName(journal.Folder)}");
             }
@@ -190,7 +175,31 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         }
     }
 
-    private RunContext Context(DesiredState desired, IJournal journal, IReporter reporter, Plan? approved, bool isLocked = true) =>
+    private async Task<RunReport> RunPhasesAsync(Proposal proposal, IJournal journal, bool isLocked, CancellationToken cancellationToken)
+    {
+        var progress = Progress();
+        await using (progress as IAsyncDisposable)
+        {
+            var approved = Approver.ApprovesUnplanned ? null : proposal.Plan;
+            var reporter = new CompositeReporter(progress, Ports.Reporter);
+            var run = CreateContext(proposal.Desired ?? Desired, journal, reporter, approved, isLocked);
+            return await new PhaseRunner(run, proposal.Phases).RunAsync(cancellationToken);
+        }
+    }
+
+    private static bool ShouldSuggestRollback(Exception error, string runFolder)
+    {
+        var stoppedForNewPlan = error is SlipwayException { Reason: FailureReason.NotApproved };
+        if (stoppedForNewPlan || JournalReader.Effects(runFolder).Count == 0)
+        {
+            return false;
+        }
+
+        // A failed rollback is resumed, not rolled back.
+        return FormerFiles.CanUndo(runFolder) && FormerFiles.FindUndone(runFolder) is null;
+    }
+
+    private RunContext CreateContext(DesiredState desired, IJournal journal, IReporter reporter, Plan? approved, bool isLocked = true) =>
         new()
         {
             IsRescue = IsRescue,

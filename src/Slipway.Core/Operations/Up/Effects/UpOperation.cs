@@ -23,15 +23,15 @@ public static class UpOperation
         };
 
     /// <param name="allowBootstrap">
-    /// Bootstraps etcd although the machines were configured already, which the state folder remembers. If all machines of the recorded
-    /// cluster were reset, builds a new cluster on them.
+    /// Allows bootstrapping etcd on machines that are already configured; the permission is stored in the state directory. If all machines
+    /// of the recorded cluster were reset, builds a new cluster on them.
     /// </param>
     public static Operation Create(bool allowBootstrap = false)
     {
         var isFirstPlan = true;
         return async (readOnly, cancellationToken) =>
         {
-            // Once: a later plan must see that the first run has used it.
+            // Record the permission only once, so that a later plan sees that the first run has used it.
             if (allowBootstrap && isFirstPlan)
             {
                 new BootstrapFile(readOnly.Folder).AllowBootstrap();
@@ -55,9 +55,9 @@ public static class UpOperation
         };
     }
 
-    private static async Task<Proposal> ProposeAsync(RunContext readOnly, CancellationToken cancellationToken)
+    /// <summary>Creates the proposal for a plan that was made from the facts in <paramref name="readOnly"/>.</summary>
+    internal static Proposal Propose(RunContext readOnly, Plan plan)
     {
-        var plan = (await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending;
         SpecFaults.ThrowIfConcerned(readOnly.Wanted, readOnly.Facts.Snapshot());
         return new Proposal(plan, Phases)
         {
@@ -67,6 +67,12 @@ public static class UpOperation
             RunRefusesItself = true,
             Unchanged = readOnly.Desired.Scope is { } scope ? $"Nothing to change on {string.Join(", ", scope)}." : null,
         };
+    }
+
+    private static async Task<Proposal> ProposeAsync(RunContext readOnly, CancellationToken cancellationToken)
+    {
+        var status = await ClusterStatus.GatherAsync(readOnly, cancellationToken);
+        return Propose(readOnly, status.Pending);
     }
 
     /// <summary>Plans with an empty state directory. The real one changes only after the plan is approved.</summary>

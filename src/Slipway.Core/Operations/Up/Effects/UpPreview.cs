@@ -1,0 +1,54 @@
+using Slipway.Core.Refusals.Effects;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>The proposal of 'slipway up' as 'slipway plan' shows it: a refusal is a warning in the plan instead of an error.</summary>
+/// <param name="Ending">See <see cref="Proposal.Ending"/>.</param>
+internal sealed record UpPreview(Plan Plan, bool IsRefused, SlipwayException? Ending)
+{
+    /// <param name="readOnly">The context whose facts <paramref name="pending"/> was planned from. They are not gathered again.</param>
+    public static async Task<UpPreview> CreateAsync(RunContext readOnly, Plan pending, CancellationToken cancellationToken)
+    {
+        var proposal = UpOperation.Propose(readOnly, pending);
+        var closedWindow = RefusedPlan.FindClosedWindow(readOnly, pending);
+
+        // The planner already warns about the refusals that follow from the facts alone.
+        var isRefusedByFacts = proposal.Refusal is not null;
+        if (!isRefusedByFacts)
+        {
+            proposal = proposal with { Refusal = NewCluster.FindRefusal(readOnly.Desired.Spec, readOnly.Facts.Snapshot()) };
+        }
+
+        proposal = await ProposalPreview.CompleteAsync(readOnly, proposal, predictRefusal: true, cancellationToken);
+        var preview = new UpPreview(proposal.Plan, isRefusedByFacts, proposal.Ending);
+        if (closedWindow is not null)
+        {
+            preview = preview.WithWarning($"'slipway up' refuses this plan now: {closedWindow.Message}; {closedWindow.Found}");
+        }
+
+        return !isRefusedByFacts && proposal.Refusal is { } refusal ? preview.WithRefusal(refusal) : preview;
+    }
+
+    private UpPreview WithRefusal(SlipwayException refusal)
+    {
+        if (TransientFailures.IsTransient(refusal.Reason))
+        {
+            // A pipeline retries a plan with unknown parts, but alerts a person for a refused plan.
+            var unknown = new UnknownPart(refusal.Node ?? "preflight", refusal.Message);
+            return this with { Plan = Plan with { Unknown = [.. Plan.Unknown, unknown] } };
+        }
+
+        var warning = $"'slipway up' refuses this plan: {refusal.Message}";
+        if (refusal.Hint is { } hint && !refusal.Message.Contains(hint, StringComparison.Ordinal))
+        {
+            warning += $"; {hint}";
+        }
+
+        return WithWarning(warning) with
+        {
+            IsRefused = true,
+        };
+    }
+
+    private UpPreview WithWarning(string warning) => this with { Plan = Plan with { Warnings = [.. Plan.Warnings, warning] } };
+}
