@@ -21,70 +21,105 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
     public const string Leftover = "leftover";
     public const string Edited = "edited";
 
-    /// <summary>The text of a wiped node that is unknown. It is logged also when the node was unknown before.</summary>
-    public const string Blank = "in maintenance mode";
-
     /// <summary>Stays the same until the difference is solved, however its text changes.</summary>
-    public (string Kind, string Phase, string Subject) Id => (Kind, Phase, Condition ?? (IsNode ? $"node/{Target}" : Target));
+    public (string Kind, string Phase, string Subject) Id => (Kind, Phase, Condition ?? TargetKey);
 
     /// <summary>When this process first saw the difference.</summary>
     public DateTimeOffset Since { get; init; }
 
+    /// <summary>True for an unknown node that is in maintenance mode. This is logged even if the node was already unknown.</summary>
+    public bool IsBlankNode { get; private init; }
+
     /// <summary>True when the target is a node of the spec.</summary>
     private bool IsNode { get; init; }
 
-    /// <summary>Ignores access files on this machine until their certificates are due.</summary>
-    public static IReadOnlyList<Drift> Find(ClusterStatus seen) =>
+    private string TargetKey => IsNode ? $"node/{Target}" : Target;
+
+    /// <summary>True for an unknown part that is checked only while the Kubernetes API responds.</summary>
+    private bool NeedsKubernetes { get; init; }
+
+    /// <summary>Lists all differences. The local talosconfig and kubeconfig count only when their certificates need renewal.</summary>
+    public static IReadOnlyList<Drift> Find(ClusterStatus seen)
+    {
+        var plan = seen.Pending;
+        var actions = plan.Actions.Where(action => action.Phase != PhaseIds.Access).Concat(seen.FileRenewals);
+        var editedPaths = plan.Edits.GroupBy(edit => edit.Document, edit => edit.Path);
+        return
         [
-            .. seen
-                .Pending.Actions.Where(action => action.Phase != PhaseIds.Access)
-                .Concat(seen.FileRenewals)
-                .Select(action => new Drift(Pending, action.Target, Describe(action), action.Phase) { IsNode = action.Node is not null }),
-            .. seen.Pending.Problems.Select(unmet => new Drift(
-                Problem,
-                unmet.Node ?? seen.Cluster,
-                BlankMachineCheck.HideFingerprints($"{unmet}"),
-                unmet.Phase,
-                unmet.Expected
-            )
-            {
-                IsNode = unmet.Node is not null,
-            }),
-            .. seen.Pending.Unknown.Select(unknown => new Drift(Unknown, unknown.Target, Describe(unknown, seen))
-            {
-                IsNode = unknown.Node is not null,
-            }),
-            .. seen.Pending.Leftovers.Select(leftover => new Drift(Leftover, seen.Pending.LeftoverNames[leftover], leftover)),
-            .. seen
-                .Pending.Edits.GroupBy(edit => edit.Document, edit => edit.Path)
-                .Select(paths => new Drift(Edited, paths.Key, ShortList.Names([.. paths], 3))),
+            .. actions.Select(FromAction),
+            .. plan.Problems.Select(problem => FromProblem(problem, seen.Cluster)),
+            .. plan.Unknown.Select(part => FromUnknown(part, seen)),
+            .. plan.Leftovers.Select(leftover => new Drift(Leftover, plan.LeftoverNames[leftover], leftover)),
+            .. editedPaths.Select(paths => new Drift(Edited, paths.Key, ShortList.Names([.. paths], 3))),
         ];
+    }
 
     /// <summary>True when a check could not have seen this difference, so that its absence proves nothing.</summary>
-    public bool IsHiddenIn(ClusterStatus seen, bool isBlind) =>
-        Kind switch
+    /// <param name="isBlind">True if the check reached no Kubernetes API, or no node.</param>
+    public bool IsHiddenIn(ClusterStatus seen, bool isBlind)
+    {
+        if (Kind == Unknown)
         {
-            Unknown => isBlind && Target is CiliumPlanner.Target or UnknownParts.CiliumObjects or UnknownParts.Policies,
-            _ when isBlind || seen.Pending.Unknown.Any(part => part.Target == Target && IsNode == (part.Node is not null)) => true,
+            return isBlind && NeedsKubernetes;
+        }
+
+        var isTargetUnknown = seen.Pending.Unknown.Any(part => part.Target == Target && IsNode == (part.Node is not null));
+        if (isBlind || isTargetUnknown)
+        {
+            return true;
+        }
+
+        return Kind switch
+        {
             Problem => !seen.Checked.Contains(Condition!) && (!seen.ApiReady || seen.Pending.SkipsConditionsOf(Phase)),
             Leftover => seen.Gaps.Etcd is not null,
-            Edited => seen.IsReleaseUnfinished
-                || seen.Pending.Unknown.Any(part => part.Target is CiliumPlanner.Target or UnknownParts.CiliumObjects),
-            _ when Phase == PhaseIds.Cilium => false,
-            _ when Phase == PhaseIds.Policies => seen.Gaps.Policies is not null,
+            Edited => seen.IsReleaseUnfinished || seen.Pending.Unknown.Any(IsCilium),
+            _ => IsPendingChangeHiddenIn(seen),
+        };
+    }
+
+    private bool IsPendingChangeHiddenIn(ClusterStatus seen) =>
+        Phase switch
+        {
+            PhaseIds.Cilium => false,
+            PhaseIds.Policies => seen.Gaps.Policies is not null,
             // A change of the whole cluster may depend on any part.
             _ => seen.Pending.Unknown.Count > 0 && !IsNode,
         };
 
-    /// <summary>Leaves out the fingerprint of a blank machine: an approval needs the one from its console.</summary>
-    private static string Describe(UnknownPart unknown, ClusterStatus seen) =>
-        seen.Nodes.Any(node => node.Name == unknown.Node && node.IsBlank) ? Blank : unknown.Reason;
+    private static bool IsCilium(UnknownPart part) => part.IsCiliumObjects || part.Target == CiliumPlanner.Target;
 
-    /// <summary>Includes the names of the first changed settings, because a log line stands alone.</summary>
-    private static string Describe(PlannedAction action) =>
-        action.Changes.Count == 0
-            ? action.Summary
-            : $"{action.Summary} ("
-                + $"{string.Join(", ", action.Changes.Take(3).Select(change => $"{change.Document} {change.Path}".Trim()))}"
-                + $"{(action.Changes.Count > 3 ? ", …" : "")})";
+    private static Drift FromAction(PlannedAction action) =>
+        new(Pending, action.Target, Describe(action), action.Phase) { IsNode = action.Node is not null };
+
+    private static Drift FromProblem(UnmetVerification problem, string cluster)
+    {
+        var text = BlankMachineCheck.HideFingerprints($"{problem}");
+        return new(Problem, problem.Node ?? cluster, text, problem.Phase, problem.Expected) { IsNode = problem.Node is not null };
+    }
+
+    private static Drift FromUnknown(UnknownPart part, ClusterStatus seen)
+    {
+        // The reason would reveal a blank machine's fingerprint, which an operator must read from its console for an approval.
+        var isBlank = seen.Nodes.Any(node => node.Name == part.Node && node.IsBlank);
+        return new(Unknown, part.Target, isBlank ? "in maintenance mode" : part.Reason)
+        {
+            IsNode = part.Node is not null,
+            IsBlankNode = isBlank,
+            NeedsKubernetes = IsCilium(part) || part.Target == UnknownParts.Policies,
+        };
+    }
+
+    /// <summary>Includes the names of the first changed settings, because a log line is read without the plan.</summary>
+    private static string Describe(PlannedAction action)
+    {
+        if (action.Changes.Count == 0)
+        {
+            return action.Summary;
+        }
+
+        var settings = action.Changes.Take(3).Select(change => $"{change.Document} {change.Path}".Trim());
+        var more = action.Changes.Count > 3 ? ", …" : "";
+        return $"{action.Summary} ({string.Join(", ", settings)}{more})";
+    }
 }

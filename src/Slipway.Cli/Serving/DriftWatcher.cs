@@ -207,9 +207,12 @@ internal sealed partial class DriftWatcher(
         _known = now;
     }
 
-    /// <summary>Reasons may differ at each check and would flood the log. Another text of a change means other settings.</summary>
+    /// <summary>
+    /// Returns the key by which a difference is logged once. Error texts may vary between checks and would flood the log, whereas a new
+    /// text of a pending change or an edit means that other settings differ.
+    /// </summary>
     private static Drift WithoutReason(Drift drift) =>
-        drift is { Kind: Drift.Pending or Drift.Edited } or { Text: Drift.Blank } ? drift : drift with { Text = "" };
+        drift is { Kind: Drift.Pending or Drift.Edited } or { IsBlankNode: true } ? drift : drift with { Text = "" };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "differs from the spec: {Target}: {Drift} ({Kind})")]
     private partial void DriftBegan(string target, string drift, string kind);

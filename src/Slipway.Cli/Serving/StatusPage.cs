@@ -14,21 +14,21 @@ using Slipway.Core.Verdicts;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>All that the status page shows.</summary>
+/// <summary>The data that the status page shows.</summary>
 /// <param name="View">Null before the first check with a result.</param>
 /// <param name="Problem">Why the view is missing or outdated.</param>
 internal sealed record StatusContent(ClusterView? View, string? Problem, RepairState Repairs)
 {
-    /// <summary>Null when they could not be asked.</summary>
+    /// <summary>The reports of the packet filters; null if they could not be queried.</summary>
     public IReadOnlyList<NodeFilterReport>? Filters { get; init; }
 
     public IReadOnlyList<PairHistory> Pairs { get; init; } = [];
 
-    /// <summary>The daemon that makes the repairs, if it is another than this one.</summary>
+    /// <summary>The name of the leader; null unless another daemon is the leader.</summary>
     public string? OtherLeader { get; init; }
 }
 
-/// <summary>The daemon's page: what needs a person comes first, and each thing is a card, so that it reads on a phone.</summary>
+/// <summary>Renders the daemon's status page. Items that need an operator come first, as cards that fit a phone screen.</summary>
 internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTimeOffset now)
 {
     private const int MaxCards = 100;
@@ -38,7 +38,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
 
     private RepairState Repairs => status.Repairs;
 
-    /// <summary>A check that has failed leaves only an old view, from which nothing may be concluded.</summary>
+    /// <summary>False after a failed check, which leaves only an outdated view.</summary>
     private bool IsCurrent => status.View is { IsCurrent: true };
 
     private ClusterVerdict Verdict => field ??= status.View?.Judge(Repairs, status.Filters) ?? ClusterVerdict.Decide(new(""));
@@ -61,7 +61,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 <h1>{Text(name)}</h1>
                 <p id="headline" class="{tone}">{Text(headline)}</p>
                 {Lines([findings.Count == 0 ? status.Problem : null, .. DaemonLines()])}
-                <p class="soft">{Text(Checked())}</p>
+                <p class="soft">{Text(DescribeLastCheck())}</p>
                 {Section("verdict", "What is wrong, worst first", findings.Select(Card))}
                 {Section("approvals", "Approvals that wait", Repairs.Approvals.Select(Card))}
                 {Section("stopped", "Failed repairs", Repairs.Failures.Select(Card))}
@@ -69,10 +69,10 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 {Section("validators", "Validators", Validators.Select(Card), small: true, isOld)}
                 {Section("switches", "Holders and last switches", status.Pairs.Select(Card))}
                 {Section("drift", "Differences from the spec", Drifts.OrderBy(drift => drift.Since).Select(Card), isOld: isOld)}
-                {Section("held", "Not repaired now", Repairs.Held.Where(IsNoApproval).Select(Card))}
+                {Section("held", "Not repaired now", Repairs.Held.Where(held => !AwaitsApproval(held)).Select(Card))}
                 {Section("parts", "Cluster", parts.Select(Card), small: true, isOld)}
                 {Section("filters", "Packet filter", status.Filters?.Select(Card) ?? [], small: true)}
-                {Section("nodes", "Nodes", nodes.OrderBy(IsWell).Select(Card), small: true, isOld)}
+                {Section("nodes", "Nodes", nodes.OrderBy(IsHealthy).Select(Card), small: true, isOld)}
                 {Section("runs", "Last runs of this daemon", Repairs.LastRuns.Select(Card))}
                 </main>
                 <p id="lost" role="alert">Slipway does not answer. What you see is old.</p>
@@ -84,8 +84,8 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 """;
     }
 
-    /// <summary>A silent Kubernetes API says nothing against a node.</summary>
-    private bool IsWell(NodeStatus node) => node.Ready && (node.KubernetesReady == true || !status.View!.Status.ApiReady);
+    /// <summary>A node does not count as unhealthy merely because the Kubernetes API is unreachable.</summary>
+    private bool IsHealthy(NodeStatus node) => node.Ready && (node.KubernetesReady == true || !status.View!.Status.ApiReady);
 
     private static string Tone(ClusterFinding finding) =>
         finding.Urgency switch
@@ -114,16 +114,29 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     private bool IsExplained(Drift drift) =>
         Verdict.ExplainsNode(drift.Target) || (drift.Kind == Drift.Unknown && Verdict.LacksControlPlanes);
 
-    private IEnumerable<string?> DaemonLines() =>
-        [
-            Repairs.Pause is { } pause ? $"Paused: {pause}. 'slipway resume' goes on."
-            : Repairs.Blocked is { } blocked ? $"No repairs now: {blocked}"
-            : null,
-            status.OtherLeader is { } leader ? $"On standby. Repairs are made, and their progress is shown, by {leader}." : null,
-            status.View?.Status.NotChecked is { } parts ? $"This daemon has no keys of the cluster, so it does not check {parts}." : null,
-        ];
+    private IEnumerable<string> DaemonLines()
+    {
+        if (Repairs.Pause is { } pause)
+        {
+            yield return $"Paused: {pause}. 'slipway resume' goes on.";
+        }
+        else if (Repairs.Blocked is { } blocked)
+        {
+            yield return $"No repairs now: {blocked}";
+        }
 
-    private string Checked() =>
+        if (status.OtherLeader is { } leader)
+        {
+            yield return $"On standby. Repairs are made, and their progress is shown, by {leader}.";
+        }
+
+        if (status.View?.Status.NotChecked is { } parts)
+        {
+            yield return $"This daemon has no keys of the cluster, so it does not check {parts}.";
+        }
+    }
+
+    private string DescribeLastCheck() =>
         $"Policy {Repairs.Policy.ToString().ToLowerInvariant()}{DescribePolicy()}. "
         + (status.View is { } view ? $"Last check: {Time(view.Time)}. " : "")
         + "'slipway status' also checks the nodes' kernels, links and disks.";
@@ -136,23 +149,25 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             _ => "",
         };
 
-    private bool IsNoApproval(HeldRepair held) => !Repairs.Approvals.Any(request => request.Node == held.Target);
+    private bool AwaitsApproval(HeldRepair held) => Repairs.Approvals.Any(request => request.Node == held.Target);
 
-    /// <summary>Each command of the fix gets a line of its own.</summary>
-    private string Card(ClusterFinding finding) =>
-        Card(
-            Tone(finding),
-            finding.Subject,
-            "",
-            Lines([finding.Problem])
-                + string.Concat(
-                    CommandPrinter
-                        .Split(finding.Fix is { } fix ? $"Fix: {fix}" : "")
-                        .Select(part => part.IsCommand ? Command(part.Text) : Lines([part.Text]))
-                )
-        );
+    private string Card(ClusterFinding finding) => Card(Tone(finding), finding.Subject, "", Lines([finding.Problem]) + Fix(finding.Step));
 
-    /// <summary>Without the fingerprint that the daemon saw: an operator has to read it from the machine's console.</summary>
+    /// <summary>Renders a step with each command on its own line.</summary>
+    private string Fix(NextStep? step)
+    {
+        if (step is null)
+        {
+            return "";
+        }
+
+        // A step with alternatives or remarks has further commands in its text.
+        var parts = CommandPrinter.Split($"Fix: {step.Text}").Select(part => part.IsCommand ? Command(part.Text) : Lines([part.Text]));
+        var html = string.Concat(parts);
+        return step.Command is { } command ? html + Command($"{command}") : html;
+    }
+
+    /// <summary>Omits the fingerprint that the daemon saw, because an operator must read it from the machine's console.</summary>
     private string Card(ReinstallRequest request) =>
         Card(
             "bad",
@@ -163,15 +178,14 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 + Command(request.ToCommand())
         );
 
-    private string Card(RepairFailure failure) =>
-        Card(
-            failure.IsStopped ? "bad" : "warn",
-            failure.Target,
-            failure.NextTry is { } next ? $"next try {Time(next)}" : "stopped",
-            Lines([failure.Summary])
-                + Lines([$"{Count(failure.Count, "failure", "failures")}, the last at {Time(failure.Last)}: {failure.Message}"], "soft")
-                + (failure.IsStopped ? Command($"{AdvisedCommand.Resume}") : "")
-        );
+    private string Card(RepairFailure failure)
+    {
+        var history = $"{Count(failure.Count, "failure", "failures")}, the last at {Time(failure.Last)}: {failure.Message}";
+        var body = Lines([failure.Summary]) + Lines([history], "soft");
+        return failure.NextTry is { } next
+            ? Card("warn", failure.Target, $"next try {Time(next)}", body)
+            : Card("bad", failure.Target, "stopped", body + Command($"{AdvisedCommand.Resume}"));
+    }
 
     private string Card(RepairRun run) =>
         Card(
@@ -192,7 +206,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     private string Card(Drift drift) =>
         Card(drift.Kind == Drift.Problem ? "bad" : "warn", drift.Target, $"{drift.Kind} since {Time(drift.Since)}", Lines([drift.Text]));
 
-    /// <summary>A part that is there may still be unwell: the differences from the spec know.</summary>
+    /// <summary>A component can be present but unhealthy, so its card includes its differences from the spec.</summary>
     private string Card(ClusterPart part)
     {
         var drifts = Drifts.Where(drift => drift.Phase == part.Phase).ToList();
@@ -216,34 +230,37 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             _ => ("good", "enforced"),
         };
 
-    private string Card(ValidatorReport report) =>
-        Card(
-            report switch
-            {
-                { StoppedOnPurpose: true } => "none",
-                // A spare is well also while it sees no votes.
-                { State: ValidatorState.CaughtUp, Role: ValidatorRoles.Spare } or { State: ValidatorState.CaughtUp, IsFailing: false } =>
-                    "good",
-                _ => "bad",
-            },
-            report.Node,
-            ValidatorsView.Health(report) + (report.Delinquent == true ? ", delinquent" : ""),
-            Values(
-                // The nodes of a pair are asked at different moments, so two slots side by side would suggest a lag that is not there.
-                ("slot", Number(report is { Role: ValidatorRoles.Spare, SlotsBehind: not null } ? null : report.Slot)),
-                ("behind", Number(report.SlotsBehind)),
-                ("pod", report.Pod?.State),
-                ("role", ValidatorsView.Role(report)),
-                ("client", ValidatorsView.Client(report)),
-                ("identity", report.Identity),
-                (
-                    "next leader slot",
-                    report.SecondsToLeaderSlot is { } seconds
-                        ? Time(status.View!.ValidatorsTime.AddSeconds(seconds))
-                        : ValidatorsView.Leader(report)
-                )
-            ) + Lines(IsCurrent && Verdict.Explains(report) ? ValidatorsView.ListUpkeep(report) : ValidatorsView.Notes(report), "soft")
+    private string Card(ValidatorReport report)
+    {
+        var state = ValidatorsView.Health(report) + (report.Delinquent == true ? ", delinquent" : "");
+
+        // The nodes of a pair are queried at different times, so two slots side by side would suggest a lag that does not exist.
+        var slot = report is { Role: ValidatorRoles.Spare, SlotsBehind: not null } ? null : report.Slot;
+        var nextLeaderSlot = report.SecondsToLeaderSlot is { } seconds
+            ? Time(status.View!.ValidatorsTime.AddSeconds(seconds))
+            : ValidatorsView.Leader(report);
+        var values = Values(
+            ("slot", Number(slot)),
+            ("behind", Number(report.SlotsBehind)),
+            ("pod", report.Pod?.State),
+            ("role", ValidatorsView.Role(report)),
+            ("client", ValidatorsView.Client(report)),
+            ("identity", report.Identity),
+            ("next leader slot", nextLeaderSlot)
         );
+        var notes = IsCurrent && Verdict.Explains(report) ? ValidatorsView.ListUpkeep(report) : ValidatorsView.Notes(report);
+        return Card(Tone(report), report.Node, state, values + Lines(notes, "soft"));
+    }
+
+    private static string Tone(ValidatorReport report) =>
+        report switch
+        {
+            { StoppedOnPurpose: true } => "none",
+            // A spare is healthy even while it sees no votes.
+            { State: ValidatorState.CaughtUp, Role: ValidatorRoles.Spare } => "good",
+            { State: ValidatorState.CaughtUp, IsFailing: false } => "good",
+            _ => "bad",
+        };
 
     private string Card(PairHistory pair)
     {
@@ -251,7 +268,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         var mode = pair.Validator.Failover;
         var holders = Validators.Where(report => report.Pair == name && report.Role == ValidatorRoles.Holder).Select(report => report.Node);
 
-        // A switch shows at once, but the validators are asked less often.
+        // The switch history is updated immediately, so it can be newer than the validators' reports.
         var holder = pair.Switches is [var last, ..] && last.Time > status.View?.ValidatorsTime ? last.Holder : string.Join(", ", holders);
         var state = IsCurrent ? Verdict.Validators.FirstOrDefault(validator => validator.Name == name)?.StateText : null;
         var obstacle = mode != FailoverMode.Off && pair.Obstacle is { } reason ? $"No failover now: {reason}." : null;
@@ -280,11 +297,11 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     private string Card(NodeFilterReport report)
     {
         if (
-            status.View?.Status.Nodes.FirstOrDefault(node => node.Name == report.Node) is { } away
-            && (away.IsBlank || Verdict.ExplainsNode(away.Name))
+            status.View?.Status.Nodes.FirstOrDefault(node => node.Name == report.Node) is { } machine
+            && (machine.IsBlank || Verdict.ExplainsNode(machine.Name))
         )
         {
-            return Card("warn", report.Node, away.State, "");
+            return Card("warn", report.Node, machine.State, "");
         }
 
         var values = "";
@@ -311,27 +328,33 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         Card(
             node switch
             {
-                _ when !IsWell(node) => "bad",
+                _ when !IsHealthy(node) => "bad",
                 { KubernetesReady: true } => "good",
                 _ => "none",
             },
             node.Name,
-            (node.Ready && !IsWell(node) ? "not ready in Kubernetes" : node.State) + (node.IsCordoned ? ", cordoned" : ""),
+            (node.Ready && !IsHealthy(node) ? "not ready in Kubernetes" : node.State) + (node.IsCordoned ? ", cordoned" : ""),
             Values(("role", node.Role), ("address", node.Address), ("Talos", node.Talos), ("kubelet", node.Kubelet))
         );
 
     private string Card(string tone, string title, string state, string body) =>
         $"<article class=\"{tone}\"><header><h3>{Text(title)}</h3><b>{Text(state)}</b></header>{body}</article>\n";
 
-    /// <param name="isOld">Takes the colours from cards that show an earlier check.</param>
+    /// <param name="isOld">True to remove the colors, for cards that show an earlier check.</param>
     private static string Section(string id, string title, IEnumerable<string> cards, bool small = false, bool isOld = false)
     {
         var all = cards.ToList();
-        var note = $"{(all.Count > MaxCards ? $"the first {MaxCards} of " : "")}{all.Count}{(isOld ? ", as last seen" : "")}";
-        return all.Count == 0
-            ? ""
-            : $"<section id=\"{id}\"{(isOld ? " class=\"old\"" : "")}><h2>{title} <small>{note}</small></h2>\n"
-                + $"<div class=\"cards{(small ? " small" : "")}\">\n{string.Concat(all.Take(MaxCards))}</div></section>";
+        if (all.Count == 0)
+        {
+            return "";
+        }
+
+        var count = all.Count > MaxCards ? $"the first {MaxCards} of {all.Count}" : $"{all.Count}";
+        var note = isOld ? $"{count}, as last seen" : count;
+        var sectionAttributes = isOld ? " class=\"old\"" : "";
+        var cardsClass = small ? "cards small" : "cards";
+        return $"<section id=\"{id}\"{sectionAttributes}><h2>{title} <small>{note}</small></h2>\n"
+            + $"<div class=\"{cardsClass}\">\n{string.Concat(all.Take(MaxCards))}</div></section>";
     }
 
     private string Lines(IEnumerable<string?> lines, string kind = "")
@@ -341,7 +364,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         return string.Concat(shown.Select(line => $"<p class=\"{kind}\">{Text(line)}</p>"));
     }
 
-    /// <summary>Leaves out what was not seen.</summary>
+    /// <summary>Renders a definition list, without the empty values.</summary>
     private string Values(params IEnumerable<(string Name, string? Value)> values) =>
         "<dl>"
         + string.Concat(
@@ -361,6 +384,6 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         return $"{clock} UTC ({(time > now ? $"in {distance}" : $"{distance} ago")})";
     }
 
-    /// <summary>Secrets go before the escaping, which would make them unrecognizable.</summary>
+    /// <summary>Redacts and escapes text. Redaction comes first, because it would not recognize an escaped secret.</summary>
     private string Text(string text) => HtmlPage.Text(BlankMachineCheck.HideFingerprints(Commands.Complete(redactor.Redact(text))));
 }

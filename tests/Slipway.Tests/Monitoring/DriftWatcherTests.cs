@@ -104,7 +104,7 @@ public sealed class DriftWatcherTests : IWatchedCluster, IDisposable
         };
         await CheckAsync(s_none with { Edits = [edit], Problems = [new(PhaseIds.Verify, "filter active on w1", "w1", "silent")] });
 
-        var (_, metrics) = await CheckAsync(Unknown(UnknownParts.CiliumObjects));
+        var (_, metrics) = await CheckAsync(s_none with { Unknown = [UnknownParts.ForCiliumObjects("no answer")] });
 
         Assert.Contains("\nslipway_drift{kind=\"edited\"} 1\n", metrics, StringComparison.Ordinal);
         Assert.Contains("\nslipway_drift{kind=\"problem\"} 0\n", metrics, StringComparison.Ordinal);

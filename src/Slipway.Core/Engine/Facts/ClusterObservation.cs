@@ -240,6 +240,9 @@ public sealed record UnknownPart(string Target, string Reason)
     /// <summary>The <see cref="Reason"/> as a cause and a step; null if no step is known.</summary>
     internal Advice? Advice { get; init; }
 
+    /// <summary>True if the part is the live objects of Cilium's release, which are read only to detect manual edits.</summary>
+    internal bool IsCiliumObjects { get; init; }
+
     private bool IsNode { get; init; } = true;
 
     /// <summary>For a part that is no node, whatever its name.</summary>

@@ -5,10 +5,10 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// Tells the daemon of an operator's run: before its first change, so that a killed run holds the daemon too, and at its end. It writes
-/// nothing in a cluster without the daemon's record, and never fails the run.
+/// Records an operator's run in the daemon's record, so that the daemon does not undo it. The first write precedes the first change, so a
+/// killed run holds the daemon too. Writes nothing if the cluster has no such record, and never fails the run.
 /// </summary>
-/// <param name="isWholeUp">True for a run that takes the whole cluster to its spec, and so ends all holds.</param>
+/// <param name="isWholeUp">True for a run that applies the spec to the whole cluster, which releases all holds.</param>
 internal sealed class DaemonNotice(
     OperatorWork work,
     bool isWholeUp,
@@ -21,34 +21,43 @@ internal sealed class DaemonNotice(
 {
     private static readonly TimeSpan s_emergencyTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Lock _once = new();
+    private readonly Lock _gate = new();
 
     private Task? _begun;
 
-    private string Unfinished => $"'slipway {work.Command}' has not finished";
+    private HoldReason Unfinished => HoldReason.Unfinished(work.Command);
 
-    private string Ran => RanBy(work.Command);
+    private HoldReason Ran => HoldReason.Ran(work.Command);
 
-    /// <returns>Null for the daemon's own runs, and for those that it need not know of.</returns>
+    /// <returns>Null for the daemon's own runs, and for operations that do not affect the daemon.</returns>
     public static DaemonNotice? For(RunContext run, RunPhases phases)
     {
         var isPartialUp = phases.IsUp && run.Desired.Scope is not null;
-        return run.Options.Supervisor is null && (isPartialUp ? new("up --node") { LeavesSpec = true } : phases.Work) is { } work
-            ? new(work, phases.IsUp && !isPartialUp, run.Kubernetes, run.Desired, run.Folder, run.Log, run.Ports.Time)
-            : null;
+        var work = isPartialUp ? new OperatorWork("up --node") { LeavesSpec = true } : phases.Work;
+        if (run.Options.Supervisor is not null || work is null)
+        {
+            return null;
+        }
+
+        return new(work, isWholeUp: phases.IsUp && !isPartialUp, run.Kubernetes, run.Desired, run.Folder, run.Log, run.Ports.Time);
     }
 
-    /// <summary>For a switch, which must not wait for a Kubernetes API that it may not need.</summary>
-    /// <returns>A warning for the operator; null when there is no daemon, or it is held.</returns>
+    /// <summary>Holds the daemon for an emergency switch. The timeout is short, because the switch may not need Kubernetes.</summary>
+    /// <returns>A warning if an active run may undo the switch, or if a repairing daemon could not be held; otherwise null.</returns>
     public async Task<string?> HoldAsync(CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(s_emergencyTimeout, time);
-        using var brief = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return
-                await UpdateAsync(record => record.With(Hold(Ran)), brief.Token)
-                && (await kubernetes.LeaseAsync(brief.Token)).Holder is { } holder
+            var hasDaemon = await UpdateAsync(record => record.With(CreateHold(Ran)), linked.Token);
+            if (!hasDaemon)
+            {
+                return null;
+            }
+
+            var lease = await kubernetes.LeaseAsync(linked.Token);
+            return lease.Holder is { } holder
                 ? $"a run of {holder} is active and may undo this switch on one node; check with 'slipway status' when it has ended"
                 : null;
         }
@@ -60,53 +69,86 @@ internal sealed class DaemonNotice(
         }
     }
 
-    /// <summary>Call it before each effect.</summary>
+    /// <summary>Records that the run has started. Call this before each effect; only the first call writes.</summary>
     public Task BeginAsync(CancellationToken cancellationToken)
     {
-        lock (_once)
+        lock (_gate)
         {
-            return _begun ??= TryUpdateAsync(record => WithSpec(BeginToApply(record)).With(Hold(Unfinished)), cancellationToken);
+            _begun ??= TryUpdateAsync(record => WithSpec(BeginToApply(record)).With(CreateHold(Unfinished)), cancellationToken);
+            return _begun;
         }
     }
 
-    /// <summary>Call it when the run has done all that it can, and still has the lease.</summary>
-    /// <param name="reached">Without the nodes that the run has skipped. The spec does not count as applied to those.</param>
+    /// <summary>Records that the run has finished. Call this while the run still holds the cluster lease.</summary>
+    /// <param name="reached">The run's final desired state. The spec does not count as applied to its skipped or deferred nodes.</param>
     public Task EndAsync(bool hasChanged, DesiredState reached, CancellationToken cancellationToken) =>
-        TryUpdateAsync(
-            record =>
-                isWholeUp ? WithApplied(WithSpec(record), reached) with { Holds = [], Failures = [], Repairs = [] }
-                : work.LeavesSpec && (hasChanged || record.Holds.Any(hold => hold.Reason == Unfinished))
-                    ? record.Without(Unfinished).With(Hold(Ran))
-                : work.Undoes.Select(RanBy).Aggregate(WithSpec(record).Without(Unfinished), (left, reason) => left.Without(reason)),
-            cancellationToken
-        );
+        TryUpdateAsync(record => RecordEnd(record, hasChanged, reached), cancellationToken);
 
-    private static string RanBy(string command) => $"an operator ran 'slipway {command}'";
-
-    private DaemonRecord WithApplied(DaemonRecord record, DesiredState reached)
+    private DaemonRecord RecordEnd(DaemonRecord record, bool hasChanged, DesiredState reached)
     {
-        var skipped = reached.LeftOut.Select(node => node.Name).Concat(reached.Deferral?.Nodes ?? []).ToHashSet();
-        return record.WithApplied(
-            (
-                from part in SpecParts.Hash(desired)
-                let applied = skipped.Contains(part.Key) ? record.FindApplied(part.Key) : part.Value
-                where applied is not null
-                select KeyValuePair.Create(part.Key, applied)
-            ).ToDictionary()
-        );
+        if (isWholeUp)
+        {
+            return WithAppliedParts(WithSpec(record), reached) with { Holds = [], Failures = [], Repairs = [] };
+        }
+
+        if (work.LeavesSpec && (hasChanged || Unfinished.IsIn(record)))
+        {
+            return Unfinished.RemoveFrom(record).With(CreateHold(Ran));
+        }
+
+        record = Unfinished.RemoveFrom(WithSpec(record));
+        foreach (var command in work.Undoes)
+        {
+            record = HoldReason.Ran(command).RemoveFrom(record);
+        }
+
+        return record;
     }
 
-    /// <summary>A run for some nodes brings them its spec, so the daemon's spec is no longer the last applied one there.</summary>
-    private DaemonRecord BeginToApply(DaemonRecord record) =>
-        work.AppliesSpec ? record.BeginToApply(SpecParts.Hash(desired))
-        : work.LeavesSpec && desired.Scope is not null ? record.BeginToApply(SpecParts.Hash(desired), only: desired.Concerns)
-        : record;
+    private DaemonRecord WithAppliedParts(DaemonRecord record, DesiredState reached)
+    {
+        var skipped = reached.LeftOut.Select(node => node.Name).Concat(reached.Deferral?.Nodes ?? []).ToHashSet();
+        var parts = new Dictionary<string, string>();
+        foreach (var (part, checksum) in SpecParts.Hash(desired))
+        {
+            var applied = skipped.Contains(part) ? record.FindApplied(part) : checksum;
+            if (applied is not null)
+            {
+                parts[part] = applied;
+            }
+        }
 
+        return record.WithApplied(parts);
+    }
+
+    /// <summary>Marks the parts of the spec that this run is about to change.</summary>
+    private DaemonRecord BeginToApply(DaemonRecord record)
+    {
+        if (work.AppliesSpec)
+        {
+            return record.BeginToApply(SpecParts.Hash(desired));
+        }
+
+        if (work.LeavesSpec && desired.Scope is not null)
+        {
+            // A run for some nodes applies its own spec to them, so the daemon's spec is no longer the last one applied there.
+            return record.BeginToApply(SpecParts.Hash(desired), only: desired.Concerns);
+        }
+
+        return record;
+    }
+
+    /// <summary>Records the operator's spec, which holds the daemon until it has the same spec.</summary>
     private DaemonRecord WithSpec(DaemonRecord record)
     {
-        var hold = Hold($"'slipway {work.Command}' applied a spec that the daemon does not have");
-        var applied = work.AppliesSpec ? new AppliedSpec(SpecChecksum.ForAll(desired), folder.Location, hold) : null;
-        return applied is null ? record : record with { Applied = applied, LastApplied = applied };
+        var hold = CreateHold(HoldReason.AppliedOtherSpec(work.Command));
+        if (!work.AppliesSpec)
+        {
+            return record;
+        }
+
+        var applied = new AppliedSpec(SpecChecksum.ForAll(desired), folder.Location, hold);
+        return record with { Applied = applied, LastApplied = applied };
     }
 
     private async Task TryUpdateAsync(Func<DaemonRecord, DaemonRecord> change, CancellationToken cancellationToken)
@@ -119,7 +161,10 @@ internal sealed class DaemonNotice(
         {
             if (desired.Spec.Daemon.Policy != DaemonPolicy.Observe)
             {
-                log.Notice($"could not tell the daemon of this run; 'slipway pause' keeps it from undoing it: {error.Message}", true);
+                log.Notice(
+                    $"could not tell the daemon of this run; 'slipway pause' keeps it from undoing it: {error.Message}",
+                    warning: true
+                );
             }
         }
     }
@@ -137,5 +182,5 @@ internal sealed class DaemonNotice(
         return true;
     }
 
-    private DaemonHold Hold(string reason) => new(reason, DaemonRecords.User, time.GetUtcNow());
+    private DaemonHold CreateHold(HoldReason reason) => reason.CreateHold(time.GetUtcNow());
 }

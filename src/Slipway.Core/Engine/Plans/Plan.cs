@@ -66,7 +66,7 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     public bool IsAsWanted => !ChangesCluster && Unknown.Count == 0 && Leftovers.Count == 0 && Edits.Count == 0 && Problems.Count == 0;
 
     /// <summary>True when a part is unknown that a run must see to succeed. It only warns about Cilium's objects.</summary>
-    internal bool HasBlockingUnknown => Unknown.Any(part => part.Target != UnknownParts.CiliumObjects);
+    internal bool HasBlockingUnknown => Unknown.Any(part => !part.IsCiliumObjects);
 
     /// <summary>
     /// True when <see cref="Problems"/> leaves a phase out: it has pending changes. The last phase waits for all others, except for its

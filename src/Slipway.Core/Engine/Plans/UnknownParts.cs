@@ -5,7 +5,7 @@ using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>Tells what is not there from what did not answer.</summary>
+/// <summary>Finds the parts of a cluster that could not be observed, as opposed to parts that do not exist.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UnknownParts
 {
@@ -14,7 +14,7 @@ public static class UnknownParts
 
     private const string NoAnswer = "no answer";
 
-    /// <summary>The observation's gaps, with what follows from them: behind a silent API nothing is seen.</summary>
+    /// <summary>Returns why etcd and Kubernetes could not be observed. Before the bootstrap, their absence is not a gap.</summary>
     public static ClusterGaps Gaps(DesiredState desired, ObservedState observed)
     {
         if (EtcdBootstrap.HasHappened(desired.Spec, observed) == false)
@@ -31,17 +31,14 @@ public static class UnknownParts
         }
 
         var seen = observed.Cluster;
-        var gaps = observed.Cluster.Gaps;
-        return gaps with
-        {
-            Etcd = seen.Etcd is { Count: > 0 } ? null : gaps.Etcd ?? "no control plane lists its members",
-            Kubernetes = seen.ApiReady ? null : gaps.Kubernetes ?? NoAnswer,
-        };
+        var etcdGap = seen.Gaps.Etcd ?? "no control plane lists its members";
+        var kubernetesGap = seen.Gaps.Kubernetes ?? NoAnswer;
+        return seen.Gaps with { Etcd = seen.Etcd is { Count: > 0 } ? null : etcdGap, Kubernetes = seen.ApiReady ? null : kubernetesGap };
     }
 
     /// <summary>
-    /// True while the Kubernetes API of a cluster that is being made does not answer yet. Its objects are unknown, and a plan names them
-    /// all the same: the run creates those that it finds missing.
+    /// True if a cluster is being created and its Kubernetes API does not respond yet. The plan still lists its objects, and the run
+    /// creates those that turn out to be missing.
     /// </summary>
     internal static bool IsApiToCome(DesiredState desired, ObservedState observed) =>
         observed.Local.IsDayZero && !observed.Cluster.ApiReady && ForeignSecrets.Problem(desired, observed) is null;
@@ -111,7 +108,13 @@ public static class UnknownParts
 
         if (observed.Cluster.ReleaseDrift.Gap is { } objects)
         {
-            yield return UnknownPart.OfCluster(CiliumObjects, objects);
+            yield return ForCiliumObjects(objects);
         }
     }
+
+    internal static UnknownPart ForCiliumObjects(string reason) =>
+        UnknownPart.OfCluster(CiliumObjects, reason) with
+        {
+            IsCiliumObjects = true,
+        };
 }
