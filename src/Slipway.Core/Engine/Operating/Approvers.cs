@@ -6,13 +6,13 @@ namespace Slipway.Core.Operating;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IApprover
 {
-    /// <summary>True when a person reads the plan, and can so confirm a fingerprint or that a machine is switched off.</summary>
+    /// <summary>True if a person reads the plan. Only a person can confirm a fingerprint, or that a machine is powered off.</summary>
     bool IsPerson => false;
 
-    /// <summary>True when the run may also do what the plan does not show. Only for simulated machines.</summary>
+    /// <summary>True if the run may make changes that are not in the plan. Use this only for simulated machines.</summary>
     bool ApprovesUnplanned => false;
 
-    /// <summary>Returns when the plan is approved. Also called for an empty plan and a refused one, so that they can be shown.</summary>
+    /// <summary>Completes when the plan is approved. Also called for empty and refused plans, so that they can be shown.</summary>
     /// <exception cref="SlipwayException">Unsafe: the plan was not approved.</exception>
     Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken);
 }
@@ -27,19 +27,28 @@ public sealed class YesApprover : IApprover
 }
 
 /// <summary>
-/// Approves a plan whose actions all have one of the allowed costs. No cost allows an action that destroys data or starts a new etcd.
+/// Approves a plan if every action has an allowed cost. Never approves an irreversible action, such as one that destroys data or bootstraps
+/// etcd.
 /// </summary>
-/// <param name="allowed">A set and not a limit: an upgrade disturbs a node as much as a reboot, but is another decision.</param>
+/// <param name="allowed">
+/// The allowed costs. This is a set rather than a maximum: an upgrade is as disruptive as a reboot, but allowing it is a separate decision.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CostPolicy(params IReadOnlyList<ActionCost> allowed) : IApprover
 {
-    public Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken) =>
-        proposal.Plan.Actions.FirstOrDefault(action => action.IsIrreversible || !allowed.Contains(action.Cost)) is { } action
-            ? throw new SlipwayException(FailureReason.Unsafe, $"nothing was changed: needs approval: {action.Target}: {action.Summary}")
-            {
-                Expected = $"only changes that can be undone, at the cost: {string.Join(", ", allowed).ToLowerInvariant()}",
-                Found = action.IsIrreversible ? "a change that cannot be undone" : $"the cost: {action.Cost.ToString().ToLowerInvariant()}",
-                Hint = "run the command at a terminal, and read its plan",
-            }
-            : Task.CompletedTask;
+    public Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
+    {
+        var refused = proposal.Plan.Actions.FirstOrDefault(action => action.IsIrreversible || !allowed.Contains(action.Cost));
+        if (refused is null)
+        {
+            return Task.CompletedTask;
+        }
+
+        throw new SlipwayException(FailureReason.Unsafe, $"nothing was changed: needs approval: {refused.Target}: {refused.Summary}")
+        {
+            Expected = $"only changes that can be undone, at the cost: {string.Join(", ", allowed).ToLowerInvariant()}",
+            Found = refused.IsIrreversible ? "a change that cannot be undone" : $"the cost: {refused.Cost.ToString().ToLowerInvariant()}",
+            Hint = "run the command at a terminal, and read its plan",
+        };
+    }
 }

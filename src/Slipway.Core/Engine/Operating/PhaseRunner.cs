@@ -9,14 +9,14 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// Carries a run through its phases: observe, plan, apply, verify. Actions follow from what is desired and
-/// what is seen, so the same call continues a run that was cut off, and does nothing on a cluster that is as wanted.
+/// Executes the phases of a run. Each phase observes, plans, applies and verifies. Actions are derived from the desired and the observed
+/// state, so running again resumes an interrupted run, and changes nothing in a cluster that matches its spec.
 /// </summary>
 internal sealed class PhaseRunner(RunContext run, RunPhases phases)
 {
-    private readonly List<PhaseReport> _phases = [];
+    private readonly List<PhaseReport> _reports = [];
 
-    /// <exception cref="SlipwayException">The run ended before its end; the journal says where, and another run goes on.</exception>
+    /// <exception cref="SlipwayException">The run failed or was interrupted. The journal records where; run again to resume.</exception>
     public async Task<RunReport> RunAsync(CancellationToken cancellationToken)
     {
         var started = run.Ports.Time.GetUtcNow();
@@ -24,41 +24,20 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         run.Log.Report(new RunStarted(run.Wanted.Spec.Name, run.Wanted.ActiveNodes.Count, run.Journal.Folder) { Time = started });
         try
         {
-            if (phases.IsUp)
-            {
-                // A repair that gave way is no 'up' that an operator has to finish.
-                if (run.Options.Supervisor is null)
-                {
-                    run.Journal.Note(JournalReporter.Up, true);
-                }
-
-                FormerFiles.Continue(run);
-            }
-
-            var daemon = DaemonNotice.For(run, phases);
-            // Without the lease there is no Kubernetes yet, or only files on this machine change.
-            run.Effects.BeforeEach = () =>
-                daemon is not null && run.Lock.IsHeld ? daemon.BeginAsync(cancellationToken) : Task.CompletedTask;
-            phases.Begin?.Invoke(run.Effects);
-            for (var i = 0; i < phases.All.Count; i++)
-            {
-                await PhaseAsync(phases.All[i], i + 1, cancellationToken);
-            }
-
-            ForgetWipes();
-            await (daemon?.EndAsync(hasChanged: !run.Effects.Done.IsEmpty, run.Wanted, cancellationToken) ?? Task.CompletedTask);
-            ThrowIfLeftOut();
+            await RunAllPhasesAsync(cancellationToken);
         }
         catch (Exception error)
         {
-            var ended = Explain(error, cancellationToken);
-            run.Log.Report(new RunFinished(false, run.Effects.Done.Count, clock.Age, ended.Message) { Time = run.Ports.Time.GetUtcNow() });
-            if (ReferenceEquals(ended, error))
+            var explained = ExplainInterruption(error, cancellationToken);
+            run.Log.Report(
+                new RunFinished(false, run.Effects.Done.Count, clock.Age, explained.Message) { Time = run.Ports.Time.GetUtcNow() }
+            );
+            if (ReferenceEquals(explained, error))
             {
                 throw;
             }
 
-            throw ended;
+            throw explained;
         }
         finally
         {
@@ -72,19 +51,65 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         return report;
     }
 
-    /// <summary>
-    /// Nodes that an interrupted run had wiped are back, whichever run did the rest: from now on they can be wiped again.
-    /// </summary>
-    private void ForgetWipes()
+    /// <summary>Runs the phases in order, and records the start and end of an operator's run for the daemon.</summary>
+    private async Task RunAllPhasesAsync(CancellationToken cancellationToken)
     {
-        var wiped = phases.Verifies ? new ResetFile(run.Folder).FindUnfinished(run.Ports.Time.GetUtcNow()) : new HashSet<string>();
-        foreach (var name in wiped.Where(name => run.Facts.Nodes.GetValueOrDefault(name) is { Mode: NodeMode.Configured }))
+        if (phases.IsUp)
         {
-            new ResetFile(run.Folder).Note(name, wiped: null);
+            // The daemon's repairs are not marked, so that an interrupted repair is not reported as an unfinished 'up'.
+            if (run.Options.Supervisor is null)
+            {
+                run.Journal.Note(JournalReporter.Up, true);
+            }
+
+            FormerFiles.Continue(run);
+        }
+
+        var daemon = DaemonNotice.For(run, phases);
+        run.Effects.BeforeEach = async () =>
+        {
+            // A run without the lease either cannot reach Kubernetes or changes only local files.
+            if (daemon is not null && run.Lock.IsHeld)
+            {
+                await daemon.BeginAsync(cancellationToken);
+            }
+        };
+        phases.Begin?.Invoke(run.Effects);
+        for (var i = 0; i < phases.All.Count; i++)
+        {
+            await RunPhaseAsync(phases.All[i], i + 1, cancellationToken);
+        }
+
+        if (phases.Verifies)
+        {
+            ClearCompletedWipes();
+        }
+
+        if (daemon is not null)
+        {
+            await daemon.EndAsync(hasChanged: !run.Effects.Done.IsEmpty, run.Wanted, cancellationToken);
+        }
+
+        ThrowIfNodesWereSkipped();
+    }
+
+    /// <summary>
+    /// Clears the record of each node that an interrupted run wiped and that is configured again, whichever run installed it. Such a node
+    /// can then be wiped again.
+    /// </summary>
+    private void ClearCompletedWipes()
+    {
+        var resets = new ResetFile(run.Folder);
+        foreach (var name in resets.FindUnfinished(run.Ports.Time.GetUtcNow()))
+        {
+            if (run.Facts.Nodes.GetValueOrDefault(name) is { Mode: NodeMode.Configured })
+            {
+                resets.Note(name, wiped: null);
+            }
         }
     }
 
-    private void ThrowIfLeftOut()
+    private void ThrowIfNodesWereSkipped()
     {
         if (run.Wanted.Deferral is { } deferral)
         {
@@ -101,10 +126,10 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         }
     }
 
-    private async Task PhaseAsync(PhaseDefinition phase, int number, CancellationToken cancellationToken)
+    private async Task RunPhaseAsync(PhaseDefinition phase, int number, CancellationToken cancellationToken)
     {
         var started = run.Clock.Now;
-        var before = run.Effects.Done.Count;
+        var effectsBefore = run.Effects.Done.Count;
         run.Log.Report(
             new PhaseStarted(phase.Id, phase.Title, number, phases.All.Count)
             {
@@ -116,34 +141,15 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         {
             cancellationToken.ThrowIfCancellationRequested();
             run.Log.Phase = phase.Id;
-            var carrier = phase.Create(run);
-            var actions = await PlanAsync(phase, carrier, cancellationToken);
-            if (!run.IsRescue && new Plan(actions, []).ChangesCluster && await run.Lock.AcquireAsync(cancellationToken))
-            {
-                // Another run may have done some of it before it gave the lock back.
-                actions = await PlanAsync(phase, carrier, cancellationToken);
-            }
-
-            ThrowIfDaemonMustWait(actions);
-            foreach (var action in actions)
-            {
-                // Before the first of them: a phase is not left half done for the sake of one node.
-                run.Effects.ThrowIfNotApproved(action);
-            }
-
-            await carrier.ApplyAsync(actions, cancellationToken);
-            using var waits = run.Effects.UntilStopped(cancellationToken);
-            var poller = new ConditionPoller(run.Log, run.Ports.Time, run.Options, run.Services);
-            for (var verification = carrier.Verify(); verification is not null; verification = verification.Then)
-            {
-                await poller.WaitAsync(phase.Id, verification.Conditions, verification.Timeout, waits.Token);
-            }
-
-            Finish(phase, actions.Count > 0 ? PhaseOutcome.Changed : PhaseOutcome.Unchanged, actions.Count, started, null);
+            var executor = phase.Create(run);
+            var actions = await PlanAndAuthorizeAsync(phase, executor, cancellationToken);
+            await executor.ApplyAsync(actions, cancellationToken);
+            await VerifyAsync(phase, executor, cancellationToken);
+            ReportPhaseEnd(phase, actions.Count > 0 ? PhaseOutcome.Changed : PhaseOutcome.Unchanged, actions.Count, started, message: null);
         }
         catch (Exception error)
         {
-            Finish(phase, PhaseOutcome.Failed, run.Effects.Done.Count - before, started, EffectRecorder.Describe(error));
+            ReportPhaseEnd(phase, PhaseOutcome.Failed, run.Effects.Done.Count - effectsBefore, started, EffectRecorder.Describe(error));
             if (error is SlipwayException failure)
             {
                 failure.Phase ??= phase.Id;
@@ -157,7 +163,44 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         }
     }
 
-    /// <summary>An operator may go on without the lease, to bring the API back. The daemon may not.</summary>
+    /// <summary>Plans a phase, acquires the cluster lease if needed, and throws unless every action may run now.</summary>
+    private async Task<IReadOnlyList<PlannedAction>> PlanAndAuthorizeAsync(
+        PhaseDefinition phase,
+        Phase executor,
+        CancellationToken cancellationToken
+    )
+    {
+        var actions = await PlanAsync(phase, executor, cancellationToken);
+        if (!run.IsRescue && new Plan(actions, []).ChangesCluster && await run.Lock.AcquireAsync(cancellationToken))
+        {
+            // Plan again: the previous holder of the lease may have made some of these changes.
+            actions = await PlanAsync(phase, executor, cancellationToken);
+        }
+
+        ThrowIfDaemonMustWait(actions);
+        foreach (var action in actions)
+        {
+            // Check all actions before the first one starts, so that one refused action does not leave the phase half done.
+            run.Effects.ThrowIfNotApproved(action);
+        }
+
+        return actions;
+    }
+
+    private async Task VerifyAsync(PhaseDefinition phase, Phase executor, CancellationToken cancellationToken)
+    {
+        using var waits = run.Effects.UntilStopped(cancellationToken);
+        var poller = new ConditionPoller(run.Log, run.Ports.Time, run.Options, run.Services);
+        for (var verification = executor.Verify(); verification is not null; verification = verification.Then)
+        {
+            await poller.WaitAsync(phase.Id, verification.Conditions, verification.Timeout, waits.Token);
+        }
+    }
+
+    /// <summary>
+    /// Stops a daemon's run that was told to stop or lacks the lease. An operator's run may proceed without the lease, because its change
+    /// may be what restores the Kubernetes API.
+    /// </summary>
     private void ThrowIfDaemonMustWait(IReadOnlyList<PlannedAction> actions)
     {
         if (run.Options.Supervisor is not { } supervisor || !new Plan(actions, []).ChangesCluster)
@@ -172,43 +215,50 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         }
     }
 
-    private async Task<IReadOnlyList<PlannedAction>> PlanAsync(PhaseDefinition phase, Phase carrier, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<PlannedAction>> PlanAsync(PhaseDefinition phase, Phase executor, CancellationToken cancellationToken)
     {
-        await carrier.ObserveAsync(cancellationToken);
+        await executor.ObserveAsync(cancellationToken);
         return phase.Plan(run.Wanted, run.Facts.Snapshot());
     }
 
-    private void Finish(PhaseDefinition phase, PhaseOutcome outcome, int effects, Moment started, string? message)
+    private void ReportPhaseEnd(PhaseDefinition phase, PhaseOutcome outcome, int effects, Moment started, string? message)
     {
         var elapsed = started.Age;
-        _phases.Add(new PhaseReport(phase.Id, phase.Title, outcome, effects, elapsed));
+        _reports.Add(new PhaseReport(phase.Id, phase.Title, outcome, effects, elapsed));
         run.Log.Report(new PhaseFinished(phase.Id, outcome, elapsed, message) { Time = run.Ports.Time.GetUtcNow() });
     }
 
-    private Exception Explain(Exception error, CancellationToken cancellationToken) =>
-        // A call that is cut off may throw an error of its own.
-        cancellationToken.IsCancellationRequested && error is (OperationCanceledException or SlipwayException)
-            ? new SlipwayException(
-                FailureReason.Interrupted,
-                $"interrupted after {Changes(run.Effects.Done.Count)}; run the same command to continue",
-                error
-            )
+    /// <summary>Converts a cancellation into an error that says how far the run got. Returns any other error unchanged.</summary>
+    private Exception ExplainInterruption(Exception error, CancellationToken cancellationToken)
+    {
+        var changes = run.Effects.Done.Count == 1 ? "1 change" : $"{run.Effects.Done.Count} changes";
+
+        // A cancelled call may throw its own error instead of OperationCanceledException.
+        if (cancellationToken.IsCancellationRequested && error is (OperationCanceledException or SlipwayException))
+        {
+            return new SlipwayException(FailureReason.Interrupted, $"interrupted after {changes}; run the same command to continue", error)
             {
-                Phase = _phases.LastOrDefault()?.Phase,
-            }
-        : error is OperationCanceledException && run.Options.Supervisor?.Reason is { } reason
-            ? new SlipwayException(FailureReason.Interrupted, $"stopped after {Changes(run.Effects.Done.Count)}: {reason}", error)
-        : error;
+                Phase = _reports.LastOrDefault()?.Phase,
+            };
+        }
+
+        if (error is OperationCanceledException && run.Options.Supervisor?.Reason is { } reason)
+        {
+            return new SlipwayException(FailureReason.Interrupted, $"stopped after {changes}: {reason}", error);
+        }
+
+        return error;
+    }
 
     internal RunReport Report(DateTimeOffset started, TimeSpan elapsed)
     {
-        var left = phases.Remaining?.Invoke(run.Wanted, run.Facts.Snapshot()) ?? new Plan([], []);
+        var remaining = phases.Remaining?.Invoke(run.Wanted, run.Facts.Snapshot()) ?? new Plan([], []);
         return new RunReport
         {
             Cluster = run.Wanted.Spec.Name,
             Started = started,
             Elapsed = elapsed,
-            Phases = _phases,
+            Phases = _reports,
             Done = [.. run.Effects.Done],
             Nodes = [.. run.Wanted.ActiveNodes.Select(DescribeNode)],
             Kubeconfig = run.Folder.Kubeconfig,
@@ -217,10 +267,10 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             Simulated = SimulationWatch.IsSimulated,
             Warnings =
             [
-                .. left.Warnings,
-                .. left.Unknown.Select(part => $"unknown: {part}"),
-                .. left.Leftovers,
-                .. left.Edits.Select(edit => $"edited outside helm: {edit.Document}").Distinct(),
+                .. remaining.Warnings,
+                .. remaining.Unknown.Select(part => $"unknown: {part}"),
+                .. remaining.Leftovers,
+                .. remaining.Edits.Select(edit => $"edited outside helm: {edit.Document}").Distinct(),
             ],
         };
     }
@@ -241,6 +291,4 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         var isStale = seen?.Mode == NodeMode.Configured && run.Facts.Cluster.StaleMembers.Contains(node.Name);
         return isStale ? row with { State = NodeDescription.StaleMember } : row;
     }
-
-    private static string Changes(int count) => count == 1 ? "1 change" : $"{count} changes";
 }

@@ -2,8 +2,8 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>Looks at the cluster and proposes a run. It is asked again when the run finds more to do than was approved.</summary>
-/// <param name="readOnly">Has no facts yet, and throws on any change of the cluster.</param>
+/// <summary>Observes the cluster and proposes a run. Called again if the run finds changes that were not approved.</summary>
+/// <param name="readOnly">A context without facts, which throws on any attempt to change the cluster.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public delegate Task<Proposal> Operation(RunContext readOnly, CancellationToken cancellationToken);
 
@@ -14,25 +14,27 @@ public sealed record Proposal(Plan Plan, RunPhases Phases)
     /// <summary>Why the plan cannot be carried out; null when it can.</summary>
     public SlipwayException? Refusal { get; init; }
 
-    /// <summary>Sentences to show before the plan.</summary>
+    /// <summary>Messages to show before the plan.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>Message for an empty plan that covers only part of the cluster; null when it covers all.</summary>
     public string? Unchanged { get; init; }
 
-    /// <summary>The refusal that holds unless a person approves: the plan asks for a check that only a person can make.</summary>
+    /// <summary>The refusal to use if the approver is not a person. Set when the plan needs a manual check.</summary>
     internal SlipwayException? Unconfirmed { get; init; }
 
-    /// <summary>The error that the run ends with although nothing refuses its plan, such as for a node that it skips.</summary>
+    /// <summary>The error that the run is expected to end with although it is not refused, for example because it skips a node.</summary>
     internal SlipwayException? Ending { get; init; }
 
-    /// <summary>True when the first phases find <see cref="Refusal"/> themselves, after they have waited for silent nodes.</summary>
+    /// <summary>
+    /// True if the run starts despite <see cref="Refusal"/>. Its first phases wait for unreachable nodes and then repeat the checks.
+    /// </summary>
     internal bool RunRefusesItself { get; init; }
 
-    /// <summary>Finds a refusal of the run's preflight in advance, for a dry run and before a person is asked.</summary>
+    /// <summary>Runs the preflight checks in advance, for a dry run or an approval prompt. Returns their refusal, or null.</summary>
     internal Func<CancellationToken, Task<SlipwayException?>>? Preview { get; init; }
 
-    /// <summary>The state that the run works towards; null for that of the spec.</summary>
+    /// <summary>The desired state of this run; null to use the spec's.</summary>
     internal DesiredState? Desired { get; init; }
 
     /// <summary>Called after approval and before the run, to write files on this machine.</summary>

@@ -4,7 +4,7 @@ using Slipway.Core.Serialization;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>What a run leaves beside its journal for people to read.</summary>
+/// <summary>JSON serialization of the plan and the report that a run stores with its journal.</summary>
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

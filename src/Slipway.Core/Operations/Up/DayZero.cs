@@ -28,8 +28,9 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core;
 
 /// <summary>
-/// A day-0 run, from top to bottom: each phase with its id, its title, what it plans (pure) and what carries that out.
-/// 'plan' prints what the planners find, 'up' does it, and 'status' and the end of a run check what the phases verify.
+/// The phases of 'slipway up' in execution order, for a new cluster and for every later change. Each phase has an ID, a title, a pure
+/// planner (null if the phase only checks or waits) and a factory for the class that executes it. 'plan' prints the planners' actions, 'up'
+/// applies them, and 'status' evaluates the conditions that the phases verify.
 /// </summary>
 internal static class DayZero
 {
@@ -84,7 +85,7 @@ internal static class DayZero
         new(PhaseIds.Verify, "Verify", null, VerifyPhase.For),
     ];
 
-    /// <summary>Checks before the first change, in their order.</summary>
+    /// <summary>Creates the phase that runs these checks, in order, before the first change.</summary>
     public static PreflightPhase Preflight(RunContext run) =>
         new(
             LocalFacts.For(run),
@@ -98,12 +99,12 @@ internal static class DayZero
             ]
         );
 
-    /// <summary>Checks of the files and services that an installation needs.</summary>
+    /// <summary>Creates the checks of the files and services that an installation needs.</summary>
     public static IReadOnlyList<IPreflightCheck> InstallChecks(RunContext run, bool wipes) =>
         [ArchiveCheck.For(run, wipes), HelmCheck.For(run), SchematicRegistration.For(run)];
 
-    /// <summary>Gathers the facts that the planners of all phases need.</summary>
+    /// <summary>Creates a gatherer for the facts that the planners of all phases need.</summary>
     public static FactGatherer Gatherer(RunContext run) =>
-        // Lazy, because the last phase has a gatherer itself.
+        // The sequence must stay lazy: creating the last phase calls this method again.
         FactGatherer.For(run, FirewallPlanner.Others(run.Wanted), Phases.Select(phase => phase.Create(run).Objects).OfType<ObjectFacts>());
 }

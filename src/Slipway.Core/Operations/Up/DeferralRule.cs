@@ -7,8 +7,8 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Planning;
 
 /// <summary>
-/// Finds the work that needs a control plane which the cluster lacks; all other work goes on. While a member of etcd is missing, no control
-/// plane changes. While there are only two, none reboots. 'up', 'plan' and the daemon all ask here.
+/// Defers the changes that would endanger etcd's quorum, and lets all others proceed. While an etcd member is missing, no control plane is
+/// changed. While there are only two control planes, neither is rebooted. 'up', 'plan' and the daemon share this rule.
 /// </summary>
 internal static class DeferralRule
 {
@@ -20,46 +20,33 @@ internal static class DeferralRule
             return null;
         }
 
-        var all = desired.Spec.ControlPlanes.ToList();
+        var controlPlanes = desired.Spec.ControlPlanes.ToList();
         var missing = NodeCondition
-            .DecideAll(desired.Spec, all, observed)
+            .DecideAll(desired.Spec, controlPlanes, observed)
             .Where(condition => condition is { IsMissing: true, IsAway: true })
             .ToList();
-        var ofMachines = actions.Where(action => action.Node is not null && SpecParts.Find(action) == action.Node).ToList();
-        var ofControlPlanes = ofMachines.FindAll(action => all.Exists(node => node.Name == action.Node));
-        if (missing.Find(condition => members.Any(member => member.IsOn(condition.Node))) is { } away)
+        var nodeChanges = actions.Where(action => action.Node is not null && SpecParts.Find(action) == action.Node).ToList();
+        var controlPlaneChanges = nodeChanges.FindAll(action => controlPlanes.Exists(node => node.Name == action.Node));
+        if (missing.Find(condition => members.Any(member => member.IsOn(condition.Node))) is { } missingMember)
         {
-            return Defer(
-                // The missing member may be the endpoint, so a move away from it must not wait for it.
-                ofControlPlanes.Where(action => !EndpointChanges.IsOnlyMove(action)),
-                away.IsSilent ? FailureReason.Unreachable : FailureReason.Unsafe,
-                away.IsSilent ? $"the control plane {away.Node.Name} does not answer" : away.Problem!,
-                away.Advice!.Step.After("run 'slipway up' again when it is back")
-            );
+            // The missing member may be the cluster endpoint, so moving the endpoint must not wait for that member.
+            var blocked = controlPlaneChanges.Where(action => !EndpointChanges.IsOnlyMove(action));
+            return DeferUntilBack(missingMember, ListDeferredNodes(blocked, nodeChanges));
         }
 
-        var reboots = ofControlPlanes.Where(action => action.Cost is ActionCost.Reboot or ActionCost.Upgrade);
-        var third = missing.Find(condition => condition.State == NodeState.Wiped)?.Advice?.Step ?? QuorumRule.AddThird;
-        return all.Count - missing.Count == 2
-            ? Defer(reboots, FailureReason.Unsafe, "etcd loses its quorum when one of two control planes reboots", third)
-            : null;
-
-        Deferral? Defer(IEnumerable<PlannedAction> waiting, FailureReason reason, string cause, NextStep step)
+        if (controlPlanes.Count - missing.Count == 2)
         {
-            var nodes = waiting.Select(action => action.Target).Distinct().ToList();
-            var upgrades = ofMachines.FindAll(action => action.Phase == PhaseIds.Kubernetes);
-            if (upgrades.Exists(action => nodes.Contains(action.Target) && KubernetesStep.ApiServers.Contains(action)))
-            {
-                // No part of Kubernetes may be newer than an API server, and a node's config names the version.
-                var followers = upgrades.Concat(ofMachines.Where(action => action.Cost == ActionCost.Install));
-                nodes = [.. nodes.Union(followers.Select(action => action.Target))];
-            }
-
-            return nodes.Count == 0 ? null : new(nodes, reason, cause, step);
+            var reboots = controlPlaneChanges.Where(action => action.Cost is ActionCost.Reboot or ActionCost.Upgrade);
+            return DeferUntilThirdJoins(missing, ListDeferredNodes(reboots, nodeChanges));
         }
+
+        return null;
     }
 
-    /// <summary>Cilium changes on all nodes at once, and may rely on their new configs, such as on a port in the firewall.</summary>
+    /// <summary>
+    /// Refuses a change to Cilium's network settings while nodes are deferred. Cilium changes on all nodes at once and may depend on their
+    /// new machine configs, for example on an open firewall port.
+    /// </summary>
     public static ChangeRefusal? FindRefusal(Deferral deferral, IReadOnlyList<PlannedAction> actions) =>
         actions.Any(action => action.Phase == PhaseIds.Cilium && action.Risks.HasFlag(Risks.Network))
             ? new(
@@ -75,4 +62,44 @@ internal static class DeferralRule
         FindRefusal(deferral, actions) is { } refusal
             ? $"'slipway up' refuses this plan: {refusal}; {refusal.Hint}"
             : $"{deferral}; {deferral.Step}";
+
+    private static Deferral? DeferUntilBack(NodeCondition member, List<string> nodes)
+    {
+        if (nodes.Count == 0)
+        {
+            return null;
+        }
+
+        var step = member.Advice!.Step.After("run 'slipway up' again when it is back");
+        return member.IsSilent
+            ? new(nodes, FailureReason.Unreachable, $"the control plane {member.Node.Name} does not answer", step)
+            : new(nodes, FailureReason.Unsafe, member.Problem!, step);
+    }
+
+    private static Deferral? DeferUntilThirdJoins(List<NodeCondition> missing, List<string> nodes)
+    {
+        if (nodes.Count == 0)
+        {
+            return null;
+        }
+
+        var step = missing.Find(condition => condition.State == NodeState.Wiped)?.Advice?.Step ?? QuorumRule.AddThird;
+        return new(nodes, FailureReason.Unsafe, "etcd loses its quorum when one of two control planes reboots", step);
+    }
+
+    /// <summary>Lists the nodes of the blocked actions, and the nodes whose changes depend on those actions.</summary>
+    private static List<string> ListDeferredNodes(IEnumerable<PlannedAction> blocked, List<PlannedAction> nodeChanges)
+    {
+        var nodes = blocked.Select(action => action.Target).Distinct().ToList();
+        var upgrades = nodeChanges.FindAll(action => action.Phase == PhaseIds.Kubernetes);
+        var blocksApiServerUpgrade = upgrades.Exists(action => nodes.Contains(action.Target) && KubernetesStep.ApiServers.Contains(action));
+        if (!blocksApiServerUpgrade)
+        {
+            return nodes;
+        }
+
+        // No Kubernetes component may be newer than an API server, and a node that is installed now would get the new version.
+        var dependents = upgrades.Concat(nodeChanges.Where(action => action.Cost == ActionCost.Install));
+        return [.. nodes.Union(dependents.Select(action => action.Target))];
+    }
 }

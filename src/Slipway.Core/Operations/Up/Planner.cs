@@ -14,8 +14,8 @@ using Slipway.Core.Validators;
 namespace Slipway.Core.Planning;
 
 /// <summary>
-/// The whole plan, from what is desired and what is observed, and from nothing else: the same inputs give the same plan,
-/// and a converged state gives an empty one. A run asks the same functions phase by phase.
+/// Computes the plan of 'slipway up' as a pure function of the desired and the observed state. A converged cluster has an empty plan. A run
+/// calls the same planners again, phase by phase.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Planner
@@ -54,46 +54,58 @@ public static class Planner
 
     public static Plan Plan(DesiredState desired, ObservedState observed)
     {
-        var own = WrongMachines.Exclude(desired, observed);
-        var leftovers = desired.Scope is null ? Leftovers.Describe(desired.Spec, own.Cluster).Distinct().ToList() : [];
-        List<PlannedAction> actions = [.. DayZero.Phases.SelectMany(phase => phase.Plan(desired, own))];
-        List<PlanWarning> ofConditions = [.. SkippedNodes.Warnings(desired, own), .. ValidatorRefusals.Warnings(desired, own)];
-        List<string> warnings = [.. ofConditions.Select(warning => warning.Text), .. s_warnings.SelectMany(find => find(desired, own))];
-        if (DeferralRule.Find(desired, own, actions) is { } deferral)
+        var trusted = WrongMachines.Exclude(desired, observed);
+        var leftovers = desired.Scope is null ? Leftovers.Describe(desired.Spec, trusted.Cluster).Distinct().ToList() : [];
+        List<PlannedAction> actions = [.. DayZero.Phases.SelectMany(phase => phase.Plan(desired, trusted))];
+        List<PlanWarning> conditionWarnings = [.. SkippedNodes.Warnings(desired, trusted), .. ValidatorRefusals.Warnings(desired, trusted)];
+        List<string> warnings =
+        [
+            .. conditionWarnings.Select(warning => warning.Text),
+            .. s_warnings.SelectMany(find => find(desired, trusted)),
+        ];
+        if (DeferralRule.Find(desired, trusted, actions) is { } deferral)
         {
-            // Deferred changes are still pending, so they stay in the plan. The firewalls of their nodes are opened for the others.
+            // Deferred changes are still pending, so they stay in the plan. The deferred nodes must open their firewalls to the others.
             var narrowed = desired with { Deferral = deferral };
-            actions = [.. DayZero.Phases.SelectMany(phase => phase.Plan(phase.ReachesOthers ? narrowed : desired, own))];
+            actions = [.. DayZero.Phases.SelectMany(phase => phase.Plan(phase.ReachesOthers ? narrowed : desired, trusted))];
             warnings.Add(DeferralRule.Warning(deferral, actions));
         }
 
-        return new Plan(WithoutRepetition(actions), warnings)
+        return new Plan(RemoveDuplicates(actions), warnings)
         {
-            ConditionWarnings = ofConditions,
-            SawNoNode = own.Nodes.Values.All(node => node.Mode == NodeMode.Unreachable),
-            Unknown = [.. UnknownParts.Find(desired, own, KubernetesCas.ExplainSilentApi(desired, own))],
+            ConditionWarnings = conditionWarnings,
+            SawNoNode = trusted.Nodes.Values.All(node => node.Mode == NodeMode.Unreachable),
+            Unknown = [.. UnknownParts.Find(desired, trusted, KubernetesCas.ExplainSilentApi(desired, trusted))],
             LeftoverAdvice = leftovers,
-            Edits = own.Cluster.ReleaseDrift.Edits,
+            Edits = trusted.Cluster.ReleaseDrift.Edits,
         };
     }
 
-    /// <summary>Drops later changes that an earlier phase already makes.</summary>
-    private static IReadOnlyList<PlannedAction> WithoutRepetition(IReadOnlyList<PlannedAction> actions)
+    /// <summary>Drops changes that an earlier phase already makes.</summary>
+    private static List<PlannedAction> RemoveDuplicates(List<PlannedAction> actions)
     {
-        var first = actions.Where(action => action.Phase == PhaseIds.Upgrade).ToLookup(action => action.Target, action => action.Changes);
-        return
-        [
-            .. actions
-                .Select(action =>
-                    action.Phase is PhaseIds.UpgradeInstalled or PhaseIds.UpgradeWorkers
-                        ? action with
-                        {
-                            Changes = [.. action.Changes.Except(first[action.Target].SelectMany(changes => changes))],
-                        }
-                        : action
-                )
-                .Where(action => action.Phase is not (PhaseIds.UpgradeInstalled or PhaseIds.UpgradeWorkers) || action.Changes.Count > 0)
-                .Where(action => action.Phase != PhaseIds.Validators || action.Kind is ActionKind.Create or ActionKind.Delete),
-        ];
+        var earlyUpgrades = actions.Where(action => action.Phase == PhaseIds.Upgrade).ToLookup(action => action.Target);
+        var result = new List<PlannedAction>();
+        foreach (var action in actions)
+        {
+            if (action.Phase is PhaseIds.UpgradeInstalled or PhaseIds.UpgradeWorkers)
+            {
+                var remaining = action.Changes.Except(earlyUpgrades[action.Target].SelectMany(early => early.Changes)).ToList();
+                if (remaining.Count > 0)
+                {
+                    result.Add(action with { Changes = remaining });
+                }
+            }
+            else if (!IsValidatorUpdate(action))
+            {
+                result.Add(action);
+            }
+        }
+
+        return result;
     }
+
+    /// <summary>The phase <see cref="PhaseIds.ValidatorSettings"/> has already planned the updates of existing validators.</summary>
+    private static bool IsValidatorUpdate(PlannedAction action) =>
+        action is { Phase: PhaseIds.Validators, Kind: not (ActionKind.Create or ActionKind.Delete) };
 }

@@ -3,13 +3,13 @@ using Slipway.Core.Verdicts;
 
 namespace Slipway.Core.Doctor.Effects;
 
-/// <summary>The cluster as a whole, in lines of a checkup: what <c>status</c> and <c>plan</c> say, the doctor says too.</summary>
+/// <summary>Reports the cluster-wide findings of <c>status</c> and <c>plan</c> as check lines of <c>doctor</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterExaminer
 {
     private const string Why = "healthy nodes do not guarantee a working cluster";
 
-    /// <summary>Only the endpoint is judged before etcd is bootstrapped: there is no cluster yet.</summary>
+    /// <summary>Checks the cluster. Before etcd is bootstrapped, only the endpoint is checked.</summary>
     public static async Task<IReadOnlyList<CheckLine>> ExamineAsync(RunContext run, CancellationToken cancellationToken)
     {
         var seen = await ClusterStatus.JudgeAsync(run, checkups: false, cancellationToken);
@@ -24,7 +24,7 @@ public static class ClusterExaminer
         var problems = seen.Pending.Problems.Concat(ListFailures(report));
         var verdict = (seen with { Pending = seen.Pending with { Problems = [.. problems] } }).Judge();
 
-        // A blank machine has no validator yet, and one that does not answer has a line that says so.
+        // A blank machine has no validator yet, and an unreachable node is already reported.
         var running = seen.Conditions.Where(one => one.State == NodeState.Running).Select(one => one.Node.Name).ToHashSet();
         report = EndpointCheck.NameCause(report with { ClusterChecks = ListLines(run, seen, verdict) });
         report = ValidatorCheckup.Add(report, seen.Validators.Where(one => running.Contains(one.Node)), verdict.Explains);
@@ -42,7 +42,7 @@ public static class ClusterExaminer
         report = await ValidatorCheckup.AddAsync(run, report, cancellationToken);
         if (report.Nodes.All(node => node.Role is not null && !node.Checks.Any(IsAboutCondition)))
         {
-            // These nodes run, and their checkup must not wait for Kubernetes.
+            // All these nodes are running, so their checkup need not wait for Kubernetes.
             return report;
         }
 
@@ -50,7 +50,7 @@ public static class ClusterExaminer
         return WithVerdict(report, ClusterVerdict.Decide(new(run.Desired.Spec.Name) { Nodes = conditions }), conditions);
     }
 
-    /// <summary>'status' makes the same checks as conditions of a run, and so comes to the same verdict.</summary>
+    /// <summary>Converts failed checks into the unmet conditions that 'status' finds, so that both reach the same verdict.</summary>
     private static IEnumerable<UnmetVerification> ListFailures(DoctorReport report) =>
         from node in report.Nodes
         from line in node.Checks
@@ -65,92 +65,87 @@ public static class ClusterExaminer
 
     private static DoctorReport WithVerdict(DoctorReport report, ClusterVerdict verdict, IReadOnlyList<NodeCondition> conditions)
     {
-        // Where the facts do not tell what has become of a node, its own error is worth reading.
-        var away = conditions.Where(one => one is { IsAway: true, State: not NodeState.Unknown }).ToDictionary(one => one.Node.Name);
-        return report with
+        // A node whose state is unknown keeps its own error, which is the best information about it.
+        var absent = conditions.Where(one => one is { IsAway: true, State: not NodeState.Unknown }).ToDictionary(one => one.Node.Name);
+        var nodes = report.Nodes.Select(node =>
         {
-            Findings = verdict.Findings,
-            Nodes =
-            [
-                .. report.Nodes.Select(node =>
-                    away.TryGetValue(node.Node, out var condition)
-                        ? node with
-                        {
-                            Checks = [.. node.Checks.Select(line => Explain(line, condition))],
-                        }
-                        : node
-                ),
-            ],
-        };
+            if (!absent.TryGetValue(node.Node, out var condition))
+            {
+                return node;
+            }
+
+            return node with
+            {
+                Checks = [.. node.Checks.Select(line => ExplainByCondition(line, condition))],
+            };
+        });
+        return report with { Findings = verdict.Findings, Nodes = [.. nodes] };
+    }
+
+    private static CheckLine ExplainByCondition(CheckLine line, NodeCondition condition)
+    {
+        if (IsAboutCondition(line))
+        {
+            return line with { Fix = condition.Fix, IsExplained = true };
+        }
 
         // The checks of another machine say nothing about the node.
-        static CheckLine Explain(CheckLine line, NodeCondition condition) =>
-            IsAboutCondition(line)
-                ? line with
-                {
-                    Fix = condition.Fix,
-                    IsExplained = true,
-                }
-                : line with
-                {
-                    IsExplained = condition.State is NodeState.Stranger or NodeState.Moved,
-                };
+        return line with
+        {
+            IsExplained = condition.State is NodeState.Stranger or NodeState.Moved,
+        };
     }
 
     private static IReadOnlyList<CheckLine> ListLines(RunContext run, ClusterStatus seen, ClusterVerdict verdict)
     {
         var endpoint = EndpointCheck.For(run);
-        CheckLine[] silence = endpoint.Examine() is { } line ? [line] : [];
+        CheckLine[] endpointLines = endpoint.Examine() is { } line ? [line] : [];
         if (!seen.Bootstrapped)
         {
-            return silence;
+            return endpointLines;
         }
 
-        // Nodes that do not answer have a line of their own.
+        // Unreachable nodes, missing nodes and the endpoint have their own lines, so they are not reported again.
+        var plan = seen.Pending;
+        var unknown = plan.Unknown.Where(part => part.Node is null);
+        var problems = plan.Problems.Where(problem => !problem.IsMissingNode);
+        if (endpointLines.Length > 0)
+        {
+            problems = problems.Where(problem => problem.Expected != endpoint.Condition.Description);
+        }
+
         List<CheckLine> lines =
         [
-            .. silence,
-            .. seen
-                .Pending.Unknown.Where(part => part.Node is null)
-                .Select(part =>
-                    CheckLine.Unknown("cluster.answers", part.Reason, Why, part.Target) with
-                    {
-                        IsExplained = verdict.Explains(part),
-                    }
-                ),
+            .. endpointLines,
+            .. unknown.Select(part => DescribeUnknown(part) with { IsExplained = verdict.Explains(part) }),
             .. seen.Conditions.Where(condition => condition.IsAway && condition.CanBeSpared).Select(DescribeMissing),
-            .. seen
-                .Pending.Problems.Where(problem => !problem.IsMissingNode)
-                .Where(problem => silence.Length == 0 || problem.Expected != endpoint.Condition.Description)
-                .Select(problem => Describe(problem) with { IsExplained = verdict.ExplainsNode(problem.Node) }),
-            .. seen
-                .Pending.Edits.DistinctBy(edit => edit.Document)
-                .Select(edit =>
-                    Line("cluster.edited", Verdict.Warn("no edits outside helm", edit.Document, "'slipway plan' shows the edits"))
-                ),
-            .. seen.Pending.Leftovers.Select(leftover =>
-                Line("cluster.leftover", Verdict.Warn("only nodes and members of the spec", leftover, null))
-            ),
+            .. problems.Select(problem => Describe(problem) with { IsExplained = verdict.ExplainsNode(problem.Node) }),
+            .. plan.Edits.DistinctBy(edit => edit.Document).Select(DescribeEdit),
+            .. plan.Leftovers.Select(DescribeLeftover),
         ];
-        if (seen.Pending.ChangesCluster)
+        if (plan.ChangesCluster)
         {
-            var changes = seen.Pending.Actions.Select(action => $"{action.Target}: {action.Summary}").ToList();
-            lines.Add(
-                Line(
-                    "cluster.plan",
-                    Verdict.Warn(
-                        "nothing to change",
-                        $"{changes.Count} pending: {string.Join("; ", changes.Take(3))}",
-                        seen.HasOtherKubernetesCa ? CaRotation.WayOn : "'slipway plan' shows all changes; 'slipway up' applies them"
-                    )
-                ) with
-                {
-                    IsExplained = verdict.Findings.All(finding => finding.Kind != FindingKind.Pending),
-                }
-            );
+            lines.Add(DescribePendingChanges(seen, verdict));
         }
 
         return lines.Count > 0 ? lines : [Line("cluster", Verdict.Pass("matches the spec", "matches the spec"))];
+    }
+
+    private static CheckLine DescribeUnknown(UnknownPart part) => CheckLine.Unknown("cluster.answers", part.Reason, Why, part.Target);
+
+    private static CheckLine DescribeEdit(ConfigChange edit) =>
+        Line("cluster.edited", Verdict.Warn("no edits outside helm", edit.Document, "'slipway plan' shows the edits"));
+
+    private static CheckLine DescribeLeftover(string leftover) =>
+        Line("cluster.leftover", Verdict.Warn("only nodes and members of the spec", leftover, null));
+
+    private static CheckLine DescribePendingChanges(ClusterStatus seen, ClusterVerdict verdict)
+    {
+        var changes = seen.Pending.Actions.Select(action => $"{action.Target}: {action.Summary}").ToList();
+        var found = $"{changes.Count} pending: {string.Join("; ", changes.Take(3))}";
+        var fix = seen.HasOtherKubernetesCa ? CaRotation.WayOn : "'slipway plan' shows all changes; 'slipway up' applies them";
+        var line = Line("cluster.plan", Verdict.Warn("nothing to change", found, fix));
+        return line with { IsExplained = verdict.Findings.All(finding => finding.Kind != FindingKind.Pending) };
     }
 
     /// <summary>Returns a warning, so that the node's own checks decide the exit code.</summary>

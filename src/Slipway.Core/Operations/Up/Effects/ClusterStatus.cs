@@ -28,14 +28,14 @@ public sealed record ClusterStatus
 
     public required bool ApiReady { get; init; }
 
-    /// <summary>Such as <c>cilium-1.16.19, deployed, revision 1</c>; null when there is none.</summary>
+    /// <summary>Cilium's Helm release, such as <c>cilium-1.16.19, deployed, revision 1</c>; null if there is none.</summary>
     public required string? Release { get; init; }
 
     /// <summary>True while helm's release is failed or pending: manual edits of its objects cannot be seen then.</summary>
     [JsonIgnore]
     public bool IsReleaseUnfinished { get; init; }
 
-    /// <summary>Policies that are there, of those that are wanted.</summary>
+    /// <summary>The number of desired network policies that exist in the cluster.</summary>
     public required int PoliciesPresent { get; init; }
 
     public required int PoliciesWanted { get; init; }
@@ -43,7 +43,7 @@ public sealed record ClusterStatus
     /// <summary>Whether Cilium's release, or an agent that was switched, is in audit mode; null when the release was not seen.</summary>
     internal bool? AuditsPolicies { get; init; }
 
-    /// <summary>Why parts of the cluster could not be looked at.</summary>
+    /// <summary>Why parts of the cluster could not be observed.</summary>
     public required ClusterGaps Gaps { get; init; }
 
     /// <summary>False before etcd is bootstrapped: there is no cluster to look at yet.</summary>
@@ -51,22 +51,22 @@ public sealed record ClusterStatus
 
     public required Plan Pending { get; init; }
 
-    /// <summary>Those of the cluster's CAs, of the files in the state folder, and of Cilium's release.</summary>
+    /// <summary>The lifetimes of the cluster's CAs, and of the certificates in the state directory and in Cilium's release.</summary>
     [JsonIgnore]
     public IReadOnlyList<CertificateLife> Certificates { get; init; } = [];
 
-    /// <summary>Actions that replace a talosconfig or kubeconfig whose certificate is due. Others of that phase are no drift.</summary>
+    /// <summary>The actions that renew an expiring talosconfig or kubeconfig. Other writes of these files do not count as drift.</summary>
     [JsonIgnore]
     public IEnumerable<PlannedAction> FileRenewals =>
         Pending.Actions.Where(action =>
             action.Phase == PhaseIds.Access && Certificates.Any(certificate => certificate.IsDue && certificate.Name == action.Target)
         );
 
-    /// <summary>Descriptions of the conditions that were checked; those that are not among the problems hold.</summary>
+    /// <summary>Descriptions of the conditions that were checked. A condition is met unless it is listed as a problem.</summary>
     [JsonIgnore]
     public IReadOnlySet<string> Checked { get; init; } = new HashSet<string>();
 
-    /// <summary>The parts that a check without the cluster's keys left out; null after a whole check.</summary>
+    /// <summary>The parts that a check without the cluster's keys skipped; null after a full check.</summary>
     internal string? NotChecked { get; init; }
 
     /// <summary>Empty until <see cref="WithValidatorsAsync"/>, and before there is a cluster.</summary>
@@ -78,7 +78,9 @@ public sealed record ClusterStatus
     /// <summary>Null until <see cref="WithDaemonAsync"/>, and where no daemon has repaired or was paused.</summary>
     public DaemonStatus? Daemon { get; init; }
 
-    /// <summary>Without those that only show that the secrets are another cluster's, which the plan tells once.</summary>
+    /// <summary>
+    /// The conditions of the nodes. Omits nodes that only fail because the secrets belong to another cluster, which the plan reports once.
+    /// </summary>
     internal IReadOnlyList<NodeCondition> Conditions { get; init; } = [];
 
     internal IReadOnlyList<ValidatorSpec> WantedValidators { get; init; } = [];
@@ -98,18 +100,12 @@ public sealed record ClusterStatus
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings => Judge().Findings;
 
-    /// <summary>The daemon adds what only it knows.</summary>
+    /// <summary>The inputs of the verdict. The daemon adds its own state to them.</summary>
     internal VerdictFacts Facts =>
         new(Cluster)
         {
             Nodes = Conditions,
-            NotReady =
-            [
-                .. from node in Nodes
-                where !node.Ready || (ApiReady && node.KubernetesReady != true)
-                where Conditions.Any(one => one.Node.Name == node.Name && one.State == NodeState.Running)
-                select node.Name,
-            ],
+            NotReady = [.. Nodes.Where(IsRunningButNotReady).Select(node => node.Name)],
             IsApiSilent = Bootstrapped && !ApiReady,
             HasLeaderlessEtcd = HasLeaderlessEtcd,
             UpgradeFindings = UpgradeFindings,
@@ -125,19 +121,19 @@ public sealed record ClusterStatus
 
     internal ClusterVerdict Judge() => ClusterVerdict.Decide(Facts);
 
-    /// <param name="run">The one that gathered this status.</param>
+    /// <param name="run">The context that gathered this status.</param>
     public async Task<ClusterStatus> WithDaemonAsync(RunContext run, CancellationToken cancellationToken)
     {
         try
         {
             var record = ApiReady ? await DaemonRecords.For(run).FindAsync(cancellationToken) : null;
-            return record is null
-                ? this
-                : this with
-                {
-                    Daemon = DaemonStatus.From(record),
-                    Pending = record.Reinstalls.Count > 0 ? HideFingerprints(Pending) : Pending,
-                };
+            if (record is null)
+            {
+                return this;
+            }
+
+            var pending = record.Reinstalls.Count > 0 ? HideFingerprints(Pending) : Pending;
+            return this with { Daemon = DaemonStatus.From(record), Pending = pending };
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -145,7 +141,7 @@ public sealed record ClusterStatus
         }
     }
 
-    /// <summary>Adds all that a verdict needs beyond a plan. Each command that prints one takes its facts from here.</summary>
+    /// <summary>Adds the facts that a verdict needs beyond the plan. Every command that prints a verdict calls this.</summary>
     internal async Task<ClusterStatus> CompleteAsync(RunContext run, CancellationToken cancellationToken)
     {
         var seen = await WithProtectionAsync(run, cancellationToken);
@@ -153,26 +149,26 @@ public sealed record ClusterStatus
         return await seen.WithValidatorsAsync(run, cancellationToken);
     }
 
-    /// <summary>Asks the validators, which a plan does not need.</summary>
-    /// <param name="run">The one that gathered this status.</param>
+    /// <summary>Queries the validators and adds their reports, which planning does not need.</summary>
+    /// <param name="run">The context that gathered this status.</param>
     public async Task<ClusterStatus> WithValidatorsAsync(RunContext run, CancellationToken cancellationToken) =>
         Bootstrapped ? this with { Validators = await ValidatorSurvey.AskAsync(run, run.Wanted.ActiveNodes, cancellationToken) } : this;
 
-    /// <param name="run">The one that gathered this status.</param>
+    /// <param name="run">The context that gathered this status.</param>
     public async Task<ClusterStatus> WithProtectionAsync(RunContext run, CancellationToken cancellationToken) =>
         Bootstrapped ? this with { Protection = await NodeProtection.AskAsync(run, cancellationToken) } : this;
 
-    /// <summary>True when all was looked at, nothing is to do and a run would end well.</summary>
+    /// <summary>True if everything was observed, no change is pending, and a run would succeed.</summary>
     public bool Converged => Pending.IsAsWanted && ApiReady && Nodes.All(node => node.Ready);
 
     /// <summary>
-    /// Looks at everything once, and judges it by the conditions that a run ends with: there is one opinion about a cluster.
+    /// Observes the cluster once and evaluates the conditions that 'up' verifies, so that all commands agree on its state.
     /// </summary>
     /// <param name="checkups">Whether every node is examined as 'slipway doctor' does.</param>
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, bool checkups, CancellationToken cancellationToken)
     {
         var seen = await GatherAsync(run, cancellationToken);
-        // The nodes tell of their volumes with or without an API, and whatever is pending.
+        // Volumes are checked through Talos, so they depend neither on the Kubernetes API nor on pending changes.
         var volumes = await InParallel.SelectAsync(
             checkups ? MountedVolumes.For(run).Create() : [],
             (condition, token) => SingleCheck.CheckAsync(PhaseIds.Verify, condition, token),
@@ -180,13 +176,13 @@ public sealed record ClusterStatus
         );
         seen = seen with { Pending = seen.Pending with { Problems = [.. seen.Pending.Problems, .. volumes.OfType<UnmetVerification>()] } };
 
-        // Behind a silent API every other condition fails for the same reason, which is told already.
+        // Without the Kubernetes API all other conditions would fail for that one reason, which is already reported.
         if (!seen.ApiReady)
         {
             return seen;
         }
 
-        // A run goes on without the nodes that it can spare, and so does this: they must hide nothing about the others.
+        // Skip the same missing nodes as a run would, so that they do not hide problems of the other nodes.
         var skipped = seen.Conditions.Where(one => one.CanBeSpared).ToList();
         var missing = skipped
             .Where(one => one.IsAway && one.State is not (NodeState.Unknown or NodeState.StaleMember))
@@ -195,24 +191,19 @@ public sealed record ClusterStatus
         var pending = present == run ? seen.Pending : Planner.Plan(present.Wanted, present.Facts.Snapshot());
         var check = new SingleCheck(phase => phase.Create(present), checkups);
         var problems = await check.FindUnmetAsync(pending, cancellationToken);
+
+        // Do not print the same text twice, as a warning and as part of a problem.
+        var warnings = seen.Pending.Warnings.Where(warning =>
+            !problems.Any(problem => problem.Found.Contains(warning, StringComparison.Ordinal))
+        );
         return seen with
         {
             Checked = check.Checked,
-            Pending = seen.Pending with
-            {
-                Problems = [.. missing, .. problems, .. seen.Pending.Problems],
-                // Skip warnings that repeat a problem.
-                Warnings =
-                [
-                    .. seen.Pending.Warnings.Where(warning =>
-                        !problems.Any(problem => problem.Found.Contains(warning, StringComparison.Ordinal))
-                    ),
-                ],
-            },
+            Pending = seen.Pending with { Problems = [.. missing, .. problems, .. seen.Pending.Problems], Warnings = [.. warnings] },
         };
     }
 
-    /// <summary>Looks at everything once, as far as a plan needs it.</summary>
+    /// <summary>Observes the cluster once and computes the plan, without evaluating conditions.</summary>
     public static async Task<ClusterStatus> GatherAsync(RunContext run, CancellationToken cancellationToken)
     {
         var desired = run.Wanted;
@@ -226,6 +217,7 @@ public sealed record ClusterStatus
         var desired = run.Wanted;
         var conditions = NodeCondition.DecideAll(desired, observed).ToDictionary(condition => condition.Node.Name);
         var hasForeignSecrets = ForeignSecrets.Problem(desired, observed) is not null;
+        var voters = observed.Cluster.Etcd?.Where(member => !member.IsLearner);
         return new ClusterStatus
         {
             Cluster = desired.Spec.Name,
@@ -239,41 +231,10 @@ public sealed record ClusterStatus
             UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
             MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster),
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
-            Nodes =
-            [
-                .. desired.ActiveNodes.Select(node =>
-                {
-                    var seen = observed.Nodes[node.Name];
-                    var row = PhaseRunner.Row(node, seen);
-                    var registered = observed.Cluster.NodeFor(node);
-                    return new NodeStatus(
-                        row.Name,
-                        row.Address,
-                        row.Role,
-                        row.Talos,
-                        NodeOverview.DescribeState(conditions[node.Name], seen),
-                        registered?.Ready,
-                        seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true }
-                    )
-                    {
-                        Kubelet = registered?.KubeletVersion,
-                        IsCordoned = registered?.IsCordoned == true,
-                        IsBlank = seen.IsBlank,
-                    };
-                }),
-            ],
-            Etcd = observed
-                .Cluster.Etcd?.Where(member => !member.IsLearner)
-                .Select(member => member.Hostname)
-                .Order(StringComparer.Ordinal)
-                .ToList(),
+            Nodes = [.. desired.ActiveNodes.Select(node => DescribeNode(node, conditions[node.Name], observed))],
+            Etcd = voters?.Select(member => member.Hostname).Order(StringComparer.Ordinal).ToList(),
             ApiReady = observed.Cluster.ApiReady,
-            Release = observed.Cluster.Release switch
-            {
-                { Owner: { } owner } release => $"{release.Chart}, managed by {owner.Name}",
-                { } release => $"{release.Chart}, {release.Status}, revision {release.Revision}",
-                null => null,
-            },
+            Release = DescribeRelease(observed.Cluster.Release),
             IsReleaseUnfinished = observed.Cluster.Release is { Status: not "deployed" },
             Gaps = UnknownParts.Gaps(desired, observed),
             Bootstrapped = EtcdBootstrap.HasHappened(desired.Spec, observed) != false,
@@ -292,6 +253,35 @@ public sealed record ClusterStatus
         };
     }
 
+    private static NodeStatus DescribeNode(NodeSpec node, NodeCondition condition, ObservedState observed)
+    {
+        var seen = observed.Nodes[node.Name];
+        var row = PhaseRunner.Row(node, seen);
+        var registered = observed.Cluster.NodeFor(node);
+        var state = NodeOverview.DescribeState(condition, seen);
+        var isReady = seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true };
+        return new NodeStatus(row.Name, row.Address, row.Role, row.Talos, state, registered?.Ready, isReady)
+        {
+            Kubelet = registered?.KubeletVersion,
+            IsCordoned = registered?.IsCordoned == true,
+            IsBlank = seen.IsBlank,
+        };
+    }
+
+    private static string? DescribeRelease(ReleaseObservation? release) =>
+        release switch
+        {
+            null => null,
+            { Owner: { } owner } => $"{release.Chart}, managed by {owner.Name}",
+            _ => $"{release.Chart}, {release.Status}, revision {release.Revision}",
+        };
+
+    private bool IsRunningButNotReady(NodeStatus node)
+    {
+        var isNotReady = !node.Ready || (ApiReady && node.KubernetesReady != true);
+        return isNotReady && Conditions.Any(condition => condition.Node.Name == node.Name && condition.State == NodeState.Running);
+    }
+
     /// <summary>A daemon that has stopped leaves its requests behind, even after the node was installed or removed.</summary>
     private bool IsOpen(ReinstallRequest request) => Conditions.Any(one => one.Node.Name == request.Node && one.State != NodeState.Running);
 
@@ -302,7 +292,7 @@ public sealed record ClusterStatus
             Step = condition.Advice!.Step,
         };
 
-    /// <summary>An approval proves nothing when its fingerprint was copied from here.</summary>
+    /// <summary>Masks fingerprints: an approval proves nothing if the operator copies the fingerprint from this output.</summary>
     private static Plan HideFingerprints(Plan plan) =>
         plan with
         {
@@ -320,9 +310,9 @@ public sealed record ClusterStatus
         }.OfType<CertificateLife>();
 }
 
-/// <param name="State">In words.</param>
+/// <param name="State">The node's state as display text.</param>
 /// <param name="KubernetesReady">Null when Kubernetes does not know the node or does not answer.</param>
-/// <param name="Ready">As Talos reports it.</param>
+/// <param name="Ready">True if Talos reports that the node is ready.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeStatus(string Name, string Address, string Role, string? Talos, string State, bool? KubernetesReady, bool Ready)
 {

@@ -6,8 +6,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Evidence.Effects;
 
 /// <summary>
-/// Run condition: no criterion of 'slipway verify' that needs no probe pods is seen to be false. If a question goes unanswered, the run
-/// warns and goes on, but the condition is not met.
+/// The condition that no criterion of 'slipway verify' fails, except those that need probe pods. If a query fails, the run warns and
+/// continues, and reports the condition as skipped rather than met.
 /// </summary>
 internal sealed class CriteriaHold(
     ICluster kubernetes,
@@ -18,16 +18,18 @@ internal sealed class CriteriaHold(
     RunClock clock
 )
 {
-    private const int Named = 5;
+    private const int MaxListed = 5;
 
-    /// <summary>For an agent's controllers to try again after a start or a reboot. Hubble's relay backs off for up to 144 s.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
+    /// <summary>
+    /// The time for a Cilium agent's controllers to retry after a start or reboot. Hubble Relay backs off for up to 144 s.
+    /// </summary>
+    private static readonly TimeSpan s_recoveryTimeout = TimeSpan.FromMinutes(3);
 
     private Moment? _started;
 
     public static CriteriaHold For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
 
-    /// <summary>Empty for a run that leaves Cilium alone: its values may be waiting for another run.</summary>
+    /// <summary>Returns no condition if Cilium is outside the run's scope, because changes to its values may still be pending.</summary>
     public IEnumerable<Condition> Create() =>
         desired.Concerns(CiliumPlanner.Target)
             ? [new Condition("Cilium and Hubble are checked by the criteria of 'slipway verify'", null, CheckAsync) { IsCostly = true }]
@@ -36,24 +38,28 @@ internal sealed class CriteriaHold(
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
     {
         _started ??= clock.Now;
-        var (lines, asked) = await clock.AskAsync(() => WeighAsync(cancellationToken));
+        var (lines, asked) = await clock.AskAsync(() => EvaluateAsync(cancellationToken));
         var failed = FindFailed(lines);
-        if (failed.FindAll(failure => !failure.OnlyWarns) is [var first, ..] binding)
+        var errors = failed.FindAll(failure => !failure.OnlyWarns);
+        if (errors.Count > 0)
         {
-            var found = ShortList.Sentences([.. binding.Select(failure => failure.Text)], Named);
-            return !asked.IsAfter(_started, s_patience)
-                ? Verdict.Waiting(found, first.Node)
-                : Verdict.Failed(found, first.Node, FailureReason.Unfit) with
-                {
-                    Fix = "'slipway verify' shows the details; fix the cause, then run the same command again",
-                };
+            var found = ShortList.Sentences([.. errors.Select(failure => failure.Text)], MaxListed);
+            if (!asked.IsAfter(_started, s_recoveryTimeout))
+            {
+                return Verdict.Waiting(found, errors[0].Node);
+            }
+
+            return Verdict.Failed(found, errors[0].Node, FailureReason.Unfit) with
+            {
+                Fix = "'slipway verify' shows the details; fix the cause, then run the same command again",
+            };
         }
 
-        // Components that this run just started may need a moment. The pods of a dead node do not come by waiting.
-        var isWhole = latest.Cluster.LostNodes.Count == 0;
-        if (failed.Count > 0 && isWhole && !effects.Done.IsEmpty && !asked.IsAfter(_started, clock.Options.CheckupTime))
+        // Components that this run has just started may need a moment, but waiting does not bring back the pods of a lost node.
+        var mayRecover = latest.Cluster.LostNodes.Count == 0 && !effects.Done.IsEmpty;
+        if (failed.Count > 0 && mayRecover && !asked.IsAfter(_started, clock.Options.CheckupTime))
         {
-            return Verdict.Waiting(ShortList.Sentences([.. failed.Select(failure => failure.Text)], Named));
+            return Verdict.Waiting(ShortList.Sentences([.. failed.Select(failure => failure.Text)], MaxListed));
         }
 
         foreach (var failure in failed)
@@ -67,7 +73,7 @@ internal sealed class CriteriaHold(
             return Verdict.Met;
         }
 
-        log.Notice($"could not check Cilium and Hubble: {ShortList.Sentences(unanswered, Named)}; run 'slipway verify'", warning: true);
+        log.Notice($"could not check Cilium and Hubble: {ShortList.Sentences(unanswered, MaxListed)}; run 'slipway verify'", warning: true);
         return Verdict.Skipped("unknown");
     }
 
@@ -78,10 +84,10 @@ internal sealed class CriteriaHold(
             where proof.IsUnanswered
             group proof by proof.Command into same
             let nodes = same.SelectMany(proof => proof.Nodes).Distinct().ToList()
-            select $"'{same.Key}' failed{(nodes.Count > 0 ? $" on {ShortList.Names(nodes, Named)}" : "")} ({same.First().Value})",
+            select $"'{same.Key}' failed{(nodes.Count > 0 ? $" on {ShortList.Names(nodes, MaxListed)}" : "")} ({same.First().Value})",
         ];
 
-    private async Task<List<(EvidenceLine Line, Weight Weight)>> WeighAsync(CancellationToken cancellationToken)
+    private async Task<List<(EvidenceLine Line, Weight Weight)>> EvaluateAsync(CancellationToken cancellationToken)
     {
         var agents = await new AgentPods(kubernetes, latest).FindAsync(desired.NodesInScope, cancellationToken);
         var answers = await EvidenceGatherer.AskAsync(kubernetes, desired, latest, agents, cancellationToken);
@@ -89,26 +95,28 @@ internal sealed class CriteriaHold(
             latest.Cluster.Nodes?.Any(node => !node.Ready) == true
             || latest.Cluster.ReleaseDrift is { Edits.Count: > 0 }
             || !CiliumStatus.TakesOrdinaryPods(desired);
-        // Another owner chooses Cilium's features. OwnerCheck has those that Slipway needs.
-        var isForeign = latest.Cluster.Release?.Owner is not null;
+        // If another tool manages Cilium, its features only cause warnings. OwnerCheck verifies those that Slipway requires.
+        var isManagedExternally = latest.Cluster.Release?.Owner is not null;
         return
         [
             .. CriteriaList
                 .Weigh(answers with { MayLackPods = mayLackPods })
-                .Select(weighed => isForeign && weighed.Line.Id != "cilium.healthy" ? (weighed.Line, Weight.Warns) : weighed),
+                .Select(weighed => isManagedExternally && weighed.Line.Id != "cilium.healthy" ? (weighed.Line, Weight.Warns) : weighed),
         ];
     }
 
-    private static List<(bool OnlyWarns, string? Node, string Text)> FindFailed(List<(EvidenceLine Line, Weight Weight)> lines) =>
+    private static List<FailedProof> FindFailed(List<(EvidenceLine Line, Weight Weight)> lines) =>
         [
             .. from weighed in lines
             from proof in weighed.Line.Proofs
             where proof.Outcome == EvidenceOutcome.Failed
             let nodes = proof.Nodes.Count > 0 ? $"{string.Join(", ", proof.Nodes)}: " : ""
-            select (
-                weighed.Weight == Weight.Warns,
+            select new FailedProof(
+                OnlyWarns: weighed.Weight == Weight.Warns,
                 proof.Nodes.Count > 0 ? proof.Nodes[0] : null,
                 $"{nodes}'{weighed.Line.Asked}' is not so: {proof.Value}; {proof.Fix}"
             ),
         ];
+
+    private sealed record FailedProof(bool OnlyWarns, string? Node, string Text);
 }

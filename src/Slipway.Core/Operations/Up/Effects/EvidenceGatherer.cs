@@ -14,7 +14,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Evidence.Effects;
 
-/// <summary>Asks the whole cluster, and judges what came back. Nothing is changed but for probe pods, which are removed again.</summary>
+/// <summary>Gathers and evaluates the evidence for 'slipway verify'. Changes nothing, apart from creating temporary probe pods.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EvidenceGatherer
 {
@@ -22,8 +22,8 @@ public static class EvidenceGatherer
 
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(5);
 
-    /// <param name="program">Reads the program for short-lived pods that try the network; null places none.</param>
-    /// <param name="suite">Result of Cilium's own tests, if somebody ran them.</param>
+    /// <param name="program">Reads the executable for the probe pods that test the network; null to create no probe pods.</param>
+    /// <param name="suite">The result of Cilium's connectivity tests; null if they were not run.</param>
     public static Task<EvidenceReport> GatherAsync(
         RunContext run,
         Func<CancellationToken, Task<byte[]>>? program,
@@ -31,8 +31,8 @@ public static class EvidenceGatherer
         CancellationToken cancellationToken
     ) => GatherAsync(run, program, suite, provoked: null, onWait: null, cancellationToken);
 
-    /// <summary>The same, with a trial of one node's guard at the end.</summary>
-    /// <param name="onWait">Told once why answers are waited for, and for how long at most.</param>
+    /// <summary>Gathers the evidence, and then tests the packet filter's guard on <paramref name="provoked"/>, if that is set.</summary>
+    /// <param name="onWait">Called once, with the reason and the timeout, before waiting for stale results to be refreshed.</param>
     internal static async Task<EvidenceReport> GatherAsync(
         RunContext run,
         Func<CancellationToken, Task<byte[]>>? program,
@@ -49,52 +49,59 @@ public static class EvidenceGatherer
             [.. run.Desired.Spec.Nodes.Where(node => AgentConfigJson.IsWanted(run.Desired.Spec, node))],
             cancellationToken
         );
-        // Before agents are asked, so that the flows of these attempts are there.
+
+        // The probes run before the agents are queried, so that Hubble has recorded their flows.
         var probes = program is null
             ? null
             : await new ProbeRound(run.Kubernetes, run.Wanted, run.Facts, run.Ports.Time).RunAsync(program, agents, cancellationToken);
-        var asked = AskUntilFreshAsync(run, agents, onWait, cancellationToken);
+        var agentQueries = AskUntilFreshAsync(run, agents, onWait, cancellationToken);
         var checkup = await Checkup.RunAsync(run.Ports.Fleet, run.Desired, run.Desired.Spec.Nodes, cancellationToken);
-        var answers = await asked;
+        var answers = await agentQueries;
         var cpus = await new CpuPlacementReader(run.Kubernetes, run.Ports.Fleet).ReadAsync(run.Desired.Spec.Nodes, cancellationToken);
         var filtered = await filters.EndAsync(cancellationToken);
         var idleNodes = await FindNodesWithoutValidatorAsync(run, agents, cancellationToken);
+
         var provoker = new GuardProvoker(run.Kubernetes, run.Ports.Fleet, run.Wanted, run.Facts, run.Ports.Time);
         var trial = provoked is null || program is null ? null : await provoker.RunAsync(provoked, program, cancellationToken);
         var bench = BenchRelevance.Choose(run.Desired.Spec, new BenchHistory(run.Folder).Read(SimulationWatch.IsSimulated));
+
+        var nodes = answers.Nodes.Zip(checkup.Nodes, (node, examined) =>
+            node with
+            {
+                Filter = filtered.GetValueOrDefault(node.Node, node.Filter),
+                Trial = node.Node == provoked?.Name ? trial : null,
+                IsValidatorAbsent = idleNodes.Contains(node.Node),
+                Checks = examined.Checks,
+                ValidatorCpus = cpus[node.Node],
+            }
+        );
+        var benchNetwork = bench?.Network is null
+            ? null
+            : await MeasuredNetwork.ReadAsync(run.Kubernetes, run.Ports.Fleet, run.Desired.Spec, bench, cancellationToken);
         answers = answers with
         {
-            Nodes =
-            [
-                .. answers.Nodes.Zip(checkup.Nodes, (node, examined) =>
-                    node with
-                    {
-                        Filter = filtered.GetValueOrDefault(node.Node, node.Filter),
-                        Trial = node.Node == provoked?.Name ? trial : null,
-                        IsValidatorAbsent = idleNodes.Contains(node.Node),
-                        Checks = examined.Checks,
-                        ValidatorCpus = cpus[node.Node],
-                    }
-                ),
-            ],
+            Nodes = [.. nodes],
             Pending = status.ApiReady
                 ? new("slipway status", status.Pending)
                 : new("slipway status", null, "the Kubernetes API is not ready"),
             Probes = probes,
             Suite = suite,
             Bench = bench,
-            BenchNetwork = bench?.Network is null
-                ? null
-                : await MeasuredNetwork.ReadAsync(run.Kubernetes, run.Ports.Fleet, run.Desired.Spec, bench, cancellationToken),
+            BenchNetwork = benchNetwork,
             Time = run.Ports.Time.GetUtcNow(),
         };
+        return CreateReport(run, status, answers);
+    }
+
+    private static EvidenceReport CreateReport(RunContext run, ClusterStatus status, ClusterAnswers answers)
+    {
         var report = new EvidenceReport
         {
             Cluster = run.Desired.Spec.Name,
             Time = run.Ports.Time.GetUtcNow(),
             Simulated = SimulationWatch.IsSimulated,
             Lines = CriteriaList.Evaluate(answers),
-            Obstacle = status.ApiReady ? null : FindObstacle(run.Wanted, run.Facts.Snapshot()),
+            Obstacle = status.ApiReady ? null : ExplainUnavailableApi(run.Wanted, run.Facts.Snapshot()),
             IsAudit = status is { PoliciesPresent: > 0, AuditsPolicies: true },
         };
         return report with { NextSteps = SuccessHints.Create(answers, report) };
@@ -124,20 +131,8 @@ public static class EvidenceGatherer
                     ),
                 cancellationToken
             ),
-            Release = new(
-                latest.Cluster.Release?.Owner is null
-                    ? "helm -n kube-system status cilium"
-                    : "kubectl -n kube-system get daemonset cilium -o wide",
-                latest.Cluster.Release,
-                latest.Cluster.Gaps.Release ?? "no such release"
-            ),
-            Workloads = await AskAsync<IReadOnlyList<Component>>("kubectl -n kube-system get ds,deploy", async () =>
-                [
-                    .. (await kubernetes.WorkloadsAsync(CiliumPlanner.ReleaseNamespace, cancellationToken)).Select(
-                        workload => new Component(workload.Name, workload.Desired, workload.Ready, workload.Current)
-                    ),
-                ]
-            ),
+            Release = DescribeRelease(latest.Cluster),
+            Workloads = await AskWorkloadsAsync(kubernetes, cancellationToken),
             Settings = await AskAsync("kubectl -n kube-system get configmap cilium-config", async () =>
                 WantedSettings.Read(
                     await kubernetes.GetAsync(new("v1", "ConfigMap", CiliumPlanner.ReleaseNamespace, "cilium-config"), cancellationToken),
@@ -175,13 +170,32 @@ public static class EvidenceGatherer
         return [.. states.Where(node => node.State == ValidatorState.Absent).Select(node => node.Name)];
     }
 
-    private static string FindObstacle(DesiredState desired, ObservedState observed) =>
-        ForeignSecrets.Problem(desired, observed)
-        ?? (
-            observed.Nodes.Values.All(node => node.IsBlank)
-                ? "the machines are blank; run 'slipway up'"
-                : "the Kubernetes API does not answer; 'slipway status' says why"
-        );
+    private static Answer<ReleaseObservation> DescribeRelease(ClusterObservation cluster)
+    {
+        var command = cluster.Release?.Owner is null
+            ? "helm -n kube-system status cilium"
+            : "kubectl -n kube-system get daemonset cilium -o wide";
+        return new(command, cluster.Release, cluster.Gaps.Release ?? "no such release");
+    }
+
+    private static Task<Answer<IReadOnlyList<Component>>> AskWorkloadsAsync(ICluster kubernetes, CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<Component>>("kubectl -n kube-system get ds,deploy", async () =>
+        {
+            var workloads = await kubernetes.WorkloadsAsync(CiliumPlanner.ReleaseNamespace, cancellationToken);
+            return [.. workloads.Select(workload => new Component(workload.Name, workload.Desired, workload.Ready, workload.Current))];
+        });
+
+    private static string ExplainUnavailableApi(DesiredState desired, ObservedState observed)
+    {
+        if (ForeignSecrets.Problem(desired, observed) is { } problem)
+        {
+            return problem;
+        }
+
+        return observed.Nodes.Values.All(node => node.IsBlank)
+            ? "the machines are blank; run 'slipway up'"
+            : "the Kubernetes API does not answer; 'slipway status' says why";
+    }
 
     private static async Task<ClusterAnswers> AskUntilFreshAsync(
         RunContext run,
@@ -197,9 +211,9 @@ public static class EvidenceGatherer
         }
 
         var last = first;
-        var patience = NodesConnected.For(run).Patience;
-        onWait?.Invoke(reason, patience);
-        await run.Ports.Time.AttemptsAsync(patience, s_poll, cancellationToken).UntilAsync(AskAgainAsync, cancellationToken);
+        var timeout = NodesConnected.For(run).Patience;
+        onWait?.Invoke(reason, timeout);
+        await run.Ports.Time.AttemptsAsync(timeout, s_poll, cancellationToken).UntilAsync(AskAgainAsync, cancellationToken);
         // By now Hubble's buffer may have lost the flows of the test pods.
         return last with { Nodes = [.. last.Nodes.Zip(first.Nodes, (now, then) => now with { Refused = then.Refused })] };
 
@@ -216,7 +230,7 @@ public static class EvidenceGatherer
         return reader.Flag("hubble/export/static/enabled") ? reader.Text("hubble/export/static/filePath") : null;
     }
 
-    /// <summary>The relay has no command of its own: an agent's hubble asks it by the address of its Service.</summary>
+    /// <summary>Queries Hubble Relay, which has no CLI, by running hubble in a Cilium agent against the relay's Service address.</summary>
     private static async Task<Answer<IReadOnlyList<HubbleNode>>> AskRelayAsync(
         ICluster kubernetes,
         JsonObject values,
@@ -236,7 +250,7 @@ public static class EvidenceGatherer
         var port = spec["ports"]?[0]?["port"]?.GetValue<int>() ?? 80;
         var question = AgentQuestions.RelayNodes(new(address, port), new ValueReader(values).Flag("hubble/relay/tls/server/enabled"));
         var answer = new Answer<IReadOnlyList<HubbleNode>>(Command, null, "no agent to ask it by");
-        // Any agent will do; the first ones may be those that are ill.
+        // Any agent can run the query. Try several, because the first may be unhealthy.
         foreach (var agent in agents.Take(3))
         {
             answer = await agent.RunAsync(question, HubbleNode.Read, cancellationToken);

@@ -8,8 +8,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
-/// Waits until each node has booted from its disk with its config. Not until it is ready: without a CNI no node is, and
-/// whoever waits for that here waits for ever.
+/// Waits until each node has booted from its disk with its machine config. It does not wait for readiness, because no node becomes ready
+/// before the CNI is installed.
 /// </summary>
 /// <param name="isAfterBootstrap">Selects the nodes: see <see cref="BootstrapOrder"/>.</param>
 internal sealed class InstallPhase(
@@ -27,11 +27,13 @@ internal sealed class InstallPhase(
 {
     private const string Booted = "installed and booted from its disk";
 
-    /// <summary>A machine stays in maintenance mode for a moment after it took its config, and not for this long.</summary>
-    private static readonly TimeSpan s_leavesMaintenance = TimeSpan.FromSeconds(30);
+    /// <summary>How long a machine may remain in maintenance mode after accepting its config before the install counts as failed.</summary>
+    private static readonly TimeSpan s_maintenanceExitTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long workers may be silent beside control planes that have booted, before the way between them is doubted.</summary>
-    private static readonly TimeSpan s_workersFollow = TimeSpan.FromMinutes(5);
+    /// <summary>
+    /// How long a worker may be unreachable after the bootstrap before a warning points to its path to the control planes.
+    /// </summary>
+    private static readonly TimeSpan s_certificateWarningDelay = TimeSpan.FromMinutes(5);
 
     private int _hasWarned;
 
@@ -63,34 +65,23 @@ internal sealed class InstallPhase(
         {
             try
             {
-                var seen = await WaitAsync(node, stop.Token);
-                // One look is many calls, and may span the reboot from the medium into the disk.
-                if (MemoryBoot.FindSign(seen) is not null)
-                {
-                    seen = await WaitAsync(node, stop.Token);
-                }
-
-                NodeConnector.Identify(node, seen);
-                if (!seen.Ready)
-                {
-                    latest.FirstBoot ??= clock.Time.GetUtcNow();
-                }
+                await WaitAndIdentifyAsync(node, stop.Token);
             }
             catch (SlipwayException error) when (error.Reason == FailureReason.MaintenanceMode)
             {
-                // The others are not waited for: without a control plane, workers never answer.
+                // Stop waiting for the other nodes: without a control plane, workers never respond.
                 await stop.CancelAsync();
                 throw;
             }
         });
 
-        // Otherwise workers are still installing, and Talos reports a failed install only once.
+        // Keep watching while workers are still installing, because Talos reports a failed install only once.
         if (isAfterBootstrap || nodes.Count == desired.ActiveNodes.Count)
         {
             await watch.StopAsync();
         }
 
-        ThrowIfFromMemory(nodes);
+        ThrowIfBootedFromMemory(nodes);
         if (isAfterBootstrap && wereUnreachable.Count > 0)
         {
             ThrowIfConfigOutdated(wereUnreachable);
@@ -117,7 +108,7 @@ internal sealed class InstallPhase(
         }
     }
 
-    private void ThrowIfFromMemory(IEnumerable<NodeSpec> nodes)
+    private void ThrowIfBootedFromMemory(IEnumerable<NodeSpec> nodes)
     {
         var installed = nodes.Where(node => isAfterBootstrap || latest.IsInstalledNow(node.Name));
         var found = installed.Select(node => MemoryBootRefusals.Find(node, latest.Nodes[node.Name])).OfType<ChangeRefusal>();
@@ -133,13 +124,25 @@ internal sealed class InstallPhase(
         }
     }
 
+    private async Task WaitAndIdentifyAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        var seen = await WaitAsync(node, cancellationToken);
+        if (MemoryBoot.FindSign(seen) is not null)
+        {
+            // An observation consists of many calls, so it may have spanned the reboot from the boot medium into the installed system.
+            seen = await WaitAsync(node, cancellationToken);
+        }
+
+        NodeConnector.Identify(node, seen);
+        if (!seen.Ready)
+        {
+            latest.FirstBoot ??= clock.Time.GetUtcNow();
+        }
+    }
+
     private async Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        string? failure = null;
-        var alone = new Streak(s_workersFollow);
-        var started = clock.Now;
-        // A worker that the plan could not see may have no config yet, which is not a failed install.
-        var wasUnreachable = isAfterBootstrap && !latest.Blank.Contains(node.Name);
+        var wait = new BootWait(node, clock.Now, WasUnreachable: isAfterBootstrap && !latest.Blank.Contains(node.Name));
         try
         {
             return await waiter.WaitAsync(
@@ -148,76 +151,102 @@ internal sealed class InstallPhase(
                 clock.Options.InstallTimeout,
                 (seen, asked) =>
                 {
-                    if (
-                        seen
-                        is { Mode: NodeMode.Configured, Stage: NodeStage.Installing or NodeStage.Rebooting }
-                            or { Boot.Installing: true }
-                    )
-                    {
-                        watch.Follow(node);
-                    }
-
-                    var isBlank = seen.IsBlank && seen.Stage is NodeStage.Maintenance or NodeStage.Unknown;
-
-                    if (isBlank && wasUnreachable)
-                    {
-                        ThrowIfConfigOutdated([node]);
-                    }
-
-                    if (watch.FindFailure(node) is not null || (isBlank && asked.IsAfter(started, s_leavesMaintenance)))
-                    {
-                        throw Failed(node, seen, isBlank);
-                    }
-
-                    if (alone.HasHeld(asked, MayLackCertificate(node)) && Interlocked.Exchange(ref _hasWarned, 1) == 0)
-                    {
-                        log.Notice($"{node.Name} is still silent: {DescribeWayToCertificate()}", warning: true);
-                    }
-
-                    // Told between two attempts only. A node that went away has installed at last, and reboots.
-                    failure = seen.InstallFailure ?? (seen.Mode == NodeMode.Unreachable ? null : failure);
+                    TrackInstall(wait, seen, asked);
                     return HasBooted(seen);
                 },
                 cancellationToken,
                 silence: latest.Blank.Contains(node.Name) ? DescribeSilence(node) : null
             );
         }
-        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && failure is not null)
+        catch (SlipwayException timeout) when (timeout.Reason == FailureReason.TimedOut)
         {
-            throw new SlipwayException(
-                error.Reason,
-                $"{node.Name} ({node.Address}): the installation kept failing for "
-                    + $"{DurationText.Format(clock.Options.InstallTimeout)}: {failure}",
-                error
-            )
+            if (ExplainTimeout(node, wait.InstallFailure, timeout) is { } explained)
+            {
+                throw explained;
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>Processes one observation of a node that is being installed, and throws if the installation has failed.</summary>
+    private void TrackInstall(BootWait wait, NodeObservation seen, Asked asked)
+    {
+        var node = wait.Node;
+        if (seen is { Mode: NodeMode.Configured, Stage: NodeStage.Installing or NodeStage.Rebooting } or { Boot.Installing: true })
+        {
+            watch.Follow(node);
+        }
+
+        var isBlank = seen is { IsBlank: true, Stage: NodeStage.Maintenance or NodeStage.Unknown };
+        if (isBlank && wait.WasUnreachable)
+        {
+            // A worker that the plan could not see may have no config yet, which is not a failed install.
+            ThrowIfConfigOutdated([node]);
+        }
+
+        if (watch.FindFailure(node) is not null || (isBlank && asked.IsAfter(wait.Started, s_maintenanceExitTimeout)))
+        {
+            throw CreateInstallError(node, seen, isBlank);
+        }
+
+        if (wait.WithoutCertificate.HasHeld(asked, MayLackCertificate(node)) && Interlocked.Exchange(ref _hasWarned, 1) == 0)
+        {
+            log.Notice($"{node.Name} is still silent: {ExplainWorkerCertificate()}", warning: true);
+        }
+
+        if (seen.InstallFailure is not null)
+        {
+            wait.InstallFailure = seen.InstallFailure;
+        }
+        else if (seen.Mode == NodeMode.Unreachable)
+        {
+            // The node is rebooting, so its last attempt has succeeded.
+            wait.InstallFailure = null;
+        }
+    }
+
+    /// <returns>The timeout with its likely cause and a fix; null if nothing is known beyond the timeout.</returns>
+    private SlipwayException? ExplainTimeout(NodeSpec node, string? installFailure, SlipwayException timeout)
+    {
+        if (installFailure is not null)
+        {
+            var duration = DurationText.Format(clock.Options.InstallTimeout);
+            var message = $"{node.Name} ({node.Address}): the installation kept failing for {duration}: {installFailure}";
+            return new SlipwayException(timeout.Reason, message, timeout)
             {
                 Node = node.Name,
                 Expected = Booted,
-                Found = failure,
+                Found = installFailure,
                 Hint =
                     "Talos keeps retrying. Fix the cause (is the disk in the spec correct and large enough? does the registry "
                     + "have the image?), then run the same command to continue",
             };
         }
-        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && watch.FindPullFailure(node) is { } pull)
+
+        if (watch.FindPullFailure(node) is { } pull)
         {
             var step = NextStep.Retry(
                 "check that the machine reaches the registry (DNS, proxy, mirrors, credentials), then run the same command to continue"
             );
-            throw error.WithStep(step, $"{error.Found}; last error of a pull: {pull}");
+            return timeout.WithStep(step, $"{timeout.Found}; last error of a pull: {pull}");
         }
-        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && MayLackCertificate(node))
+
+        if (MayLackCertificate(node))
         {
             var remark =
                 $". If {node.Name} stays unreachable, the next 'slipway up' finishes the cluster without it. "
-                + $"If the machine runs: {DescribeWayToCertificate()}. Also, {MemoryBoot.IfHalted}";
-            throw error.WithStep(error.Step?.Append(remark));
+                + $"If the machine runs: {ExplainWorkerCertificate()}. Also, {MemoryBoot.IfHalted}";
+            return timeout.WithStep(timeout.Step?.Append(remark));
         }
-        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && latest.Blank.Contains(node.Name))
+
+        if (latest.Blank.Contains(node.Name))
         {
-            var wayOut = new NodeFixes(desired.Spec, node, latest.Snapshot()).WayOut.After(MemoryBoot.IfHalted);
-            throw error.WithStep(error.Step?.Or(wayOut) ?? wayOut);
+            var recovery = new NodeFixes(desired.Spec, node, latest.Snapshot()).WayOut.After(MemoryBoot.IfHalted);
+            return timeout.WithStep(timeout.Step?.Or(recovery) ?? recovery);
         }
+
+        return null;
     }
 
     /// <summary>
@@ -226,7 +255,7 @@ internal sealed class InstallPhase(
     private bool MayLackCertificate(NodeSpec node) =>
         isAfterBootstrap && latest.Nodes.GetValueOrDefault(node.Name) is { IsNotAnswering: true };
 
-    private string DescribeWayToCertificate() =>
+    private string ExplainWorkerCertificate() =>
         "a worker responds only after a control plane has signed its certificate. Check that the worker reaches port 50001 of "
         + $"{desired.Spec.Endpoint.Host}, or of the control planes that it learns from the discovery service";
 
@@ -235,7 +264,7 @@ internal sealed class InstallPhase(
             ? "has its config; silent while it reboots, and until a control plane, found by endpoint or discovery, certifies it"
             : "has its config; silent while it installs and reboots";
 
-    private SlipwayException Failed(NodeSpec node, NodeObservation seen, bool isBlank)
+    private SlipwayException CreateInstallError(NodeSpec node, NodeObservation seen, bool isBlank)
     {
         var reason = watch.FindFailure(node);
         var found = reason ?? "the machine is blank again, in maintenance mode; Talos' reason could not be read";
@@ -248,21 +277,31 @@ internal sealed class InstallPhase(
             Hint =
                 "the machine's console has the installer's output, up to a line with 'failed'. Fix the cause (is the disk full? does the "
                 + "registry have the image?), then run the same command again. "
-                // The sequence has phases after the one that writes the disk.
+                // Talos' install sequence can also fail after it has written the disk.
                 + (isBlank ? "The machine has a new key" : "If the machine comes back in maintenance mode, it has a new key")
                 + $": compare its fingerprint with the console, and add --trust-fingerprint {node.Name}={key}. If the installer had "
                 + $"partitioned the disk, an ISO halts and no installer runs again: first {MemoryBoot.EraseByMedium}",
         };
     }
 
-    /// <summary>Talos 1.14 installs while the machine runs what it was started from, and reboots into its disk after that.</summary>
-    private static bool HasBooted(NodeObservation seen) =>
-        seen
-            is {
-                Mode: NodeMode.Configured,
-                Stage: NodeStage.Booting or NodeStage.Running,
-                Boot: not { Installing: true },
-                InstallFailure: null
-            }
-        && (seen.Disks.Count == 0 || seen.Disks.Any(disk => disk.IsSystemDisk));
+    /// <summary>True once the node runs from its disk.</summary>
+    private static bool HasBooted(NodeObservation seen)
+    {
+        var isRunning = seen is { Mode: NodeMode.Configured, Stage: NodeStage.Booting or NodeStage.Running };
+
+        // Talos 1.14 installs while it runs from the boot medium, and reboots into the disk afterwards.
+        var isInstalling = seen.Boot is { Installing: true } || seen.InstallFailure is not null;
+        var lacksSystemDisk = seen.Disks.Count > 0 && !seen.Disks.Any(disk => disk.IsSystemDisk);
+        return isRunning && !isInstalling && !lacksSystemDisk;
+    }
+
+    /// <summary>The state of the wait for one node.</summary>
+    /// <param name="WasUnreachable">True for a worker that this run has not seen in maintenance mode.</param>
+    private sealed record BootWait(NodeSpec Node, Moment Started, bool WasUnreachable)
+    {
+        public Streak WithoutCertificate { get; } = new(s_certificateWarningDelay);
+
+        /// <summary>The last error of the installer. It is remembered because Talos reports it only between two attempts.</summary>
+        public string? InstallFailure { get; set; }
+    }
 }

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Maintenance.Effects;
 
-/// <summary>Ends a run before its first change when it would have to stop at a closed maintenance window later.</summary>
+/// <summary>Refuses a run before its first change if any planned action needs a maintenance window and none is open.</summary>
 internal sealed class MaintenanceCheck(MaintenanceGate gate, DesiredState desired, IFacts latest) : IPreflightCheck
 {
     public static MaintenanceCheck For(RunContext run) => new(MaintenanceGate.For(run), run.Wanted, run.Facts);

@@ -8,7 +8,7 @@ using Slipway.Core.Layouts;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>All that an operator wants to know of a node at a glance. Unreported fields are null.</summary>
+/// <summary>A summary of one node, as 'slipway nodes' shows it. Fields that the node did not report are null.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeOverview
 {
@@ -18,10 +18,10 @@ public sealed record NodeOverview
 
     public required string Role { get; init; }
 
-    /// <summary>In words.</summary>
+    /// <summary>The node's state as display text.</summary>
     public required string State { get; init; }
 
-    /// <summary>As Talos reports it.</summary>
+    /// <summary>True if Talos reports that the node is ready.</summary>
     public required bool Ready { get; init; }
 
     public string? Talos { get; init; }
@@ -42,7 +42,7 @@ public sealed record NodeOverview
 
     public int? Cpus { get; init; }
 
-    /// <summary>CPUs that the kernel keeps for a validator (<c>isolcpus</c>).</summary>
+    /// <summary>The CPUs that the kernel isolates for a validator (<c>isolcpus</c>).</summary>
     public string? IsolatedCpus { get; init; }
 
     /// <summary>Mode of the packet filter; null where the spec wants none.</summary>
@@ -54,7 +54,7 @@ public sealed record NodeOverview
     /// <summary>Id of the image factory's schematic; null for an image from elsewhere.</summary>
     public string? Schematic { get; init; }
 
-    /// <summary>Looks at nodes, etcd and Kubernetes; changes nothing.</summary>
+    /// <summary>Queries the nodes, etcd and Kubernetes. Changes nothing.</summary>
     public static async Task<IReadOnlyList<NodeOverview>> GatherAsync(
         RunContext run,
         IReadOnlyList<NodeSpec> nodes,
@@ -65,7 +65,7 @@ public sealed record NodeOverview
         var fleet = run.Ports.Fleet;
         var conditions = ObserveConditionsAsync(run, nodes, cancellationToken);
         var etcd = EtcdSurvey.AskAsync(fleet, [.. nodes.Where(node => node.Role == NodeRole.ControlPlane)], cancellationToken);
-        var filters = InParallel.SelectAsync(nodes, (node, token) => FilterAsync(spec, fleet, node, token), cancellationToken);
+        var filters = InParallel.SelectAsync(nodes, (node, token) => ReadFilterModeAsync(spec, fleet, node, token), cancellationToken);
         await Task.WhenAll(conditions, etcd, filters);
         var members = (await etcd).Nodes.ToDictionary(node => node.Node);
         return
@@ -79,7 +79,7 @@ public sealed record NodeOverview
         ];
     }
 
-    /// <summary>Looks at some nodes and at Kubernetes, as far as the nodes' conditions need it.</summary>
+    /// <summary>Returns the conditions of these nodes, gathering only the facts that are needed for them.</summary>
     internal static async Task<IReadOnlyList<NodeCondition>> ObserveConditionsAsync(
         RunContext run,
         IReadOnlyList<NodeSpec> nodes,
@@ -103,7 +103,7 @@ public sealed record NodeOverview
         return NodeCondition.DecideAll(run.Desired.Spec, nodes, run.Facts.Snapshot());
     }
 
-    /// <summary>The column STATE of every table of nodes.</summary>
+    /// <summary>Returns the text for the STATE column of node tables.</summary>
     internal static string DescribeState(NodeCondition condition, NodeObservation seen) =>
         condition.State switch
         {
@@ -135,7 +135,7 @@ public sealed record NodeOverview
             Etcd = member?.Role,
             Profile = node.Profile,
             Cpus = seen.Threads,
-            IsolatedCpus = Isolated(seen.Boot?.Cmdline),
+            IsolatedCpus = ParseIsolatedCpus(seen.Boot?.Cmdline),
             Boot = seen.Boot?.Uki switch
             {
                 true => "uki",
@@ -146,19 +146,26 @@ public sealed record NodeOverview
         };
     }
 
-    /// <summary>The CPUs of the last <c>isolcpus=flag,…,list</c>, which is the one that the kernel takes.</summary>
-    private static string? Isolated(string? cmdline) =>
-        cmdline
-            ?.Split(' ')
-            .LastOrDefault(argument => argument.StartsWith("isolcpus=", StringComparison.Ordinal))
-            ?[("isolcpus=".Length)..].Split(',')
-            .Where(part => part.Length > 0 && char.IsAsciiDigit(part[0]))
-            is { } parts
-        && string.Join(',', parts) is { Length: > 0 } list
-            ? list
-            : null;
+    /// <summary>Returns the CPU list of the last <c>isolcpus=flag,…,list</c> argument, which is the one that the kernel uses.</summary>
+    private static string? ParseIsolatedCpus(string? cmdline)
+    {
+        const string Prefix = "isolcpus=";
+        var argument = cmdline?.Split(' ').LastOrDefault(word => word.StartsWith(Prefix, StringComparison.Ordinal));
+        if (argument is null)
+        {
+            return null;
+        }
 
-    private static async Task<string?> FilterAsync(ClusterSpec spec, ITalosFleet fleet, NodeSpec node, CancellationToken cancellationToken)
+        var cpus = argument[Prefix.Length..].Split(',').Where(part => part.Length > 0 && char.IsAsciiDigit(part[0])).ToList();
+        return cpus.Count > 0 ? string.Join(',', cpus) : null;
+    }
+
+    private static async Task<string?> ReadFilterModeAsync(
+        ClusterSpec spec,
+        ITalosFleet fleet,
+        NodeSpec node,
+        CancellationToken cancellationToken
+    )
     {
         if (!AgentConfigJson.IsWanted(spec, node))
         {
@@ -168,9 +175,12 @@ public sealed record NodeOverview
         try
         {
             var (file, now) = await TimedStatus.ReadAsync(fleet.Node(node), known: null, cancellationToken);
-            return FilterJudge.DescribeProblem(file, now, out var status) is null ? status!.Mode.ToString().ToLowerInvariant()
-                : file is { Text: null, Problem: null } ? "not active"
-                : "unknown";
+            if (FilterJudge.DescribeProblem(file, now, out var status) is null)
+            {
+                return status!.Mode.ToString().ToLowerInvariant();
+            }
+
+            return file is { Text: null, Problem: null } ? "not active" : "unknown";
         }
         catch (SlipwayException)
         {

@@ -7,7 +7,7 @@ using Slipway.Core.Layouts;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>Whether policies and filter drop packets on a node, by its agents and not by the spec.</summary>
+/// <summary>The modes of the network policies and the packet filter on a node, as its agents report them.</summary>
 /// <param name="Policies"><c>enforce</c>, <c>audit</c>, <c>off</c> or <c>unknown</c>; null for a node without a host policy.</param>
 /// <param name="Filter">The filter's mode, <c>stopped</c> or <c>unknown</c>; null where the spec wants none.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -15,7 +15,7 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
 {
     private const string Unknown = "unknown";
 
-    /// <summary>The filter's agent is stopped or silent, or reports a problem.</summary>
+    /// <summary>True if the filter's agent is stopped, has no current status, or reports a problem.</summary>
     internal bool IsFilterUnwell { get; private init; }
 
     internal static async Task<IReadOnlyList<NodeProtection>> AskAsync(RunContext run, CancellationToken cancellationToken)
@@ -27,48 +27,67 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
             [.. run.Wanted.ActiveNodes.Where(node => guarded.Contains(node) || AgentConfigJson.IsWanted(spec, node))],
             async (NodeSpec node, CancellationToken token) =>
             {
-                var (filter, isUnwell) = run.Facts.Nodes[node.Name] switch
-                {
-                    _ when !AgentConfigJson.IsWanted(spec, node) => ((string?)null, false),
-                    { Mode: not NodeMode.Configured } => (Unknown, false),
-                    { IsFilterStopped: true } => ("stopped", true),
-                    _ => await AskFilterAsync(run.Ports.Fleet.Node(node), token),
-                };
+                var (filter, isUnhealthy) = await GetFilterStateAsync(run, node, token);
                 var policies = guarded.Contains(node)
                     ? await AskPoliciesAsync(agents.FirstOrDefault(pair => pair.Node == node).Agent, token)
                     : null;
-                return new NodeProtection(node.Name, policies, filter) { IsFilterUnwell = isUnwell };
+                return new NodeProtection(node.Name, policies, filter) { IsFilterUnwell = isUnhealthy };
             },
             cancellationToken
         );
     }
 
-    private static async Task<string> AskPoliciesAsync(AgentQueries? agent, CancellationToken cancellationToken) =>
-        (agent is null ? null : (await agent.AskHostAsync(cancellationToken)).Value)?.FirstOrDefault(endpoint => endpoint.IsHost) switch
+    private static async Task<string> AskPoliciesAsync(AgentQueries? agent, CancellationToken cancellationToken)
+    {
+        if (agent is null)
+        {
+            return Unknown;
+        }
+
+        var endpoints = await agent.AskHostAsync(cancellationToken);
+        return endpoints.Value?.FirstOrDefault(endpoint => endpoint.IsHost) switch
         {
             null or { Enabled: null } => Unknown,
             { JudgesIngress: false } => "off",
             { IsAudit: true } => "audit",
             _ => "enforce",
         };
+    }
 
-    private static async Task<(string Mode, bool IsUnwell)> AskFilterAsync(ITalosNode node, CancellationToken cancellationToken)
+    private static async Task<FilterState> GetFilterStateAsync(RunContext run, NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (!AgentConfigJson.IsWanted(run.Wanted.Spec, node))
+        {
+            return new(Mode: null, IsUnhealthy: false);
+        }
+
+        return run.Facts.Nodes[node.Name] switch
+        {
+            { Mode: not NodeMode.Configured } => new(Unknown, IsUnhealthy: false),
+            { IsFilterStopped: true } => new("stopped", IsUnhealthy: true),
+            _ => await AskFilterAsync(run.Ports.Fleet.Node(node), cancellationToken),
+        };
+    }
+
+    private static async Task<FilterState> AskFilterAsync(ITalosNode node, CancellationToken cancellationToken)
     {
         try
         {
-            var exact = (await node.DetailAsync(cancellationToken)).Clock?.Local;
-            var (file, now) = await TimedStatus.ReadAsync(node, exact, cancellationToken);
+            var nodeTime = (await node.DetailAsync(cancellationToken)).Clock?.Local;
+            var (file, now) = await TimedStatus.ReadAsync(node, nodeTime, cancellationToken);
             if (FilterJudge.DescribeProblem(file, now, out var status) is not null)
             {
-                return (Unknown, true);
+                return new(Unknown, IsUnhealthy: true);
             }
 
             var isOff = status!.Guarded.All(link => link.Attach == "none");
-            return (isOff ? "off" : status.Mode.ToString().ToLowerInvariant(), status.Problems is [_, ..]);
+            return new(isOff ? "off" : status.Mode.ToString().ToLowerInvariant(), IsUnhealthy: status.Problems is [_, ..]);
         }
         catch (SlipwayException)
         {
-            return (Unknown, false);
+            return new(Unknown, IsUnhealthy: false);
         }
     }
+
+    private sealed record FilterState(string? Mode, bool IsUnhealthy);
 }

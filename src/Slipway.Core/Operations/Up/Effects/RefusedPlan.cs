@@ -5,24 +5,26 @@ using Slipway.Core.Maintenance.Effects;
 
 namespace Slipway.Core.Refusals.Effects;
 
-/// <summary>Tells that 'up' would refuse a plan, before anybody is asked to approve it.</summary>
+/// <summary>Predicts whether 'up' would refuse a plan, before anyone is asked to approve it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RefusedPlan
 {
-    /// <param name="run">One whose cluster was looked at.</param>
-    /// <returns>The refusal that a run would end with; null when it would go on.</returns>
+    /// <param name="run">A context whose facts have been gathered.</param>
+    /// <returns>The error with which the run would be refused; null if it would proceed.</returns>
     public static SlipwayException? Find(RunContext run)
     {
         var narrowed = WithoutSkipped(run);
-        return Catch(PhaseIds.Connect, () => EtcdProblems.ThrowIfSplit(run.Wanted.Spec, run.Facts.Snapshot()))
-            ?? Catch(PhaseIds.Connect, () => FingerprintGate.For(narrowed).ThrowIfUnproven(narrowed.Wanted.ActiveNodes))
-            ?? Catch(PhaseIds.Preflight, DayZero.Preflight(narrowed).ThrowIfRefused);
+        return CatchRefusal(PhaseIds.Connect, () => EtcdProblems.ThrowIfSplit(run.Wanted.Spec, run.Facts.Snapshot()))
+            ?? CatchRefusal(PhaseIds.Connect, () => FingerprintGate.For(narrowed).ThrowIfUnproven(narrowed.Wanted.ActiveNodes))
+            ?? CatchRefusal(PhaseIds.Preflight, DayZero.Preflight(narrowed).ThrowIfRefused);
     }
 
     /// <returns>The refusal of a plan that has to wait for a maintenance window; null when it may begin now.</returns>
     public static SlipwayException? FindClosedWindow(RunContext run, Plan plan) => MaintenanceGate.For(run).FindRefusal(plan);
 
-    /// <summary>Runs the preflight for a plan that <see cref="Find"/> has let pass. It asks nodes and helm, and changes nothing.</summary>
+    /// <summary>
+    /// Runs the preflight checks for a plan that <see cref="Find"/> accepted. Queries nodes and Helm, but changes nothing.
+    /// </summary>
     /// <inheritdoc cref="Find"/>
     internal static async Task<SlipwayException?> PreviewAsync(RunContext run, Plan plan, CancellationToken cancellationToken)
     {
@@ -42,30 +44,28 @@ public static class RefusedPlan
         }
     }
 
-    /// <returns>The error of a run that cannot have all its nodes; null when it has them.</returns>
+    /// <returns>The error that the run would end with because nodes are missing, deferred or skipped; null if there is none.</returns>
     internal static SlipwayException? FindEnding(RunContext run, Plan plan)
     {
         var desired = run.Wanted;
         var observed = run.Facts.Snapshot();
-        var conditions = NodeCondition
-            .DecideAll(desired, observed)
-            .Where(condition => condition.IsMissing)
-            .ToLookup(condition => SkippedNodes.IsSkipped(desired, condition));
+        var missing = NodeCondition.DecideAll(desired, observed).Where(condition => condition.IsMissing).ToList();
+        var required = missing.FindAll(condition => !SkippedNodes.IsSkipped(desired, condition));
         try
         {
-            conditions[false].ToList().ForEach(NodeConnector.For(run).ThrowIfRefusing);
+            required.ForEach(NodeConnector.For(run).ThrowIfRefusing);
         }
-        catch (SlipwayException stranger)
+        catch (SlipwayException refusal)
         {
-            return stranger;
+            return refusal;
         }
 
-        if (conditions[false].FirstOrDefault(condition => condition.IsSilent) is { } needed)
+        if (required.Find(condition => condition.IsSilent) is { } unreachable)
         {
-            return new(FailureReason.Unreachable, $"a run would wait for it: {needed.Problem}")
+            return new(FailureReason.Unreachable, $"a run would wait for it: {unreachable.Problem}")
             {
-                Node = needed.Node.Name,
-                Step = needed.Advice?.Step,
+                Node = unreachable.Node.Name,
+                Step = unreachable.Advice?.Step,
             };
         }
 
@@ -74,22 +74,24 @@ public static class RefusedPlan
             return new(deferral.Reason, $"{deferral}") { Step = deferral.Step };
         }
 
-        return conditions[true].Where(condition => desired.Concerns(condition.Node.Name)).ToList() is [_, ..] skipped
-            ? SkippedNodes.CreateError(skipped, desired, observed, isPreview: true)
-            : null;
+        var skipped = missing.FindAll(condition => SkippedNodes.IsSkipped(desired, condition) && desired.Concerns(condition.Node.Name));
+        return skipped.Count > 0 ? SkippedNodes.CreateError(skipped, desired, observed, isPreview: true) : null;
     }
 
-    /// <summary>A run stops earlier at a wrong machine, and at a silent one that it needs. The plan lists both as unknown.</summary>
+    /// <summary>
+    /// False if the run would stop while connecting, at an unrecognized machine or at an unreachable node that it needs. The plan lists
+    /// both as unknown.
+    /// </summary>
     private static bool ReachesPreflight(RunContext run) =>
         NodeCondition
             .DecideAll(run.Wanted, run.Facts.Snapshot())
             .All(condition => !condition.IsMissing || SkippedNodes.IsSkipped(run.Wanted, condition));
 
-    /// <summary>The same context as a run has it after its first phase, without the wiped nodes that it skips.</summary>
+    /// <summary>Returns the context as it is after the connect phase, without the wiped nodes that the run skips.</summary>
     private static RunContext WithoutSkipped(RunContext run) =>
         run.Without([.. SkippedNodes.Find(run.Wanted, run.Facts.Snapshot()).Where(one => !one.IsSilent).Select(one => one.Node)]);
 
-    private static SlipwayException? Catch(string phase, Action check)
+    private static SlipwayException? CatchRefusal(string phase, Action check)
     {
         try
         {

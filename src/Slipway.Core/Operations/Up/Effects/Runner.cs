@@ -3,15 +3,17 @@ using Slipway.Core.Operating;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Runs phases for a caller that does the work of <see cref="OperationRunner"/> itself: lock, approval and journal.</summary>
-/// <param name="other">Phases of another kind of run; null for those of day 0.</param>
+/// <summary>
+/// Runs phases directly. Unlike <see cref="OperationRunner"/>, it leaves locking, approval and the journal to the caller.
+/// </summary>
+/// <param name="other">The phases to run; null for those of 'slipway up'.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Runner(RunContext run, RunPhases? other = null)
 {
-    /// <summary>The ids of a run's phases, in order.</summary>
+    /// <summary>The IDs of the phases of 'slipway up', in order.</summary>
     public static IReadOnlyList<string> PhaseIds { get; } = [.. DayZero.Phases.Select(phase => phase.Id)];
 
-    /// <exception cref="SlipwayException">The run ended before its end; the journal says where, and another run goes on.</exception>
+    /// <exception cref="SlipwayException">The run failed or was interrupted. The journal records where; run again to resume.</exception>
     public Task<RunReport> RunAsync(CancellationToken cancellationToken) =>
         new PhaseRunner(run, other ?? UpOperation.Phases).RunAsync(cancellationToken);
 }

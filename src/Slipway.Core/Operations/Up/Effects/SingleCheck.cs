@@ -2,27 +2,20 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Doctor.Effects;
 
-/// <summary>Checks once, without waiting, the conditions that a run ends with.</summary>
-/// <param name="checkups">False for somebody who examines the nodes by himself.</param>
+/// <summary>Evaluates the conditions that 'up' verifies, once and without waiting.</summary>
+/// <param name="checkups">False if the caller runs the node checkups itself.</param>
 internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool checkups)
 {
     /// <summary>Descriptions of the conditions that were checked, met or not.</summary>
     public HashSet<string> Checked { get; } = [];
 
-    /// <summary>Finds the conditions that are unmet now. A phase with pending changes is left out: those are the answer there.</summary>
+    /// <summary>Finds the unmet conditions. Skips phases with pending changes, because those changes already explain the state.</summary>
     public async Task<IReadOnlyList<UnmetVerification>> FindUnmetAsync(Plan pending, CancellationToken cancellationToken)
     {
         var unmet = new List<UnmetVerification>();
         foreach (var phase in DayZero.Phases)
         {
-            var verification = create(phase) switch
-            {
-                // A pending change must not hide that validators are open.
-                VerifyPhase last when pending.SkipsConditionsOf(phase.Id) => last.VerifyLive(pending),
-                VerifyPhase last => last.VerifyObserved(checkups),
-                var other => pending.SkipsConditionsOf(phase.Id) ? null : other.Verify(),
-            };
-            for (; verification is not null; verification = verification.Then)
+            for (var verification = SelectVerification(phase, pending); verification is not null; verification = verification.Then)
             {
                 Checked.UnionWith(verification.Conditions.Select(condition => condition.Description));
                 var found = await Task.WhenAll(
@@ -35,19 +28,22 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
         return unmet;
     }
 
-    /// <returns>Null when it is met.</returns>
+    /// <returns>Null if the condition is met or skipped.</returns>
     public static async Task<UnmetVerification?> CheckAsync(string phase, Condition condition, CancellationToken cancellationToken)
     {
         try
         {
             var verdict = await condition.Check(cancellationToken);
-            return verdict.State is ConditionState.Met or ConditionState.Skipped
-                ? null
-                : new UnmetVerification(phase, condition.Description, condition.Node ?? verdict.Node, verdict.Reason ?? "not true")
-                {
-                    IsUnknown = verdict.Cause == FailureReason.TimedOut,
-                    Step = verdict.Step?.UnlessOnlyText(),
-                };
+            if (verdict.State is ConditionState.Met or ConditionState.Skipped)
+            {
+                return null;
+            }
+
+            return new UnmetVerification(phase, condition.Description, condition.Node ?? verdict.Node, verdict.Reason ?? "not true")
+            {
+                IsUnknown = verdict.Cause == FailureReason.TimedOut,
+                Step = verdict.Step?.UnlessOnlyText(),
+            };
         }
         catch (SlipwayException error)
         {
@@ -56,5 +52,18 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
                 IsUnknown = error.IsLate,
             };
         }
+    }
+
+    private Verification? SelectVerification(PhaseDefinition definition, Plan pending)
+    {
+        var phase = create(definition);
+        var isSkipped = pending.SkipsConditionsOf(definition.Id);
+        if (phase is VerifyPhase verify)
+        {
+            // A pending change must not hide that the network policies no longer protect the validators.
+            return isSkipped ? verify.VerifyLive(pending) : verify.VerifyObserved(checkups);
+        }
+
+        return isSkipped ? null : phase.Verify();
     }
 }

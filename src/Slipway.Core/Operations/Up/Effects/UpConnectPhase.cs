@@ -3,16 +3,22 @@ using Slipway.Core.Refusals.Effects;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Connects to the nodes, and then takes the work that has to wait for a control plane out of the run.</summary>
+/// <summary>Connects to the nodes, refuses a split etcd, and defers the changes that <see cref="DeferralRule"/> blocks.</summary>
 internal sealed class UpConnectPhase(RunContext run) : Phase
 {
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         await new ConnectPhase(run).ObserveAsync(cancellationToken);
         EtcdProblems.ThrowIfSplit(run.Wanted.Spec, run.Facts.Snapshot());
+        await DeferBlockedChangesAsync(cancellationToken);
+    }
+
+    private async Task DeferBlockedChangesAsync(CancellationToken cancellationToken)
+    {
         var skipped = run.Wanted.LeftOut.Where(node => node.Role == NodeRole.ControlPlane).ToList();
         if (skipped.Count == 0 && run.Wanted.ActiveControlPlanes.Count() != 2)
         {
+            // The rule cannot apply, so there is no need to observe the whole cluster.
             return;
         }
 

@@ -11,9 +11,8 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
-/// Observes everything once more: the plan must be empty and every node must report that it is ready;
-/// then the doctor's list must find nothing that fails, nor the criteria of 'slipway verify' that need no probe pods.
-/// Last, validators must vote.
+/// The last phase of 'up'. It observes the cluster again and verifies, in order, that the plan is empty and every node is ready, that the
+/// checks of 'slipway doctor' pass, that the criteria of 'slipway verify' that need no probe pods hold, and that validators vote.
 /// </summary>
 internal sealed class VerifyPhase(
     FactGatherer facts,
@@ -60,38 +59,37 @@ internal sealed class VerifyPhase(
         return Task.CompletedTask;
     }
 
-    public override Verification Verify() =>
-        Verify(ObserveAndJudgeAsync) with
-        {
-            // Last but for the checkup, so that one broken disk holds up neither etcd nor Cilium nor policies.
-            Then = new Verification([.. policies.CreateForAllEndpoints(), .. volumes.Create()], clock.Options.VerifyTimeout)
-            {
-                Then = checkups.CreateForAll() with
-                {
-                    Then = new Verification([.. criteria.Create(), .. connected.Create()], connected.Patience + clock.Options.VerifyTimeout)
-                    {
-                        Then = votes.Verify(),
-                    },
-                },
-            },
-        };
+    public override Verification Verify()
+    {
+        var timeout = clock.Options.VerifyTimeout;
+        var converged = VerifyConverged(ObserveAndEvaluateAsync);
 
-    /// <summary>For somebody who has just observed everything.</summary>
-    /// <param name="examine">False for somebody who examines the nodes by himself.</param>
+        // Volumes are checked this late so that one broken disk does not delay etcd, Cilium or the network policies.
+        var endpointsAndVolumes = new Verification([.. policies.CreateForAllEndpoints(), .. volumes.Create()], timeout);
+        var nodeCheckups = checkups.CreateForAll();
+        var network = new Verification([.. criteria.Create(), .. connected.Create()], connected.Patience + timeout)
+        {
+            Then = votes.Verify(),
+        };
+        return converged with { Then = endpointsAndVolumes with { Then = nodeCheckups with { Then = network } } };
+    }
+
+    /// <summary>Returns the conditions for a caller that has just gathered all facts, which are not gathered again.</summary>
+    /// <param name="examine">False if the caller runs the node checkups itself.</param>
     public Verification VerifyObserved(bool examine) =>
-        Verify(_ => Task.FromResult(JudgeObserved())) with
+        VerifyConverged(_ => Task.FromResult(EvaluateObserved())) with
         {
             Then = examine ? checkups.CreateForAll() : null,
         };
 
-    /// <summary>Conditions that hold also while changes are pending.</summary>
+    /// <summary>Returns the conditions that must hold even while changes are pending.</summary>
     public Verification VerifyLive(Plan pending) =>
         new([.. owner.Create(), .. pending.HasBlockingUnknown ? [] : policies.CreateForLive(pending)], clock.Options.VerifyTimeout);
 
-    private Verification Verify(Func<CancellationToken, Task<Verdict>> judge) =>
+    private Verification VerifyConverged(Func<CancellationToken, Task<Verdict>> evaluate) =>
         new(
             [
-                new Condition("no pending changes, and all nodes are ready", null, judge) { IsCostly = true },
+                new Condition("no pending changes, and all nodes are ready", null, evaluate) { IsCostly = true },
                 endpoint.Condition,
                 replaced.IsGone(),
                 .. owner.Create(),
@@ -101,29 +99,32 @@ internal sealed class VerifyPhase(
             clock.Options.VerifyTimeout
         );
 
-    private async Task<Verdict> ObserveAndJudgeAsync(CancellationToken cancellationToken)
+    private async Task<Verdict> ObserveAndEvaluateAsync(CancellationToken cancellationToken)
     {
         await facts.ObserveAllAsync(cancellationToken);
-        return JudgeObserved(action =>
-        {
-            // Somebody has edited a node that this run left alone. That asks for a new plan, and is no failure of the run.
-            if (action.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers && effects.Done.All(done => done.Node != action.Node))
-            {
-                effects.ThrowIfUncovered(action);
-            }
-        });
+        return EvaluateObserved(ThrowIfEditedDuringRun);
     }
 
-    /// <summary>Whether the plan from here is empty and every node reports that it is ready.</summary>
-    /// <param name="onPending">Sees each pending change first.</param>
-    private Verdict JudgeObserved(Action<PlannedAction>? onPending = null)
+    /// <summary>Requests a new plan if someone has edited a node that this run did not change. That is not a failure of the run.</summary>
+    private void ThrowIfEditedDuringRun(PlannedAction pending)
+    {
+        var isConfigChange = pending.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers;
+        if (isConfigChange && effects.Done.All(done => done.Node != pending.Node))
+        {
+            effects.ThrowIfUncovered(pending);
+        }
+    }
+
+    /// <summary>Checks that the current facts give an empty plan, and that every node is ready.</summary>
+    /// <param name="onPending">Called for each pending change before it is reported.</param>
+    private Verdict EvaluateObserved(Action<PlannedAction>? onPending = null)
     {
         var observed = latest.Snapshot();
         foreach (var node in desired.ActiveNodes)
         {
             if (observed.Nodes.TryGetValue(node.Name, out var seen))
             {
-                // A machine that was swapped under the run is no success, though it may look ready.
+                // A machine that was replaced during the run must fail it, even if that machine looks ready.
                 NodeConnector.Identify(node, seen);
             }
         }
@@ -131,15 +132,7 @@ internal sealed class VerifyPhase(
         var plan = Planner.Plan(desired, observed);
         if (plan.HasBlockingUnknown)
         {
-            var reason = $"unknown: {string.Join("; ", plan.Unknown.Take(3))}";
-            var silent = plan
-                .Unknown.Select(part => part.Node is { } name ? observed.Nodes.GetValueOrDefault(name) : null)
-                .FirstOrDefault(node => node is not null);
-
-            // By now every node has its certificate from the cluster's CA: another one does not pass by waiting.
-            return silent?.Failure is { Reason: FailureReason.UntrustedPeer or FailureReason.PermissionDenied } failure
-                ? Verdict.Failed(reason, silent.Name, failure.Reason)
-                : Verdict.Waiting(reason, silent?.Name, silent?.Failure?.Reason);
+            return EvaluateUnknownParts(plan, observed);
         }
 
         if (plan.ChangesCluster)
@@ -154,31 +147,54 @@ internal sealed class VerifyPhase(
             );
         }
 
+        return FindMissingKernelArguments(observed) ?? EvaluateReadiness(observed);
+    }
+
+    private static Verdict EvaluateUnknownParts(Plan plan, ObservedState observed)
+    {
+        var reason = $"unknown: {string.Join("; ", plan.Unknown.Take(3))}";
+        var unknownNode = plan
+            .Unknown.Select(part => part.Node is { } name ? observed.Nodes.GetValueOrDefault(name) : null)
+            .FirstOrDefault(node => node is not null);
+
+        // By now every node has a certificate from the cluster's CA, so waiting does not fix an authentication error.
+        return unknownNode?.Failure is { Reason: FailureReason.UntrustedPeer or FailureReason.PermissionDenied } failure
+            ? Verdict.Failed(reason, unknownNode.Name, failure.Reason)
+            : Verdict.Waiting(reason, unknownNode?.Name, unknownNode?.Failure?.Reason);
+    }
+
+    /// <summary>Fails the run if a node lacks a kernel argument of the spec. No change is pending, so waiting would not help.</summary>
+    private Verdict? FindMissingKernelArguments(ObservedState observed)
+    {
         var missing = desired
             .NodesInScope.Select(node => KernelArgumentCheck.Describe(desired.Spec, node, observed.Nodes[node.Name]))
             .OfType<string>()
             .ToList();
-        if (missing.Count > 0)
+        if (missing.Count == 0)
         {
-            // All else is done: what an operator asked for and did not get must not pass for success.
-            var first = desired.NodesInScope.First(node =>
-                KernelArgumentCheck.Missing(desired.Spec, node, observed.Nodes[node.Name]).Count > 0
-            );
-            return Verdict.Failed(string.Join("; ", missing)) with { Step = ImageFixes.Correct(first.Name) };
+            return null;
         }
 
+        var first = desired.NodesInScope.First(node =>
+            KernelArgumentCheck.Missing(desired.Spec, node, observed.Nodes[node.Name]).Count > 0
+        );
+        return Verdict.Failed(string.Join("; ", missing)) with { Step = ImageFixes.Correct(first.Name) };
+    }
+
+    private Verdict EvaluateReadiness(ObservedState observed)
+    {
         var waiting = desired
             .NodesInScope.Select(node => observed.Nodes.GetValueOrDefault(node.Name))
             .OfType<NodeObservation>()
-            .Where(node => !(node is { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true }))
+            .Where(node => node is not { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true })
             .OrderBy(node => node.Name, StringComparer.Ordinal)
             .ToList();
-        return waiting.Count == 0
-            ? Verdict.Met
-            : Verdict.Waiting(
-                string.Join("; ", waiting.Take(3).Select(node => $"{node.Name} is {NodeDescription.Describe(node)}")),
-                waiting[0].Name,
-                waiting[0].Failure?.Reason
-            );
+        if (waiting.Count == 0)
+        {
+            return Verdict.Met;
+        }
+
+        var states = waiting.Take(3).Select(node => $"{node.Name} is {NodeDescription.Describe(node)}");
+        return Verdict.Waiting(string.Join("; ", states), waiting[0].Name, waiting[0].Failure?.Reason);
     }
 }
