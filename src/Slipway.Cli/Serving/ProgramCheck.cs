@@ -156,7 +156,8 @@ internal sealed partial class ProgramCheck(string? searchPath)
                 return s_damaged;
             }
 
-            if (type == Interpreter && ReadPath(start) is var loader && !IsExecutable(loader))
+            var loader = type == Interpreter ? ReadPath(start) : null;
+            if (loader is not null && !IsExecutable(loader))
             {
                 return new($"needs the loader {loader}, which is missing", "use a static build, or one for this system's C library");
             }

@@ -100,7 +100,13 @@ internal sealed class ValidatorMetrics
 
     private static bool Answers(ValidatorReport report) => report.State is ValidatorState.Behind or ValidatorState.CaughtUp;
 
-    private static double? Flag(bool? value) => value is { } known ? (known ? 1 : 0) : null;
+    private static double? Flag(bool? value) =>
+        value switch
+        {
+            true => 1,
+            false => 0,
+            null => null,
+        };
 
     private static IEnumerable<(string[], double?)> OfDisks(ValidatorReport report, Func<DiskSpace, double?> read) =>
         report.Disks?.Select(disk => ((string[])[disk.Name], read(disk))) ?? [];

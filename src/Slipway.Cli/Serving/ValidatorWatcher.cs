@@ -46,7 +46,8 @@ internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics
         var started = new Moment(time);
         while (true)
         {
-            if (CheckSchedule.Polling - started.Age is var left && left > TimeSpan.Zero)
+            var left = CheckSchedule.Polling - started.Age;
+            if (left > TimeSpan.Zero)
             {
                 await _checked.Task.WaitAsync(left, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -83,14 +84,16 @@ internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics
                 if (answers is not null && !_isSuspended)
                 {
                     var byNode = answers.ToDictionary(report => report.Node);
-                    Reports = nodes is null
-                        ? answers
-                        :
-                        [
-                            .. Reports
-                                .Select(old => nodes.Contains(old.Node) ? byNode.GetValueOrDefault(old.Node) : old)
-                                .OfType<ValidatorReport>(),
-                        ];
+                    if (nodes is null)
+                    {
+                        Reports = answers;
+                    }
+                    else
+                    {
+                        var merged = Reports.Select(old => nodes.Contains(old.Node) ? byNode.GetValueOrDefault(old.Node) : old);
+                        Reports = [.. merged.OfType<ValidatorReport>()];
+                    }
+
                     Answered = time.GetUtcNow();
                     metrics.Set(Reports, Answered);
                 }

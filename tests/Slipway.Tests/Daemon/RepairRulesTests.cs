@@ -274,6 +274,16 @@ public sealed class RepairRulesTests
         Assert.Equal("w1 does not answer", FindHoldOfLast(Live(PhaseIds.Uncordon)));
     }
 
+    [Fact]
+    public void A_reinstall_that_does_more_than_restore_its_node_needs_an_approval()
+    {
+        var node = _desired.Spec.Nodes.Single(node => node.Name == "w1");
+        var downgrade = Live(PhaseIds.Upgrade).As(new Downgrade("Talos", "talos.version", new(1, 14, 0), new(1, 13, 9)));
+
+        Assert.Contains("downgrades Talos", ReinstallPlanner.FindPlanRisk(node, new Plan([downgrade], [])), StringComparison.Ordinal);
+        Assert.Equal("the plan also changes w2", ReinstallPlanner.FindPlanRisk(node, new Plan([Live(PhaseIds.Firewalls, "w2")], [])));
+    }
+
     private static PlannedAction Live(string phase, string node = "w1") => PlannedAction.Update(node, "change") with { Phase = phase };
 
     private static PlannedAction Reboot(string phase, string node) =>

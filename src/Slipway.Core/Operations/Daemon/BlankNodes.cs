@@ -2,13 +2,15 @@ using Slipway.Core.Maintenance;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>Sorts the machines in maintenance mode: one to install now, those that wait for approval, and those that get nothing.</summary>
+/// <summary>Decides for each machine in maintenance mode whether it is installed now, waits, or is refused.</summary>
 internal sealed class BlankNodes
 {
     private const string Summary = "install the machine in maintenance mode";
     private const string NeedsWindow = "its plan has an upgrade or a reboot, which waits for a maintenance window";
 
-    /// <summary>No watch tells when a waiting machine makes a new key, and the operator reads that one from its console.</summary>
+    /// <summary>
+    /// How often a waiting machine is checked. No watch reports its new key, which the operator would read from the console.
+    /// </summary>
     private static readonly TimeSpan s_keyInterval = TimeSpan.FromMinutes(1);
 
     private readonly DaemonRecord _record;
@@ -17,7 +19,7 @@ internal sealed class BlankNodes
     private readonly List<ReinstallRequest> _requests = [];
     private readonly List<HeldRepair> _held = [];
     private readonly Dictionary<string, string> _uuids = [];
-    private DateTimeOffset? _opens;
+    private DateTimeOffset? _windowOpens;
 
     public BlankNodes(IReadOnlyList<Reinstall> found, DaemonRecord record, ClusterSpec spec, DateTimeOffset now)
     {
@@ -31,49 +33,17 @@ internal sealed class BlankNodes
             _requests.AddRange(record.Reinstalls.Where(request => request.Node == unseen.Node));
         }
 
-        foreach (var reinstall in found.OfType<Reinstall.Prepared>().Select(AfterFailure))
+        foreach (var reinstall in found.OfType<Reinstall.Prepared>().Select(RequireApprovalAfterFailure))
         {
-            var request = reinstall.Request;
-            if (spec.Nodes.First(node => node.Name == request.Node).Identity.IsEmpty && reinstall.Departure.Node.Identity.Uuid is { } uuid)
-            {
-                _uuids[request.Node] = uuid;
-            }
-
-            var closedUntil = reinstall.Plan.Actions.Any(RepairRules.Disturbs)
-                ? Disruptions.ClosedUntil(spec.MaintenanceWindows, now)
-                : null;
-            if (closedUntil is { } time)
-            {
-                var warning = FormattableString.Invariant($"warning: {NeedsWindow}; approve it from {time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
-                request = request with { Plan = [.. request.Plan, warning] };
-            }
-
-            if (reinstall.NeedsApproval)
-            {
-                var known = record.Reinstalls.FirstOrDefault(other => other.Digest == request.Digest);
-                _requests.Add(request with { Since = known?.Since ?? now });
-            }
-
-            if (reinstall.NeedsApproval && !IsApproved(request))
-            {
-                Hold(request, HeldKind.Operator, $"needs an approval, because {request.Reason}: {request.ToCommand()}");
-            }
-            else if (closedUntil is { } opens)
-            {
-                _opens = opens;
-                Hold(request, HeldKind.Window, NeedsWindow);
-            }
-            else
-            {
-                Due ??= reinstall;
-            }
+            RememberUuid(reinstall, spec);
+            Schedule(reinstall, spec);
         }
     }
 
-    /// <summary>One at a time; the next round finds the next.</summary>
-    public Reinstall.Prepared? Due { get; }
+    /// <summary>The reinstall that may run now. There is at most one per round.</summary>
+    public Reinstall.Prepared? Due { get; private set; }
 
-    /// <summary>False when there is nothing to tell or to clear away, as in nearly every check.</summary>
+    /// <summary>False if the record needs no update, as in nearly every check.</summary>
     public bool ChangesRecord =>
         _uuids.Count > 0 || _requests.Count > 0 || _record.Reinstalls.Count > 0 || _record.Approvals.Any(HasExpired);
 
@@ -85,14 +55,56 @@ internal sealed class BlankNodes
             Approvals = [.. record.Approvals.Where(approval => !HasExpired(approval))],
         };
 
-    /// <summary>Replaces what the state says of these nodes: it takes their install for an operator's job.</summary>
+    /// <summary>Replaces the held repairs of these nodes, which the general repair rules always leave to an operator.</summary>
     public RepairState Into(RepairState state) =>
         state with
         {
             Approvals = [.. _requests.Where(request => !IsApproved(request))],
             Held = [.. _held, .. state.Held.Where(held => !_names.Contains(held.Target))],
-            NextTry = new[] { state.NextTry, _opens, _requests.Count > 0 ? _now + s_keyInterval : null }.Min(),
+            NextTry = new[] { state.NextTry, _windowOpens, _requests.Count > 0 ? _now + s_keyInterval : null }.Min(),
         };
+
+    /// <summary>Keeps the UUID of a node without an identity in the spec, because the install deletes the Node that reports it.</summary>
+    private void RememberUuid(Reinstall.Prepared reinstall, ClusterSpec spec)
+    {
+        var name = reinstall.Request.Node;
+        if (spec.Nodes.First(node => node.Name == name).Identity.IsEmpty && reinstall.Departure.Node.Identity.Uuid is { } uuid)
+        {
+            _uuids[name] = uuid;
+        }
+    }
+
+    /// <summary>Makes the reinstall due, or holds it for an approval or a maintenance window.</summary>
+    private void Schedule(Reinstall.Prepared reinstall, ClusterSpec spec)
+    {
+        var request = reinstall.Request;
+        var closedUntil = reinstall.Plan.Actions.Any(RepairRules.Disturbs) ? Disruptions.ClosedUntil(spec.MaintenanceWindows, _now) : null;
+        if (closedUntil is { } time)
+        {
+            var warning = FormattableString.Invariant($"warning: {NeedsWindow}; approve it from {time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
+            request = request with { Plan = [.. request.Plan, warning] };
+        }
+
+        if (reinstall.NeedsApproval)
+        {
+            var known = _record.Reinstalls.FirstOrDefault(other => other.Digest == request.Digest);
+            _requests.Add(request with { Since = known?.Since ?? _now });
+            if (!IsApproved(request))
+            {
+                Hold(request, HeldKind.Operator, $"needs an approval, because {request.Reason}: {request.ToCommand()}");
+                return;
+            }
+        }
+
+        if (closedUntil is { } opens)
+        {
+            _windowOpens = opens;
+            Hold(request, HeldKind.Window, NeedsWindow);
+            return;
+        }
+
+        Due ??= reinstall;
+    }
 
     private bool HasExpired(ReinstallApproval approval) => approval.HasExpired(_now);
 
@@ -100,14 +112,16 @@ internal sealed class BlankNodes
 
     private void Hold(ReinstallRequest request, HeldKind kind, string reason) => _held.Add(new(request.Node, Summary, kind, reason));
 
-    /// <summary>An automatic install backs off and stops like any repair. An operator's approval goes ahead of both.</summary>
-    private Reinstall.Prepared AfterFailure(Reinstall.Prepared reinstall) =>
-        !reinstall.NeedsApproval
-        && _record.Failures.FirstOrDefault(one => one.Target == reinstall.Node && (one.IsStopped || one.NextTry > _now)) is { } failure
-            ? reinstall with
-            {
-                NeedsApproval = true,
-                Request = reinstall.Request with { Reason = $"an earlier repair of it went wrong ({failure.Message})" },
-            }
-            : reinstall;
+    /// <summary>An automatic install backs off and stops like any repair. An operator's approval overrides both.</summary>
+    private Reinstall.Prepared RequireApprovalAfterFailure(Reinstall.Prepared reinstall)
+    {
+        var failure = _record.Failures.FirstOrDefault(one => one.Target == reinstall.Node && (one.IsStopped || one.NextTry > _now));
+        if (reinstall.NeedsApproval || failure is null)
+        {
+            return reinstall;
+        }
+
+        var request = reinstall.Request with { Reason = $"an earlier repair of it went wrong ({failure.Message})" };
+        return reinstall with { NeedsApproval = true, Request = request };
+    }
 }

@@ -8,13 +8,15 @@ namespace Slipway.Core.Daemon;
 /// <summary>What the daemon may do with the machine in maintenance mode at a node's address.</summary>
 internal abstract record Reinstall(string Node)
 {
-    /// <summary>The machine gets nothing, and no approval changes that.</summary>
+    /// <summary>The daemon does not install the machine, even with an approval.</summary>
     public sealed record Refused(string Node, string Reason) : Reinstall(Node);
 
-    /// <summary>Too little of the cluster was seen for a plan. An earlier one still waits, and is made anew before it runs.</summary>
+    /// <summary>
+    /// Too little is known about the cluster to plan. An earlier request stays open, and is planned again before it runs.
+    /// </summary>
     public sealed record Unseen(string Node, string Reason) : Reinstall(Node);
 
-    /// <param name="Wanted">Names the machine by its fingerprint and marks, so that a run reaches no other.</param>
+    /// <param name="Wanted">Pins the machine's fingerprint and identity, so that the run cannot install another machine.</param>
     public sealed record Prepared(ReinstallRequest Request, Departure Departure, DesiredState Wanted, Plan Plan) : Reinstall(Request.Node)
     {
         public required bool NeedsApproval { get; init; }
@@ -24,7 +26,7 @@ internal abstract record Reinstall(string Node)
 /// <summary>Plans 'slipway reprovision' for a machine that is blank already, and decides whether an operator must approve it.</summary>
 internal static class ReinstallPlanner
 {
-    /// <param name="observed">Has the machine as it answers to anybody, whatever fingerprint the spec names.</param>
+    /// <param name="observed">Must contain the machine as observed without the fingerprint that the spec pins.</param>
     public static Reinstall Plan(DesiredState desired, NodeSpec node, ObservedState observed, DaemonRecord record, DateTimeOffset now)
     {
         if (observed.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Maintenance, Fingerprint: { } fingerprint } seen)
@@ -49,29 +51,22 @@ internal static class ReinstallPlanner
             return new Reinstall.Refused(node.Name, $"{refusal}; {refusal.Hint}");
         }
 
-        var isChanged = record.FindApplied(node.Name) is { } applied && applied != SpecChecksum.ForNode(desired, node);
-        var doubt = FindDoubt(desired.Spec.Daemon, node, seen, registered, plan)
-            ?? (observed.Cluster.Validators.WantedOn(node).Any() ? "its validator would start again" : null)
-            ?? (isChanged ? "it would get a new spec, which was not applied to it before" : null);
+        var approvalReason = FindNodeRisk(desired.Spec.Daemon, node, seen, registered)
+            ?? FindPlanRisk(node, plan)
+            ?? FindValidatorRisk(node, observed)
+            ?? FindSpecRisk(desired, node, record);
         var request = new ReinstallRequest
         {
             Node = node.Name,
             Address = node.Address,
             Machine = Excerpt.Clean($"UUID {seen.Uuid ?? "unknown"}, serial number {seen.Serial ?? "unknown"}", 200),
-            Reason = doubt ?? "",
-            Plan =
-            [
-                .. plan.Actions.SelectMany(action =>
-                    Describe(action with { Disks = [.. action.Disks?.Where(disk => disk.Lost is null) ?? []] })
-                ),
-                .. plan.Warnings.Select(warning => $"warning: {warning}"),
-                .. plan.Actions.SelectMany(DescribeLosses),
-            ],
+            Reason = approvalReason ?? "",
+            Plan = DescribePlan(plan),
             FingerprintHash = ReinstallRequest.Hash(fingerprint),
             Digest = Digest(desired, node, seen, plan),
             Since = now,
         };
-        return new Reinstall.Prepared(request, departure, wanted, plan) { NeedsApproval = doubt is not null };
+        return new Reinstall.Prepared(request, departure, wanted, plan) { NeedsApproval = approvalReason is not null };
     }
 
     private static string? FindRefusal(DesiredState desired, NodeSpec node, KubernetesNode? registered, ObservedState observed)
@@ -94,30 +89,101 @@ internal static class ReinstallPlanner
         }
 
         var wasControlPlane = members.Any(member => member.IsOn(node)) || registered?.IsControlPlane == true;
-        return (node.Role == NodeRole.Worker ? wasControlPlane : registered is not null && !wasControlPlane)
-            ? $"it was a {(wasControlPlane ? "control plane" : "worker")}, and the spec gives it another role: run {byHand}"
-            : null;
+        if (node.Role == NodeRole.Worker && wasControlPlane)
+        {
+            return $"it was a control plane, and the spec gives it another role: run {byHand}";
+        }
+
+        var wasWorker = registered is not null && !wasControlPlane;
+        if (node.Role == NodeRole.ControlPlane && wasWorker)
+        {
+            return $"it was a worker, and the spec gives it another role: run {byHand}";
+        }
+
+        return null;
     }
 
-    /// <returns>Why an operator must approve; null for a worker that was lost by accident and only gets back what it had.</returns>
-    private static string? FindDoubt(DaemonSpec daemon, NodeSpec node, NodeObservation seen, KubernetesNode? registered, Plan plan) =>
-        node.Role == NodeRole.ControlPlane ? "a control plane's config holds all keys of the cluster"
-        : registered is null ? "it is no node of the cluster: it is new, or it was reset or removed on purpose"
-        : daemon.ReinstallWorkers != WorkerReinstall.Automatic ? "any machine can claim these marks, and would join as this node"
-        // Talos' own cordon comes with every graceful reset, and says nothing about the way back.
-        : registered is { IsCordoned: true, IsCordonedByTalos: false } ? "it was cordoned, so it may have been taken out on purpose"
-        : registered.Ready ? "Kubernetes says that the node is Ready, so its machine may still run"
-        : NameRules.FindUuid(registered.SystemUuid) is { } uuid && !uuid.Equals(seen.Uuid, StringComparison.OrdinalIgnoreCase)
-            ? "the node ran on another machine before"
-        : plan.Actions.SelectMany(action => action.Disks ?? []).FirstOrDefault(MayLoseData) is { } disk
-            ? $"{disk.Device} would be {disk.Lost}"
-        : plan.Actions.FirstOrDefault(action => action.Downgrade is not null) is { Downgrade: { } ahead }
-            ? $"the plan downgrades {ahead.Product} from {ahead.Runs} to {ahead.Wanted}"
-        : plan.Actions.FirstOrDefault(action => action.Node != node.Name) is { } other ? $"the plan also changes {other.Target}"
-        : null;
+    /// <returns>Why an operator must approve; null for a worker that was wiped by accident and may be reinstalled automatically.</returns>
+    private static string? FindNodeRisk(DaemonSpec daemon, NodeSpec node, NodeObservation seen, KubernetesNode? registered)
+    {
+        if (node.Role == NodeRole.ControlPlane)
+        {
+            return "a control plane's config holds all keys of the cluster";
+        }
 
-    /// <summary>A data disk that looks empty may not be. Only an install disk with nothing but Talos is overwritten.</summary>
+        if (registered is null)
+        {
+            return "it is no node of the cluster: it is new, or it was reset or removed on purpose";
+        }
+
+        if (daemon.ReinstallWorkers != WorkerReinstall.Automatic)
+        {
+            return "any machine can claim these marks, and would join as this node";
+        }
+
+        // Talos cordons a node during every graceful reset, so its cordon does not show whether the node should return.
+        if (registered is { IsCordoned: true, IsCordonedByTalos: false })
+        {
+            return "it was cordoned, so it may have been taken out on purpose";
+        }
+
+        if (registered.Ready)
+        {
+            return "Kubernetes says that the node is Ready, so its machine may still run";
+        }
+
+        if (NameRules.FindUuid(registered.SystemUuid) is { } uuid && !uuid.Equals(seen.Uuid, StringComparison.OrdinalIgnoreCase))
+        {
+            return "the node ran on another machine before";
+        }
+
+        return null;
+    }
+
+    /// <returns>Why an operator must approve; null if the plan only restores what the node had.</returns>
+    internal static string? FindPlanRisk(NodeSpec node, Plan plan)
+    {
+        if (plan.Actions.SelectMany(action => action.Disks ?? []).FirstOrDefault(MayLoseData) is { } disk)
+        {
+            return $"{disk.Device} would be {disk.Lost}";
+        }
+
+        if (plan.Actions.FirstOrDefault(action => action.Downgrade is not null)?.Downgrade is { } downgrade)
+        {
+            return $"the plan downgrades {downgrade.Product} from {downgrade.Runs} to {downgrade.Wanted}";
+        }
+
+        if (plan.Actions.FirstOrDefault(action => action.Node != node.Name) is { } other)
+        {
+            return $"the plan also changes {other.Target}";
+        }
+
+        return null;
+    }
+
+    private static string? FindValidatorRisk(NodeSpec node, ObservedState observed) =>
+        observed.Cluster.Validators.WantedOn(node).Any() ? "its validator would start again" : null;
+
+    private static string? FindSpecRisk(DesiredState desired, NodeSpec node, DaemonRecord record)
+    {
+        var isChanged = record.FindApplied(node.Name) is { } applied && applied != SpecChecksum.ForNode(desired, node);
+        return isChanged ? "it would get a new spec, which was not applied to it before" : null;
+    }
+
+    /// <summary>A data disk that looks empty may hold data. Only an install disk with nothing but Talos is safe to overwrite.</summary>
     private static bool MayLoseData(PlannedDisk disk) => disk.Lost is not null && (!disk.GetsTalos || disk.Holds != "");
+
+    /// <summary>Returns the lines that an operator approves. Data losses come last, where they are hardest to overlook.</summary>
+    private static List<string> DescribePlan(Plan plan)
+    {
+        var withKeptDisks = plan.Actions.Select(action => action with { Disks = action.Disks?.Where(disk => disk.Lost is null).ToList() });
+        return
+        [
+            .. withKeptDisks.SelectMany(Describe),
+            .. plan.Warnings.Select(warning => $"warning: {warning}"),
+            .. plan.Actions.SelectMany(DescribeLosses),
+        ];
+    }
 
     private static IEnumerable<string> Describe(PlannedAction action) =>
         [
@@ -134,9 +200,9 @@ internal static class ReinstallPlanner
             .OfType<string>()
             .Select(loss => $"destroys data on {action.Target}: {loss}");
 
-    private static string DescribeDisk(PlannedDisk disk) => $"{disk.Device}, serial {disk.Serial ?? "unknown"}: {DescribeFate(disk)}";
+    private static string DescribeDisk(PlannedDisk disk) => $"{disk.Device}, serial {disk.Serial ?? "unknown"}: {DescribeOutcome(disk)}";
 
-    private static string DescribeFate(PlannedDisk disk) =>
+    private static string DescribeOutcome(PlannedDisk disk) =>
         disk switch
         {
             { Lost: { } lost } => lost,

@@ -8,7 +8,7 @@ internal static class RepairBlocks
     /// <summary>How an operator ends a hold.</summary>
     private const string Remedy = "'slipway up' ends this hold, and so does 'slipway resume --all'";
 
-    /// <returns>Null when no operator has asked the daemon to keep out, by word or by deed.</returns>
+    /// <returns>Null unless an operator has paused the daemon, or has run a command that holds it.</returns>
     public static string? FindHold(DaemonRecord record, string checksum) =>
         record switch
         {
@@ -19,7 +19,10 @@ internal static class RepairBlocks
             _ => null,
         };
 
-    /// <summary>Finds a gap other than nodes that can be spared. Those hold back only the actions that need them.</summary>
+    /// <summary>
+    /// Finds a reason why too little is known to repair anything. Missing nodes that a run can skip do not count, because they block only
+    /// the actions that need them.
+    /// </summary>
     public static string? FindGap(DesiredState desired, Plan plan, ObservedState observed)
     {
         if (EtcdProblems.FindSplit(desired.Spec, observed) is { } split)
@@ -32,14 +35,30 @@ internal static class RepairBlocks
     }
 
     /// <returns>Null when the whole cluster was seen, and the spec knows all of it.</returns>
-    private static string? FindGap(Plan plan, ObservedState observed) =>
-        !observed.Local.HasSecrets ? "the secrets file does not exist; the daemon never makes new secrets"
-        : plan.HasBlockingUnknown
-            ? $"part of the cluster is unknown: {BlankMachineCheck.HideFingerprints(string.Join("; ", plan.Unknown.Take(3)))}"
-        : !observed.Cluster.ApiReady ? "there is no Kubernetes yet; 'slipway up' creates the cluster"
-        // Firewalls, policies and filters of such a spec would shut those nodes out.
-        : plan.Leftovers.Count > 0
-            ? $"the spec lacks {ShortList.Names([.. plan.LeftoverNames.Values.Distinct()], 3)}, so it may be old or cut short; "
-                + "'slipway plan' says how to remove nodes that are gone"
-        : null;
+    private static string? FindGap(Plan plan, ObservedState observed)
+    {
+        if (!observed.Local.HasSecrets)
+        {
+            return "the secrets file does not exist; the daemon never makes new secrets";
+        }
+
+        if (plan.HasBlockingUnknown)
+        {
+            return $"part of the cluster is unknown: {BlankMachineCheck.HideFingerprints(string.Join("; ", plan.Unknown.Take(3)))}";
+        }
+
+        if (!observed.Cluster.ApiReady)
+        {
+            return "there is no Kubernetes yet; 'slipway up' creates the cluster";
+        }
+
+        // The firewalls, network policies and packet filters of this spec would lock out the nodes that it lacks.
+        if (plan.Leftovers.Count > 0)
+        {
+            return $"the spec lacks {ShortList.Names([.. plan.LeftoverNames.Values.Distinct()], 3)}, so it may be old or cut short; "
+                + "'slipway plan' says how to remove nodes that are gone";
+        }
+
+        return null;
+    }
 }

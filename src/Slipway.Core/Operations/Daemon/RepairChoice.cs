@@ -6,14 +6,14 @@ using Slipway.Core.Maintenance;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>What only the process of a daemon knows.</summary>
-/// <param name="Hold">Asked last, for actions that could run now: why this process must leave one to another.</param>
-/// <param name="CanHandOver">False when no other process would carry those out.</param>
+/// <summary>The inputs of a choice that are known only to the daemon's process.</summary>
+/// <param name="Hold">Returns why another daemon must perform an action. Called only for actions that all other rules allow.</param>
+/// <param name="CanHandOver">False if no other daemon would perform those actions.</param>
 internal sealed record DaemonProcess(PartsInForce InForce, Func<PlannedAction, string?> Hold, bool CanHandOver);
 
 /// <summary>
-/// Splits the plan of 'up' into what the daemon does now, and what it holds back. The daemon restores freely, and changes only whole:
-/// a repair puts back what the last applied spec says, and needs no other action. Changes come from a new spec, and go all or none.
+/// Splits the plan of 'up' into the actions that the daemon performs now and those that it holds. A repair restores the last applied spec,
+/// and can run on its own. The changes of a new spec run either all together or not at all.
 /// </summary>
 internal sealed class RepairChoice
 {
@@ -24,7 +24,8 @@ internal sealed class RepairChoice
     private readonly RepairRules _rules;
     private readonly Deferral? _deferral;
     private readonly List<PlannedAction> _allowed;
-    private readonly List<(PlannedAction Action, HeldKind Kind, string Reason)> _held = [];
+    private readonly List<HeldAction> _held = [];
+    private readonly bool _runsAllPhases;
 
     /// <param name="pending">The plan of 'up' for a cluster that was seen as a whole, except for missing nodes.</param>
     public RepairChoice(
@@ -45,30 +46,28 @@ internal sealed class RepairChoice
         _deferral = DeferralRule.Find(spec, observed, pending.Actions);
 
         HoldForMissingNodes();
-        Hold(HeldKind.Operator, action => _rules.FindOperatorReason(action) is { } why ? $"needs 'slipway up': {why}" : null);
-        Hold(HeldKind.Policy, action => RepairRules.Disturbs(action) && !Manages ? "needs 'slipway up', or daemon.policy: manage" : null);
-        Hold(HeldKind.Stopped, action => FindFailure(action) is { IsStopped: true } failure ? Describe(failure, action) : null);
-        Hold(HeldKind.Waiting, action => FindFailure(action) is { } failure ? Describe(failure, action) : null);
-        Hold(HeldKind.Window, action =>
-            RepairRules.Disturbs(action) && Opens is { } opens ? $"the next window opens {Print(opens)}" : null
-        );
-        var unfit = FindUnfit();
-        Hold(HeldKind.Waiting, action => RepairRules.Disturbs(action) ? unfit : null);
-        HoldConfigsBehind();
-        HoldRestOfSpec();
+        HoldByPolicy();
+        HoldAfterFailures();
+        HoldDisruptions();
+        HoldDependentConfigs();
+        HoldRestOfNewSpec();
 
-        var isLeftToOthers = HoldForOthers(process.Hold);
-        HoldConfigsBehind();
+        var isLeftToOthers = HoldForOtherDaemon(process.Hold);
+        HoldDependentConfigs();
         if (!process.CanHandOver)
         {
-            HoldRestOfSpec();
+            HoldRestOfNewSpec();
         }
 
         NeedsHandOver = isLeftToOthers && !Disturbs;
         AppliesSpec = _allowed.Exists(_rules.IsChange);
-        GiveBackNodes();
-        Desired = _held.Count == 0 && Disturbs ? spec : Narrow(process.InForce);
-        Plan = new Plan(ReferenceEquals(Desired, spec) || !IsDue ? _allowed : Planner.Plan(Desired, observed).Actions, []);
+        UncordonWaitingNodes();
+        _runsAllPhases = _held.Count == 0 && Disturbs;
+        Desired = _runsAllPhases ? spec : Narrow(process.InForce);
+
+        // A narrowed spec has other configs, so its actions are planned again.
+        var actions = _runsAllPhases || !IsDue ? _allowed : Planner.Plan(Desired, observed).Actions;
+        Plan = new Plan(actions, []);
     }
 
     /// <summary>The spec, limited to what is done now.</summary>
@@ -76,7 +75,7 @@ internal sealed class RepairChoice
 
     public Plan Plan { get; }
 
-    /// <summary>A file in the state folder is written along with other repairs, and by itself only when its certificate is due.</summary>
+    /// <summary>True if a run is needed. A talosconfig or kubeconfig alone causes one only if its certificate needs renewal.</summary>
     public bool IsDue =>
         _allowed.Exists(action =>
             action.Phase != PhaseIds.Access
@@ -93,7 +92,7 @@ internal sealed class RepairChoice
     public DateTimeOffset? NextTry =>
         _record
             .Failures.Select(failure => failure.NextTry)
-            .Append(_held.Exists(held => held.Kind == HeldKind.Window) ? Opens : null)
+            .Append(_held.Exists(held => held.Kind == HeldKind.Window) ? NextWindow : null)
             .Where(time => time > _now)
             .Min();
 
@@ -101,16 +100,14 @@ internal sealed class RepairChoice
 
     private bool Disturbs => _allowed.Exists(RepairRules.Disturbs);
 
-    private DateTimeOffset? Opens => Disruptions.ClosedUntil(_spec.Spec.MaintenanceWindows, _now);
+    private DateTimeOffset? NextWindow => Disruptions.ClosedUntil(_spec.Spec.MaintenanceWindows, _now);
 
     /// <summary>
-    /// All of 'up' when it does the whole plan, with reboots. Else only the phases that act: the others would wait for what is held back,
-    /// or fail on trouble that the repair has no part in.
+    /// True if the run includes this phase. A disruptive plan that is allowed entirely runs all phases of 'up'. Otherwise only the phases
+    /// with actions run, because the others would wait for held actions or fail on unrelated problems.
     /// </summary>
     public bool Needs(string phase) =>
-        ReferenceEquals(Desired, _spec)
-        || phase is PhaseIds.Connect or PhaseIds.Preflight
-        || _allowed.Exists(action => action.Phase == phase);
+        _runsAllPhases || phase is PhaseIds.Connect or PhaseIds.Preflight || _allowed.Exists(action => action.Phase == phase);
 
     private void Hold(HeldKind kind, Func<PlannedAction, string?> findReason)
     {
@@ -119,12 +116,12 @@ internal sealed class RepairChoice
             if (findReason(action) is { } reason)
             {
                 _allowed.Remove(action);
-                _held.Add((action, kind, reason));
+                _held.Add(new(action, kind, reason));
             }
         }
     }
 
-    /// <summary>Holds what 'up' would leave undone too, and all of a new spec that has something for a missing node.</summary>
+    /// <summary>Holds the actions that 'up' would also skip or defer, and all changes of a new spec that affects a missing node.</summary>
     private void HoldForMissingNodes()
     {
         foreach (var missing in NodeCondition.DecideAll(_spec, _observed).Where(condition => condition.IsMissing))
@@ -143,29 +140,59 @@ internal sealed class RepairChoice
         }
     }
 
-    /// <summary>A config is sent whole, with the images and settings of the node's other actions.</summary>
-    private void HoldConfigsBehind()
+    private void HoldByPolicy()
     {
-        var behind = _held.Where(held => held.Action.Node is not null).ToLookup(held => held.Action.Target);
+        Hold(HeldKind.Operator, action => _rules.FindOperatorReason(action) is { } why ? $"needs 'slipway up': {why}" : null);
+        Hold(HeldKind.Policy, action => RepairRules.Disturbs(action) && !Manages ? "needs 'slipway up', or daemon.policy: manage" : null);
+    }
+
+    private void HoldAfterFailures()
+    {
+        Hold(HeldKind.Stopped, action => FindFailure(action) is { IsStopped: true } failure ? Describe(failure, action) : null);
+        Hold(HeldKind.Waiting, action => FindFailure(action) is { } failure ? Describe(failure, action) : null);
+    }
+
+    private void HoldDisruptions()
+    {
+        Hold(HeldKind.Window, action =>
+            RepairRules.Disturbs(action) && NextWindow is { } opens ? $"the next window opens {FormatTime(opens)}" : null
+        );
+        var blocker = FindDisruptionBlocker();
+        Hold(HeldKind.Waiting, action => RepairRules.Disturbs(action) ? blocker : null);
+    }
+
+    /// <summary>
+    /// Holds a node's config while another action of that node is held, because the config includes its images and settings.
+    /// </summary>
+    private void HoldDependentConfigs()
+    {
+        var heldByNode = _held.Where(held => held.Action.Node is not null).ToLookup(held => held.Action.Target);
         Hold(HeldKind.Waiting, action =>
-            RepairRules.IsConfig(action) && behind[action.Target].Any() ? $"follows: {behind[action.Target].First().Action.Summary}" : null
+            RepairRules.IsConfig(action) && heldByNode[action.Target].Any()
+                ? $"follows: {heldByNode[action.Target].First().Action.Summary}"
+                : null
         );
     }
 
-    /// <summary>While one change waits, all do, and for the same thing.</summary>
-    private void HoldRestOfSpec()
+    /// <summary>If one change of a new spec is held, holds all its other changes too.</summary>
+    private void HoldRestOfNewSpec()
     {
-        if (_held.Find(held => _rules.IsChange(held.Action)) is ({ } first, var kind, _))
+        if (_held.Find(held => _rules.IsChange(held.Action)) is not { } first)
         {
-            Hold(kind == HeldKind.Stopped ? HeldKind.Waiting : kind, action =>
-                _rules.IsChange(action) ? $"a new spec is applied whole, so it waits with {first.Target}: {first.Summary}" : null
-            );
+            return;
         }
+
+        var kind = first.Kind == HeldKind.Stopped ? HeldKind.Waiting : first.Kind;
+        var reason = $"a new spec is applied whole, so it waits with {first.Action.Target}: {first.Action.Summary}";
+        Hold(kind, action => _rules.IsChange(action) ? reason : null);
     }
 
-    /// <summary>The other nodes of that phase go on, but no later phase: Kubernetes follows Talos, and has a fixed order.</summary>
-    /// <returns>True when there is such an action.</returns>
-    private bool HoldForOthers(Func<PlannedAction, string?> hold)
+    /// <summary>
+    /// Holds the actions that another daemon must perform, and the disruptive actions that depend on them. Other nodes in the same phase
+    /// proceed, but Kubernetes is upgraded after Talos and in a fixed order.
+    /// </summary>
+    /// <returns>True if an action is left to another daemon.</returns>
+    private bool HoldForOtherDaemon(Func<PlannedAction, string?> hold)
     {
         var order = _allowed.ConvertAll(action => action.Phase);
         if (_allowed.Find(action => action.Phase != PhaseIds.Access && hold(action) is not null) is not { } first)
@@ -175,17 +202,20 @@ internal sealed class RepairChoice
 
         Hold(HeldKind.Waiting, hold);
         Hold(HeldKind.Waiting, action =>
-            RepairRules.Disturbs(action) && order.IndexOf(action.Phase) >= order.IndexOf(first.Phase) && !IsBeside(action)
+            RepairRules.Disturbs(action) && order.IndexOf(action.Phase) >= order.IndexOf(first.Phase) && !IsIndependent(action)
                 ? $"follows {first.Target}: {first.Summary}"
                 : null
         );
         return true;
 
-        bool IsBeside(PlannedAction action) => action.Phase == first.Phase && action.Phase != PhaseIds.Kubernetes;
+        bool IsIndependent(PlannedAction action) => action.Phase == first.Phase && action.Phase != PhaseIds.Kubernetes;
     }
 
-    /// <summary>'up' lifts an interrupted run's cordon after the reboot. A validator must not stay down while that reboot waits.</summary>
-    private void GiveBackNodes()
+    /// <summary>
+    /// Uncordons the nodes that an interrupted run cordoned and whose reboot is held. 'up' would uncordon them only after the reboot, and a
+    /// validator must not stay down until then.
+    /// </summary>
+    private void UncordonWaitingNodes()
     {
         var waiting = _held.Where(held => RepairRules.Disturbs(held.Action)).Select(held => held.Action.Node).ToHashSet();
         var nodes = _spec.Spec.Nodes.Where(node => !NeedsHandOver && waiting.Contains(node.Name) && IsReady(node));
@@ -199,24 +229,29 @@ internal sealed class RepairChoice
         );
     }
 
-    /// <summary>A change that failed on one node does not go on to the others.</summary>
+    /// <summary>Finds the failure that blocks an action. A risky change that failed on one node is not rolled out to the others.</summary>
     private RepairFailure? FindFailure(PlannedAction action) =>
         _record
             .Failures.Where(failure => failure.IsStopped || failure.NextTry > _now)
             .OrderByDescending(failure => failure.IsAbout(action))
-            .FirstOrDefault(failure => failure.IsAbout(action) || (failure.IsRisky && IsBehind(action, failure)));
+            .FirstOrDefault(failure => failure.IsAbout(action) || (failure.IsRisky && IsBlockedBy(action, failure)));
 
-    /// <summary>The node itself stays cordoned: its validator may have lost a disk or a kernel argument.</summary>
-    private static bool IsBehind(PlannedAction action, RepairFailure failure) =>
+    /// <summary>The failed node also stays cordoned, because its validator may have lost a disk or a kernel argument.</summary>
+    private static bool IsBlockedBy(PlannedAction action, RepairFailure failure) =>
         action.Phase == failure.Phase
         || RepairRules.Disturbs(action)
         || (action.Phase == PhaseIds.Uncordon && action.Target == failure.Target);
 
     /// <summary>Reboots and upgrades depend on each other, and need a cluster that can spare a node.</summary>
-    private string? FindUnfit() =>
-        _held is [var (first, _, _), ..] ? $"follows {first.Target}: {first.Summary}"
-        : _spec.Spec.Nodes.FirstOrDefault(node => !IsReady(node)) is { } unready ? $"{unready.Name} is not ready"
-        : null;
+    private string? FindDisruptionBlocker()
+    {
+        if (_held is [var first, ..])
+        {
+            return $"follows {first.Action.Target}: {first.Action.Summary}";
+        }
+
+        return _spec.Spec.Nodes.FirstOrDefault(node => !IsReady(node)) is { } unready ? $"{unready.Name} is not ready" : null;
+    }
 
     private bool IsReady(NodeSpec node) =>
         _observed.Nodes[node.Name] is { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true }
@@ -241,18 +276,18 @@ internal sealed class RepairChoice
         }
 
         // The checks of a change to Cilium or policies need the validators, which a run knows only when they are in its scope.
-        var witnesses = _allowed.Exists(action => action.Phase is PhaseIds.Cilium or PhaseIds.Policies)
+        var nodesToCheck = _allowed.Exists(action => action.Phase is PhaseIds.Cilium or PhaseIds.Policies)
             ? _observed.Nodes.Values.Where(seen => seen.Mode == NodeMode.Configured).Select(seen => seen.Name)
             : [];
         return _spec with
         {
             Configs = configs,
-            Scope = _allowed.Select(action => action.TargetKey).Concat(witnesses).ToHashSet(),
+            Scope = _allowed.Select(action => action.TargetKey).Concat(nodesToCheck).ToHashSet(),
             Steps = _allowed.Select(action => (action.Phase, action.TargetKey)).ToHashSet(),
         };
     }
 
-    /// <summary>While a new spec waits, a node still gets the config of the last applied one back, if that disturbs nobody.</summary>
+    /// <summary>Plans restoring a node's last applied config while a new spec is held; null if that is unnecessary or unsafe.</summary>
     private PlannedAction? PlanRepair(NodeSpec node, Sensitive live, Sensitive applied)
     {
         if (
@@ -263,31 +298,34 @@ internal sealed class RepairChoice
             return null;
         }
 
-        var former = _spec with
+        var previous = _spec with
         {
             Configs = new Dictionary<string, Sensitive> { [node.Name] = applied },
             Scope = new HashSet<string> { node.Name },
         };
         var phase = PhaseIds.ForRole(node.Role);
         return ConfigPlanner
-            .Plan(node.Role, former, _observed)
+            .Plan(node.Role, previous, _observed)
             .Select(action => action with { Phase = phase })
             .FirstOrDefault(action =>
                 !RepairRules.Disturbs(action)
                 && KubernetesImages.Compare(live.Reveal(), applied.Reveal()).Count == 0
                 && FindFailure(action) is null
-                && new RepairRules(former, _observed, _record).FindObstacle(action) is null
+                && new RepairRules(previous, _observed, _record).FindObstacle(action) is null
             );
     }
 
     private static string Describe(RepairFailure failure, PlannedAction action)
     {
         var where = failure.IsAbout(action) ? "" : $" on {failure.Target}";
-        var what = failure.Count == 0 ? "" : $"failed{where} {(failure.Count == 1 ? "once" : $"{failure.Count} times")}: ";
+        var times = failure.Count == 1 ? "once" : $"{failure.Count} times";
+        var what = failure.Count == 0 ? "" : $"failed{where} {times}: ";
         return failure.NextTry is { } next
-            ? $"{what}{failure.Message}; next try {Print(next)}"
+            ? $"{what}{failure.Message}; next try {FormatTime(next)}"
             : $"stopped until 'slipway resume': {what}{failure.Message}";
     }
 
-    private static string Print(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm'Z'", CultureInfo.InvariantCulture);
+    private static string FormatTime(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm'Z'", CultureInfo.InvariantCulture);
+
+    private sealed record HeldAction(PlannedAction Action, HeldKind Kind, string Reason);
 }

@@ -18,60 +18,64 @@ internal static class RepairHistory
     public static bool IsAbout(this RepairFailure failure, PlannedAction action) =>
         failure.Phase == action.Phase && failure.Target == action.Target;
 
-    /// <summary>The daemon has a new spec, which may be the answer to a refusal.</summary>
-    /// <param name="folder">Where its runs lie. A spec that was applied from there was an earlier state of its own file.</param>
-    public static DaemonRecord Adopt(DaemonRecord record, string checksum, string folder) =>
-        record.Spec == checksum
-            ? record
-            : record with
-            {
-                Spec = checksum,
-                FormerSpecs = [.. record.FormerSpecs.Append(record.Spec).OfType<string>().Except([checksum]).TakeLast(MaxSpecs)],
-                Applied = record.Applied?.Folder == folder ? null : record.Applied,
-                Failures = [.. record.Failures.Where(failure => failure.HasBegun)],
-                Repairs = [],
-            };
+    /// <summary>Records a new spec. Forgets the failures of actions that never started, because the new spec may fix their cause.</summary>
+    /// <param name="folder">The daemon's state directory. A spec applied from there is an earlier version of the daemon's own.</param>
+    public static DaemonRecord Adopt(DaemonRecord record, string checksum, string folder)
+    {
+        if (record.Spec == checksum)
+        {
+            return record;
+        }
 
-    /// <param name="plan">Of a check that saw the whole cluster.</param>
+        return record with
+        {
+            Spec = checksum,
+            FormerSpecs = [.. record.FormerSpecs.Append(record.Spec).OfType<string>().Except([checksum]).TakeLast(MaxSpecs)],
+            Applied = record.Applied?.Folder == folder ? null : record.Applied,
+            Failures = [.. record.Failures.Where(failure => failure.HasBegun)],
+            Repairs = [],
+        };
+    }
+
+    /// <summary>Resolves the failures whose actions are no longer pending, and stops the repairs that keep being undone.</summary>
+    /// <param name="plan">The plan of a check that observed the whole cluster.</param>
     public static DaemonRecord Review(DaemonRecord record, Plan plan, DateTimeOffset now)
     {
         var repairs = record.Repairs.Where(repair => now - repair.Time < s_repeatTime).ToList();
         var failures = record
-            .Failures.Select(failure =>
-                plan.Unknown.Any(part => part.Node == failure.Target)
-                || plan.Actions.Any(action =>
-                    (failure.IsAbout(action) && !(failure.IsRisky && action.HasFailedBefore))
-                    || (action.Cost == ActionCost.Install && action.Target == failure.Target)
-                )
-                    ? failure
-                    : Settle(failure)
-            )
-            .OfType<RepairFailure>();
-        var flapping =
-            from action in plan.Actions
-            let again = Note(action, now, int.MaxValue)
-            where
-                repairs.Count(repair => IsRepeatedBy(repair, again)) >= MaxRepeats
-                && !record.Failures.Any(failure => failure.IsAbout(action))
-            let message = $"repaired {MaxRepeats} times in {s_repeatTime.TotalHours:0} h, and it differs again: something else changes it"
-            select Describe(action, message, now) with
+            .Failures.Select(failure => IsStillOpen(failure, plan) ? failure : Settle(failure))
+            .OfType<RepairFailure>()
+            .ToList();
+        foreach (var action in plan.Actions)
+        {
+            var again = CreateEntry(action, now, int.MaxValue);
+            var isFlapping = repairs.Count(repair => IsRepeatedBy(repair, again)) >= MaxRepeats;
+            if (isFlapping && !record.Failures.Any(failure => failure.IsAbout(action)))
             {
-                HasBegun = true,
-            };
-        return record with { Repairs = repairs, Failures = [.. failures, .. flapping] };
+                var message =
+                    $"repaired {MaxRepeats} times in {s_repeatTime.TotalHours:0} h, and it differs again: something else changes it";
+                failures.Add(CreateFailure(action, message, now) with { HasBegun = true });
+            }
+        }
+
+        return record with
+        {
+            Repairs = repairs,
+            Failures = failures,
+        };
     }
 
     public static DaemonRecord Succeed(DaemonRecord record, IReadOnlyList<PlannedAction> done, DateTimeOffset now) =>
         record with
         {
             Failures = [.. record.Failures.Where(failure => !done.Any(failure.IsAbout))],
-            Repairs = [.. record.Repairs, .. done.Select(action => Note(action, now, MaxSettings))],
+            Repairs = [.. record.Repairs, .. done.Select(action => CreateEntry(action, now, MaxSettings))],
         };
 
     public static DaemonRecord Fail(DaemonRecord record, PlannedAction action, bool hasBegun, string message, DateTimeOffset now)
     {
         var count = (record.Failures.FirstOrDefault(failure => failure.IsAbout(action))?.Count ?? 0) + 1;
-        var failed = Describe(action, message, now) with
+        var failed = CreateFailure(action, message, now) with
         {
             Count = count,
             NextTry = count <= s_backoff.Length ? now + s_backoff[count - 1] : null,
@@ -84,9 +88,21 @@ internal static class RepairHistory
     /// <summary>
     /// The action is no longer pending, or its image was tried. If it failed and yet took effect, the next try would do the same harm.
     /// </summary>
+    private static bool IsStillOpen(RepairFailure failure, Plan plan)
+    {
+        var isNodeUnknown = plan.Unknown.Any(part => part.Node == failure.Target);
+        var isNodeBlank = plan.Actions.Any(action => action.Cost == ActionCost.Install && action.Target == failure.Target);
+        var canBeRetried = plan.Actions.Any(action => failure.IsAbout(action) && !(failure.IsRisky && action.HasFailedBefore));
+        return isNodeUnknown || isNodeBlank || canBeRetried;
+    }
+
+    /// <summary>
+    /// Handles a failure whose action is no longer pending, or whose image the node has already tried. A risky action failed and yet took
+    /// effect, so the daemon stops instead of repeating the harm. Any other failure is forgotten.
+    /// </summary>
     private static RepairFailure? Settle(RepairFailure failure) => failure.IsRisky ? failure with { NextTry = null } : null;
 
-    private static RepairFailure Describe(PlannedAction action, string message, DateTimeOffset now) =>
+    private static RepairFailure CreateFailure(PlannedAction action, string message, DateTimeOffset now) =>
         new()
         {
             Phase = action.Phase,
@@ -96,10 +112,10 @@ internal static class RepairHistory
             Last = now,
         };
 
-    private static DoneRepair Note(PlannedAction action, DateTimeOffset now, int mostSettings) =>
+    private static DoneRepair CreateEntry(PlannedAction action, DateTimeOffset now, int maxSettings) =>
         new($"{action.Phase} {action.Target}", now)
         {
-            Settings = [.. action.Changes.Take(mostSettings).Select(change => SpecChecksum.Hash([change.Document, change.Path]))],
+            Settings = [.. action.Changes.Take(maxSettings).Select(change => SpecChecksum.Hash([change.Document, change.Path]))],
         };
 
     /// <summary>One shared setting is enough: a repair may have made only part of a config's changes.</summary>

@@ -7,7 +7,10 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>Tells repairs from changes, and finds the actions that only an operator may carry out.</summary>
+/// <summary>
+/// Finds the actions that only an operator may perform. A repair restores the last applied spec; a change comes from a new spec and has
+/// stricter rules.
+/// </summary>
 internal sealed class RepairRules(DesiredState desired, ObservedState observed, DaemonRecord record)
 {
     private readonly IReadOnlyDictionary<string, string> _parts = SpecParts.Hash(desired);
@@ -21,13 +24,21 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
 
     public static bool IsConfig(PlannedAction action) => action.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers;
 
-    /// <summary>False for a repair. Where it is unknown what the last applied spec says, an action is a change.</summary>
+    /// <summary>True for a change, false for a repair. If the last applied spec is unknown, the action counts as a change.</summary>
     public bool IsChange(PlannedAction action) => SpecParts.Find(action) is { } part && IsNew(part);
 
     /// <returns>Why no policy allows the action; null when one does.</returns>
-    public string? FindOperatorReason(PlannedAction action) => FindObstacle(action) ?? (IsChange(action) ? FindRisk(action) : null);
+    public string? FindOperatorReason(PlannedAction action)
+    {
+        if (FindObstacle(action) is { } obstacle)
+        {
+            return obstacle;
+        }
 
-    /// <summary>What holds even a repair back: it could not be undone, or it would undo somebody's work.</summary>
+        return IsChange(action) ? FindRisk(action) : null;
+    }
+
+    /// <summary>Finds a reason that blocks even a repair: the action is irreversible, or would undo an operator's work.</summary>
     public string? FindObstacle(PlannedAction action) =>
         action switch
         {
@@ -42,14 +53,16 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
             _ when FindSetting(action, Risks.Data) is { } path => $"{path} can lose data or the node",
             { Phase: PhaseIds.Cilium or PhaseIds.Policies } when observed.Cluster.SwitchedToAudit.Count > 0 =>
                 "policies were switched off with 'slipway policy audit'",
-            { Phase: PhaseIds.Cilium } => ForCilium(),
-            { Phase: PhaseIds.Policies } => ForPolicy(),
-            { Phase: PhaseIds.Taints } => ForTaints(FindNode(action.Target)),
-            { Node: { } name } => ForNode(action, FindNode(name)),
+            { Phase: PhaseIds.Cilium } => FindCiliumObstacle(),
+            { Phase: PhaseIds.Policies } => FindPolicyObstacle(),
+            { Phase: PhaseIds.Taints } => FindTaintObstacle(FindNode(action.Target)),
+            { Node: { } name } => FindNodeObstacle(action, FindNode(name)),
             _ => null,
         };
 
-    /// <summary>That a change needs no reboot does not make it harmless: only a reboot waits at the validator's gate.</summary>
+    /// <summary>
+    /// Finds a risk of a change. A live change can be harmful too, and unlike a reboot it does not wait for the validator.
+    /// </summary>
     private string? FindRisk(PlannedAction action) =>
         action switch
         {
@@ -68,11 +81,11 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
     /// <summary>True when this part of the spec is not known to have been applied.</summary>
     public bool IsNew(string part) => record.FindApplied(part) != _parts[part];
 
-    /// <summary>Before any daemon has seen the policies in force, one that is missing beside the others was deleted.</summary>
+    /// <summary>Until a daemon has recorded the applied network policies, a missing one counts as deleted if others exist.</summary>
     private bool IsDeletedPolicy(PlannedAction action) =>
         action.Kind == ActionKind.Create && record.Policies is null && observed.Cluster.OwnedPolicies.Count > 0;
 
-    /// <summary>Also by the config that the node has: an older spec does not know the validator.</summary>
+    /// <summary>Also checks the cluster and the node's live config, because an outdated spec may not list the validator.</summary>
     private bool HasValidator(NodeSpec node) =>
         ValidatorNodes.Contains(node)
         || DeployedValidator.MayRunOn(node, observed.Cluster, observed.Cluster.Validators)
@@ -83,7 +96,7 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
 
     private NodeSpec FindNode(string name) => desired.Spec.Nodes.First(node => node.Name == name);
 
-    private string? ForCilium() =>
+    private string? FindCiliumObstacle() =>
         observed.Cluster switch
         {
             { Release: null } => "Cilium has no release",
@@ -96,21 +109,33 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
             _ => null,
         };
 
-    private string? ForPolicy() =>
+    private string? FindPolicyObstacle() =>
         observed.Cluster.Release is null || ChangesMode ? "it belongs to the change of Cilium's release"
         : observed.Cluster.ReleaseDrift.TouchesEnforcement ? "somebody edited how Cilium enforces policies"
         : null;
 
-    /// <summary>Taints that the node's config has already are only put back. Without them a new Node would get no labels.</summary>
-    private string? ForTaints(NodeSpec node) =>
-        IsNew(node.Name)
-        && !TaintPlanner.Read(observed.Nodes[node.Name].Config).ToHashSet().SetEquals(TaintPlanner.FindWanted(desired, node))
-            ? "it changes which pods may run on the node"
-        : observed.Cluster.NodeFor(node) is null && RegistrationPlanner.Plan(desired, observed).All(action => action.Node != node.Name)
-            ? "Kubernetes has no such Node"
-        : null;
+    /// <summary>Allows restoring the taints that the node's config already has. Without them a new Node would get no labels.</summary>
+    private string? FindTaintObstacle(NodeSpec node)
+    {
+        if (IsNew(node.Name))
+        {
+            var configured = TaintPlanner.Read(observed.Nodes[node.Name].Config).ToHashSet();
+            if (!configured.SetEquals(TaintPlanner.FindWanted(desired, node)))
+            {
+                return "it changes which pods may run on the node";
+            }
+        }
 
-    private string? ForNode(PlannedAction action, NodeSpec node)
+        if (observed.Cluster.NodeFor(node) is not null)
+        {
+            return null;
+        }
+
+        var willRegister = RegistrationPlanner.Plan(desired, observed).Any(action => action.Node == node.Name);
+        return willRegister ? null : "Kubernetes has no such Node";
+    }
+
+    private string? FindNodeObstacle(PlannedAction action, NodeSpec node)
     {
         var seen = observed.Nodes[node.Name];
         var wanted = FilterSettings.Complete(desired.Configs[node.Name], node, seen);
@@ -126,8 +151,12 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
         }
 
         // 'slipway xdp mode observe' works without the Kubernetes API, and then cannot hold the daemon.
-        return IsConfig(action) && (seen.ActiveConfig ?? seen.Config) is { } live && FilterSettings.DropsMore(wanted, live)
-            ? "the filter would begin to drop packets"
-            : null;
+        var live = seen.ActiveConfig ?? seen.Config;
+        if (IsConfig(action) && live is not null && FilterSettings.DropsMore(wanted, live))
+        {
+            return "the filter would begin to drop packets";
+        }
+
+        return null;
     }
 }

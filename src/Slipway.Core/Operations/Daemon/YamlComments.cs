@@ -24,7 +24,8 @@ internal static class YamlComments
                 )
                 {
                     plain.Append(yaml.AsSpan(next, (int)start - next).TrimEnd(" \t"));
-                    next = yaml.IndexOfAny(['\r', '\n'], (int)start) is >= 0 and var end ? end : yaml.Length;
+                    var lineEnd = yaml.IndexOfAny(['\r', '\n'], (int)start);
+                    next = lineEnd >= 0 ? lineEnd : yaml.Length;
                 }
             }
         }

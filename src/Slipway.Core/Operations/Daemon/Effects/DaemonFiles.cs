@@ -10,12 +10,12 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>Collects the spec and the files that it names for the daemon's pods, and tells which of them may hold secrets.</summary>
-/// <param name="spec">With its paths as they were written.</param>
+/// <param name="spec">The spec with unresolved paths.</param>
 /// <param name="hasKeys">Whether a text has one of the cluster's secrets.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string, bool> hasKeys)
 {
-    /// <summary>Kubernetes takes 1 MiB in a ConfigMap, and as much in a Secret.</summary>
+    /// <summary>Kubernetes limits a ConfigMap or Secret to 1 MiB.</summary>
     private const int MaxBytes = 1000 * 1024;
 
     /// <summary>True leaves out the secrets and the chart.</summary>
@@ -25,33 +25,23 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     public IReadOnlyList<NodeSpec> NodesWithArchive => [.. spec.Nodes.Where(node => NodeImage.Select(spec, node).Archive is not null)];
 
     /// <param name="specName">Name of the spec's file in its folder.</param>
-    /// <returns>The spec first.</returns>
+    /// <returns>The files, starting with the spec.</returns>
     /// <exception cref="BadInputException">A path is not relative, a file is missing, or all are too large.</exception>
     public IReadOnlyList<DaemonFile> Read(string specName, string specText)
     {
-        List<(string Source, byte[] Content, bool IsSecret)> files =
+        List<SourceFile> files =
         [
             Classify(Path.Combine(folder.Path, specName), Encoding.UTF8.GetBytes(specText), text =>
                 HasSecrets(text) || new SpecSecrets(text).HasAny
             ),
-            .. Named()
+            .. ListReferencedFiles()
                 .Select(named => (Source: Locate(named.Path), named.IsSecret))
                 .DistinctBy(named => named.Source)
                 .Select(named => Read(named.Source, named.IsSecret)),
         ];
-        if (files.GroupBy(file => file.IsSecret).FirstOrDefault(all => all.Sum(file => file.Content.Length) > MaxBytes) is { } large)
-        {
-            var size = large.Sum(file => file.Content.Length) / 1024;
-            throw Bad(
-                $"its files have {size} KiB, too much for a {(large.Key ? "Secret" : "ConfigMap")}",
-                $"at most {MaxBytes / 1024} KiB",
-                spec.Cilium.Chart.Kind == ChartSourceKind.Folder
-                    ? "pack the chart with 'helm package', and name it in cilium.chart.archive"
-                    : $"the largest is {large.MaxBy(file => file.Content.Length).Source}"
-            );
-        }
+        ThrowIfTooLarge(files);
 
-        // Paths with '..' stay right when all files keep their places below one folder.
+        // Keep the layout below the files' common ancestor, so that paths with '..' still resolve.
         var root = folder.Path;
         while (files.Exists(file => !UserPaths.IsBelow(root, file.Source)))
         {
@@ -67,7 +57,22 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
         ];
     }
 
-    private IEnumerable<(string Path, Func<string, bool> IsSecret)> Named()
+    private void ThrowIfTooLarge(List<SourceFile> files)
+    {
+        if (files.GroupBy(file => file.IsSecret).FirstOrDefault(all => all.Sum(file => file.Content.Length) > MaxBytes) is { } large)
+        {
+            var size = large.Sum(file => file.Content.Length) / 1024;
+            throw CreateError(
+                $"its files have {size} KiB, too much for a {(large.Key ? "Secret" : "ConfigMap")}",
+                $"at most {MaxBytes / 1024} KiB",
+                spec.Cilium.Chart.Kind == ChartSourceKind.Folder
+                    ? "pack the chart with 'helm package', and name it in cilium.chart.archive"
+                    : $"the largest is {large.MaxBy(file => file.Content.Length)!.Source}"
+            );
+        }
+    }
+
+    private IEnumerable<(string Path, Func<string, bool> IsSecret)> ListReferencedFiles()
     {
         foreach (var path in new[] { IsKeyless ? null : spec.SecretsFile, spec.Configs.ControlPlane, spec.Configs.Worker }.OfType<string>())
         {
@@ -90,7 +95,7 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
                 .Select(path => $"./{Path.GetRelativePath(folder.Path, path)}"),
             _ => [],
         };
-        // Nothing tells what somebody has put into a chart of their own.
+        // A custom chart may contain anything, so all its files count as secret.
         foreach (var path in chartFiles)
         {
             yield return (path, _ => true);
@@ -104,14 +109,14 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
 
     private string Locate(string path) =>
         Path.IsPathRooted(path) || path.StartsWith('~')
-            ? throw Bad(
+            ? throw CreateError(
                 $"a pod cannot have a file at {path}",
                 "paths that are relative to the spec",
                 $"write {Path.GetRelativePath(folder.Path, folder.Resolve(path))} instead"
             )
             : folder.Resolve(path);
 
-    private (string, byte[], bool) Read(string source, Func<string, bool> isSecret)
+    private SourceFile Read(string source, Func<string, bool> isSecret)
     {
         try
         {
@@ -121,22 +126,25 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
                 spec.Cilium.Chart.Kind == ChartSourceKind.Folder && UserPaths.IsBelow(folder.Resolve(spec.Cilium.Chart.Location), source);
             // The pods have neither sops nor its key.
             return folder.Sops is { } sops && SopsFile.IsEncrypted(text) && !isOfChart
-                ? (source, Encoding.UTF8.GetBytes(sops(source, text, [])), true)
+                ? new(source, Encoding.UTF8.GetBytes(sops(source, text, [])), IsSecret: true)
                 : Classify(source, content, isSecret);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw Bad(error.Message, "the files of a cluster that runs", "the daemon creates no cluster: run 'slipway up' first");
+            throw CreateError(error.Message, "the files of a cluster that runs", "the daemon creates no cluster: run 'slipway up' first");
         }
     }
 
     /// <summary>A comment may hold anything, such as last year's password, so no comment goes into a ConfigMap.</summary>
-    private static (string, byte[], bool) Classify(string source, byte[] content, Func<string, bool> isSecret)
+    private static SourceFile Classify(string source, byte[] content, Func<string, bool> isSecret)
     {
         var text = Encoding.UTF8.GetString(content);
-        return !isSecret(text) && YamlComments.TryRemove(text) is { } plain
-            ? (source, plain == text ? content : Encoding.UTF8.GetBytes(plain), false)
-            : (source, content, true);
+        if (isSecret(text) || YamlComments.TryRemove(text) is not { } withoutComments)
+        {
+            return new(source, content, IsSecret: true);
+        }
+
+        return new(source, withoutComments == text ? content : Encoding.UTF8.GetBytes(withoutComments), IsSecret: false);
     }
 
     private bool HasSecrets(string text) => hasKeys(text) || ConfigRedactor.RedactMessage(text) != text;
@@ -144,13 +152,19 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     /// <summary>A key has at most 253 letters, digits, '-', '_' and '.', and does not begin with two dots.</summary>
     private static string ChooseKey(string path, HashSet<string> taken)
     {
-        var plain = string.Concat(
-                path.TakeLast(240).Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' ? letter : '_')
-            )
-            .TrimStart('.');
-        return Enumerable.Range(1, int.MaxValue).Select(number => number == 1 ? plain : $"{number}-{plain}").First(taken.Add);
+        var letters = path.TakeLast(240).Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' ? letter : '_');
+        var name = string.Concat(letters).TrimStart('.');
+        var key = name;
+        for (var number = 2; !taken.Add(key); number++)
+        {
+            key = $"{number}-{name}";
+        }
+
+        return key;
     }
 
-    private BadInputException Bad(string message, string expected, string hint) =>
+    private BadInputException CreateError(string message, string expected, string hint) =>
         new([Diagnostic.ForFile(folder.File, message, expected, hint)]);
+
+    private sealed record SourceFile(string Source, byte[] Content, bool IsSecret);
 }

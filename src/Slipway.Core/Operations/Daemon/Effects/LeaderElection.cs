@@ -25,11 +25,11 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
 {
     public const string LeaseName = "slipway-serve";
 
-    /// <summary>Daemons that could lead write it in turn, as a sign of life.</summary>
+    /// <summary>The Lease that standby daemons write in turn, as a heartbeat.</summary>
     public const string StandbyName = "slipway-serve-standby";
 
-    private readonly Sighting _lease = new(time);
-    private readonly Sighting _standby = new(time);
+    private readonly LeaseObserver _lease = new(time);
+    private readonly LeaseObserver _standby = new(time);
     private Moment? _resigned;
     private volatile LeaderTerm? _term;
 
@@ -46,20 +46,21 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
     {
         // One call that hangs must leave time for another before the term ends.
         using var limit = new CancellationTokenSource(duration / 3, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            var holder = await CompeteAsync(leases(LeaseName), either.Token);
+            var holder = await CompeteAsync(leases(LeaseName), linked.Token);
             if (Term is not null)
             {
-                var standby = node is null ? null : await FindStandbyAsync(leases(StandbyName), either.Token);
+                var standby = node is null ? null : await FindStandbyAsync(leases(StandbyName), linked.Token);
                 return new LeaderState(Me, Me, Leads: true) { Standby = standby };
             }
 
+            // A leader that runs on a node needs to know of a standby before it can have that node rebooted.
             if (holder != Me && holder?.Contains('@', StringComparison.Ordinal) == true)
             {
                 var standby = leases(StandbyName);
-                await standby.TryHoldAsync(await standby.LeaseAsync(either.Token), Me, duration, either.Token);
+                await standby.TryHoldAsync(await standby.LeaseAsync(linked.Token), Me, duration, linked.Token);
             }
 
             return new LeaderState(Me, holder == Me ? null : holder, Leads: false);
@@ -74,7 +75,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
         }
     }
 
-    /// <summary>Gives the Lease back. Only when no run of this daemon is active.</summary>
+    /// <summary>Releases the Lease. Call this only while no run of this daemon is active.</summary>
     /// <param name="standsBack">Leaves the Lease to others for one duration.</param>
     public async Task ResignAsync(Func<string, ILeases> leases, bool standsBack)
     {
@@ -85,18 +86,19 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
 
         EndTerm();
         _resigned = standsBack ? new Moment(time) : null;
-        using var brief = new CancellationTokenSource(TimeSpan.FromSeconds(5), time);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5), time);
         try
         {
             var lease = leases(LeaseName);
-            if (await lease.LeaseAsync(brief.Token) is var seen && seen.Holder == Me)
+            var seen = await lease.LeaseAsync(timeout.Token);
+            if (seen.Holder == Me)
             {
-                await lease.TryHoldAsync(seen, null, duration, brief.Token);
+                await lease.TryHoldAsync(seen, null, duration, timeout.Token);
             }
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
-            // It ends by itself.
+            // The Lease will expire.
         }
     }
 
@@ -104,7 +106,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
     private async Task<string?> CompeteAsync(ILeases lease, CancellationToken cancellationToken)
     {
         var seen = await _lease.ReadAsync(lease, cancellationToken);
-        // Somebody deleted it: its holder does not know yet, and makes it anew.
+        // A deleted Lease still belongs to its last holder, which has not noticed yet and will recreate it.
         var holder = seen.Version is null ? _lease.LastHolder : seen.Holder;
         if (holder != Me)
         {
@@ -130,13 +132,18 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
         return Me;
     }
 
-    private async Task<string?> FindStandbyAsync(ILeases lease, CancellationToken cancellationToken) =>
-        (await _standby.ReadAsync(lease, cancellationToken)).Holder is { } holder
-        && _standby.HasChanged
-        && _standby.IsNewerThan((_standby.LastDuration ?? duration) / 2)
-        && !holder.EndsWith($"@{node}", StringComparison.Ordinal)
-            ? holder
-            : null;
+    private async Task<string?> FindStandbyAsync(ILeases lease, CancellationToken cancellationToken)
+    {
+        var seen = await _standby.ReadAsync(lease, cancellationToken);
+        if (seen.Holder is not { } holder)
+        {
+            return null;
+        }
+
+        var isAlive = _standby.HasChanged && _standby.IsNewerThan((_standby.LastDuration ?? duration) / 2);
+        var isOnSameNode = holder.EndsWith($"@{node}", StringComparison.Ordinal);
+        return isAlive && !isOnSameNode ? holder : null;
+    }
 
     private void EndTerm()
     {
@@ -145,8 +152,8 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
         _standby.Forget();
     }
 
-    /// <summary>Since when a Lease is as it is, by this machine's clock.</summary>
-    private sealed class Sighting(TimeProvider time)
+    /// <summary>Tracks how long a Lease has been unchanged, by this machine's clock.</summary>
+    private sealed class LeaseObserver(TimeProvider time)
     {
         private SharedLease? _seen;
         private Moment _since = new(time);

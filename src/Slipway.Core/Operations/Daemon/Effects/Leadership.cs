@@ -4,18 +4,18 @@ using Slipway.Core.Operating;
 
 namespace Slipway.Core.Daemon.Effects;
 
-/// <summary>One daemon among others: whether it leads, what it leaves to another, and runs that the next leader can continue.</summary>
-/// <param name="runsOn">Names and addresses of the node under this daemon; empty on a machine outside the cluster.</param>
+/// <summary>Coordinates a daemon with its replicas: elects the leader, and stores runs so that the next leader can resume them.</summary>
+/// <param name="runsOn">Names and addresses of the node that this daemon runs on; empty outside the cluster.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, TimeProvider time) : IDisposable
 {
     private readonly LeaderElection _election = new(DaemonName.CreateRandom(), runsOn is [var node, ..] ? node : null, lease, time);
 
-    /// <summary>Taken by a run, and to give the Lease back: it is never given back during a run.</summary>
+    /// <summary>Held during a run and while resigning, so that the Lease is never released during a run.</summary>
     private readonly SemaphoreSlim _idle = new(1);
 
-    /// <summary>The term for which the state folder has what former leaders knew.</summary>
-    private LeaderTerm? _informed;
+    /// <summary>The term in which the runs of previous leaders were fetched into the state directory.</summary>
+    private LeaderTerm? _fetchedForTerm;
 
     /// <summary>Leads under a name that outlasts a restart. The name must be kept until this object is disposed.</summary>
     internal Leadership(DaemonName name, IReadOnlyList<string> runsOn, TimeSpan lease, TimeProvider time)
@@ -60,7 +60,7 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
             ? $"this daemon does not have the installer archive {Path.GetFileName(archive)}; run 'slipway up' where it is"
             : new OwnNode(spec, runsOn).FindHold(action, State.Standby);
 
-    /// <summary>True when this daemon was told a node that the spec lacks. It then holds every reboot and upgrade back.</summary>
+    /// <summary>True if this daemon runs on a node that is not in the spec. It then holds every reboot and upgrade.</summary>
     public bool IsOnUnknownNode(ClusterSpec spec) => runsOn.Count > 0 && !new OwnNode(spec, runsOn).IsKnown;
 
     /// <summary>False when another replica would hold the same actions back: the two would hand over in turn for ever.</summary>
@@ -79,10 +79,14 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
             }
 
             var stored = new StoredRuns(runner.Ports.Clusters.Connect(runner.Desired.Kubernetes), runner.Desired, runner.Folder, time);
-            if (_informed != term)
+            if (_fetchedForTerm != term)
             {
-                (await stored.FetchForLeaderAsync(cancellationToken)).ToList().ForEach(runner.Warn);
-                _informed = term;
+                foreach (var warning in await stored.FetchForLeaderAsync(cancellationToken))
+                {
+                    runner.Warn(warning);
+                }
+
+                _fetchedForTerm = term;
             }
 
             using var round = new LeaderRound(_election.Me, term, stored, new OwnNode(runner.Desired.Spec, runsOn), time);
@@ -101,16 +105,20 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
         }
     }
 
-    /// <summary>Ends the term. The semaphore has no handle, and a run that is still stopping needs it.</summary>
+    /// <summary>Ends the term. The semaphore is not disposed: it has no wait handle, and a stopping run still releases it.</summary>
     public void Dispose() => _election.Term?.Dispose();
 
-    private static string? FindMissingArchive(ClusterSpec spec, PlannedAction action) =>
-        action.Cost >= ActionCost.Install
-        && spec.Nodes.FirstOrDefault(node => node.Name == action.Node) is { } node
-        && NodeImage.Select(spec, node).Archive is { } archive
-        && !File.Exists(archive)
-            ? archive
-            : null;
+    private static string? FindMissingArchive(ClusterSpec spec, PlannedAction action)
+    {
+        var needsInstaller = action.Cost is ActionCost.Install or ActionCost.Upgrade;
+        if (!needsInstaller || spec.Nodes.FirstOrDefault(node => node.Name == action.Node) is not { } node)
+        {
+            return null;
+        }
+
+        var archive = NodeImage.Select(spec, node).Archive;
+        return archive is null || File.Exists(archive) ? null : archive;
+    }
 }
 
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -6,28 +6,15 @@ namespace Slipway.Core.Daemon;
 /// <content>Machines in maintenance mode: the daemon prepares their install, and carries it out once it is approved.</content>
 public sealed partial class Repairer
 {
-    /// <summary>Publishes the plans that wait for approval, and finds one that may run.</summary>
-    /// <param name="blocked">Why the daemon has to keep out; null when it need not.</param>
-    /// <param name="gap">Why too little of the cluster was seen; null when enough was.</param>
-    private async Task<BlankNodes> ReviewBlankAsync(
-        RunContext check,
-        DaemonRecord record,
-        string? blocked,
-        string? gap,
-        bool leads,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Publishes the plans that wait for approval, and finds a reinstall that may run.</summary>
+    private async Task<BlankNodes> ReviewBlankAsync(Review review, bool leads, CancellationToken cancellationToken)
     {
+        var check = review.Check;
         var spec = check.Desired.Spec;
         var now = time.GetUtcNow();
         var blank = spec.Nodes.Where(node => check.Facts.Nodes.GetValueOrDefault(node.Name)?.IsBlank == true).ToList();
-        var reason = spec.Daemon.Policy != DaemonPolicy.Manage ? "needs 'slipway reprovision', or daemon.policy: manage" : blocked;
-        IReadOnlyList<Reinstall> found =
-            blank.Count == 0 ? []
-            : reason is not null ? [.. blank.Select(node => new Reinstall.Refused(node.Name, reason))]
-            : gap is not null ? Unseen(gap)
-            : await PlanReinstallsAsync(check, blank, record, cancellationToken);
-        var nodes = new BlankNodes(found, record, spec, now);
+        var reinstalls = await FindReinstallsAsync(review, blank, cancellationToken);
+        var nodes = new BlankNodes(reinstalls, review.Record, spec, now);
         if (leads && check.Facts.Cluster.ApiReady && nodes.ChangesRecord)
         {
             try
@@ -36,13 +23,40 @@ public sealed partial class Repairer
             }
             catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
             {
-                return new BlankNodes(Unseen(error.Message), record, spec, now);
+                return new BlankNodes([.. blank.Select(node => new Reinstall.Unseen(node.Name, error.Message))], review.Record, spec, now);
             }
         }
 
         return nodes;
+    }
 
-        IReadOnlyList<Reinstall> Unseen(string why) => [.. blank.Select(node => new Reinstall.Unseen(node.Name, why))];
+    private async Task<IReadOnlyList<Reinstall>> FindReinstallsAsync(
+        Review review,
+        List<NodeSpec> blank,
+        CancellationToken cancellationToken
+    )
+    {
+        if (blank.Count == 0)
+        {
+            return [];
+        }
+
+        if (review.Check.Desired.Spec.Daemon.Policy != DaemonPolicy.Manage)
+        {
+            return [.. blank.Select(node => new Reinstall.Refused(node.Name, "needs 'slipway reprovision', or daemon.policy: manage"))];
+        }
+
+        if ((review.OperatorHold ?? review.UnsettledSpec) is { } reason)
+        {
+            return [.. blank.Select(node => new Reinstall.Refused(node.Name, reason))];
+        }
+
+        if (review.Gap is { } gap)
+        {
+            return [.. blank.Select(node => new Reinstall.Unseen(node.Name, gap))];
+        }
+
+        return await PlanReinstallsAsync(review.Check, blank, review.Record, cancellationToken);
     }
 
     private async Task<IReadOnlyList<Reinstall>> PlanReinstallsAsync(
@@ -52,7 +66,7 @@ public sealed partial class Repairer
         CancellationToken cancellationToken
     )
     {
-        // On facts of their own, so that the check goes on reporting a fingerprint in the spec that is out of date.
+        // Work on a copy of the facts, so that the check still reports an outdated fingerprint in the spec.
         var run = check.WithFacts(check.Desired);
         var spec = check.Desired.Spec;
         foreach (var node in blank)
@@ -72,7 +86,7 @@ public sealed partial class Repairer
         return [.. blank.Select(node => ReinstallPlanner.Plan(check.Desired, node, observed, record, now))];
     }
 
-    /// <summary>The run can do nothing beyond this plan, so it never wipes a machine that has got a config since.</summary>
+    /// <summary>The run is limited to this plan, so it cannot wipe a machine that has received a config in the meantime.</summary>
     private static Proposal Propose(Reinstall.Prepared reinstall)
     {
         var leaving = new LeavingRun([reinstall.Departure], GoesOn: true);
@@ -82,26 +96,32 @@ public sealed partial class Repairer
         };
     }
 
-    /// <param name="Reinstall">Null for a repair.</param>
-    /// <param name="AppliesSpec">True when it begins or continues a new spec.</param>
-    private sealed record DueRun(Proposal Proposal, Reinstall.Prepared? Reinstall, bool AppliesSpec = false);
-
-    /// <summary>Approves the install that the daemon found due, and uses its approval up. The policy decides on every other plan.</summary>
+    /// <summary>Approves the due reinstall and consumes the operator's approval. Passes any other plan to the repair policy.</summary>
     private sealed class ReinstallApprover(IApprover policy, DaemonRecords records, TimeProvider time) : IApprover
     {
         public Reinstall.Prepared? Due { get; set; }
 
-        public Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken) =>
-            Due is not { } due ? policy.ApproveAsync(proposal, cancellationToken)
-            : due.NeedsApproval && proposal.Refusal is null ? records.UpdateAsync(record => Use(record, due.Request), cancellationToken)
-            : Task.CompletedTask;
+        public async Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
+        {
+            if (Due is not { } due)
+            {
+                await policy.ApproveAsync(proposal, cancellationToken);
+            }
+            else if (due.NeedsApproval && proposal.Refusal is null)
+            {
+                await records.UpdateAsync(record => ConsumeApproval(record, due.Request), cancellationToken);
+            }
+        }
 
-        private DaemonRecord Use(DaemonRecord record, ReinstallRequest request) =>
-            record.Approvals.FirstOrDefault(approval => approval.Allows(request, time.GetUtcNow())) is { } given
-                ? record.With(given with { IsUsed = true }) with
-                {
-                    Reinstalls = [.. record.Reinstalls.Where(other => other.Node != request.Node)],
-                }
-                : throw new SlipwayException(FailureReason.NotApproved, $"the approval for {request.Node} was used, or has expired");
+        private DaemonRecord ConsumeApproval(DaemonRecord record, ReinstallRequest request)
+        {
+            if (record.Approvals.FirstOrDefault(approval => approval.Allows(request, time.GetUtcNow())) is not { } given)
+            {
+                throw new SlipwayException(FailureReason.NotApproved, $"the approval for {request.Node} was used, or has expired");
+            }
+
+            record = record.With(given with { IsUsed = true });
+            return record with { Reinstalls = [.. record.Reinstalls.Where(other => other.Node != request.Node)] };
+        }
     }
 }

@@ -3,23 +3,23 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>Watches one run of the daemon: stops it when an operator steps in or the window closes, and notes how far it came.</summary>
-/// <param name="show">Gets each new state of the run.</param>
-internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, TimeProvider time, Action<RepairRun> show)
+/// <summary>Tracks the progress of a daemon's run, and stops it when an operator intervenes or the maintenance window closes.</summary>
+/// <param name="onProgress">Called with each new state of the run.</param>
+internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, TimeProvider time, Action<RepairRun> onProgress)
     : IRunSupervisor,
         IReporter,
         IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
 
-    private readonly string _rendered = SpecChecksum.ForAll(spec);
+    private readonly string _renderedChecksum = SpecChecksum.ForAll(spec);
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
     private readonly List<PlannedAction> _begun = [];
     private readonly List<PlannedAction> _done = [];
     private IReadOnlyList<PlannedAction> _planned = [];
 
-    /// <summary>Of the whole spec that the run began with.</summary>
+    /// <summary>The checksum of the whole spec that the run started with.</summary>
     public string Checksum { get; } = SpecChecksum.ForWhole(spec);
 
     public CancellationToken Stopping => _stop.Token;
@@ -36,7 +36,8 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
         _planned = plan.Actions;
         if (_planned.Count > 0)
         {
-            show(Run = new RepairRun(time.GetUtcNow(), [.. _planned.Select(action => $"{action.Target}: {action.Summary}")]));
+            Run = new RepairRun(time.GetUtcNow(), [.. _planned.Select(action => $"{action.Target}: {action.Summary}")]);
+            onProgress(Run);
         }
     }
 
@@ -46,7 +47,10 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
         _stop.Cancel();
     }
 
-    /// <summary>A run can wait for hours at a validator's gate, and must not keep the lease from an operator that long.</summary>
+    /// <summary>
+    /// Polls for a reason to stop. A run can wait for hours until a validator may be stopped, and must not keep the lease from an operator
+    /// for that long.
+    /// </summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
         while (Reason is null)
@@ -54,11 +58,11 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
             await Task.Delay(s_interval, time, cancellationToken);
             try
             {
-                await CheckAsync(cancellationToken);
+                await StopIfBlockedAsync(cancellationToken);
             }
             catch (SlipwayException)
             {
-                // The API goes away with a control plane that reboots.
+                // The Kubernetes API may be unavailable while a control plane reboots.
             }
         }
     }
@@ -67,7 +71,7 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
     {
         try
         {
-            await CheckAsync(Stopping);
+            await StopIfBlockedAsync(Stopping);
         }
         catch (SlipwayException error)
         {
@@ -77,61 +81,99 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
         Stopping.ThrowIfCancellationRequested();
     }
 
-    /// <summary>The action that an error is counted for: the one that did not end, else the last one whose result was awaited.</summary>
-    public (PlannedAction? Action, bool HasBegun) Blame(SlipwayException? error)
+    /// <summary>Finds the action that a run's error counts against; null if the plan had no action left to blame.</summary>
+    public FailedAction? FindFailedAction(SlipwayException? error)
     {
-        var open = _begun.Except(_done).ToList();
-        var begun = open.Count > 0 ? open : [.. Done.Where(action => action.Phase == error?.Phase)];
-        var left = _planned.Where(action => !_done.Exists(done => done.Phase == action.Phase && done.Target == action.Target)).ToList();
-        return begun.Count > 0 ? (begun.Find(IsNamed) ?? (open.Count > 0 ? open[0] : begun[^1]), true)
-            : left.Exists(IsRepair)
-                ? (left.Find(IsNamed) ?? left.Find(action => action.Phase == error?.Phase) ?? left.Find(IsRepair), false)
-            : Done is [.., var last] ? (last, true)
-            : (left.FirstOrDefault(), false);
+        var unfinished = _begun.Except(_done).ToList();
+        if (unfinished.Count > 0)
+        {
+            return new(unfinished.Find(IsOnFailedNode) ?? unfinished[0], HasBegun: true);
+        }
 
-        bool IsNamed(PlannedAction action) => action.Node is not null && action.Node == error?.Node;
+        // The phase failed while it was verifying these actions.
+        var unverified = Done.Where(IsInFailedPhase).ToList();
+        if (unverified.Count > 0)
+        {
+            return new(unverified.Find(IsOnFailedNode) ?? unverified[^1], HasBegun: true);
+        }
+
+        var notStarted = _planned
+            .Where(action => !_done.Exists(done => done.Phase == action.Phase && done.Target == action.Target))
+            .ToList();
+        if (notStarted.Find(IsRepair) is { } next)
+        {
+            return new(notStarted.Find(IsOnFailedNode) ?? notStarted.Find(IsInFailedPhase) ?? next, HasBegun: false);
+        }
+
+        if (Done is [.., var last])
+        {
+            return new(last, HasBegun: true);
+        }
+
+        return notStarted.Count > 0 ? new(notStarted[0], HasBegun: false) : null;
+
+        bool IsOnFailedNode(PlannedAction action) => action.Node is not null && action.Node == error?.Node;
+
+        bool IsInFailedPhase(PlannedAction action) => action.Phase == error?.Phase;
     }
 
     public void Report(RunEvent runEvent)
     {
         lock (_gate)
         {
-            _begun.AddRange(runEvent is ActionStarted started ? [started.Action] : []);
-            _done.AddRange(runEvent is ActionFinished { Succeeded: true } finished ? [finished.Action] : []);
-            var next = (Run, runEvent) switch
+            if (runEvent is ActionStarted started)
             {
-                ({ } run, RunStarted first) => run with { Name = Path.GetFileName(first.JournalFolder) },
-                ({ } run, PhaseStarted phase) => run with { Step = phase.Title },
-                ({ } run, ActionStarted { Action: var action }) => run with { Step = $"{action.Target}: {action.Summary}" },
-                ({ } run, NodeProgress node) => run with { Step = $"{node.Node}: {node.State}{Limit(node.Timeout)}" },
-                ({ } run, ConditionChanged { State: ConditionState.Waiting } wait) => run with
-                {
-                    Step = $"waiting: {wait.Description}{Limit(wait.Timeout)}",
-                },
-                _ => null,
-            };
-            if (next is not null)
+                _begun.Add(started.Action);
+            }
+            else if (runEvent is ActionFinished { Succeeded: true } finished)
             {
-                show(Run = next);
+                _done.Add(finished.Action);
+            }
+
+            if (Run is not null && ApplyProgress(Run, runEvent) is { } next)
+            {
+                Run = next;
+                onProgress(Run);
             }
         }
     }
 
     public void Dispose() => _stop.Dispose();
 
-    private static string Limit(TimeSpan? timeout) => timeout is { } time ? $" (timeout {DurationText.Format(time)})" : "";
+    /// <returns>Null for an event that is not shown.</returns>
+    private static RepairRun? ApplyProgress(RepairRun run, RunEvent runEvent) =>
+        runEvent switch
+        {
+            RunStarted started => run with { Name = Path.GetFileName(started.JournalFolder) },
+            PhaseStarted phase => run with { Step = phase.Title },
+            ActionStarted { Action: var action } => run with { Step = $"{action.Target}: {action.Summary}" },
+            NodeProgress node => run with { Step = $"{node.Node}: {node.State}{DescribeTimeout(node.Timeout)}" },
+            ConditionChanged { State: ConditionState.Waiting } wait => run with
+            {
+                Step = $"waiting: {wait.Description}{DescribeTimeout(wait.Timeout)}",
+            },
+            _ => null,
+        };
+
+    private static string DescribeTimeout(TimeSpan? timeout) => timeout is { } time ? $" (timeout {DurationText.Format(time)})" : "";
 
     private static bool IsRepair(PlannedAction action) => action.Phase != PhaseIds.Access;
 
-    private async Task CheckAsync(CancellationToken cancellationToken)
+    private async Task StopIfBlockedAsync(CancellationToken cancellationToken)
     {
         if (_planned.Any(RepairRules.Disturbs) && Disruptions.ClosedUntil(spec.Spec.MaintenanceWindows, time.GetUtcNow()) is not null)
         {
             Stop("the maintenance window has closed");
+            return;
         }
-        else if (RepairBlocks.FindHold(await records.FindAsync(cancellationToken) ?? new(), _rendered) is { } hold)
+
+        var record = await records.FindAsync(cancellationToken) ?? new DaemonRecord();
+        if (RepairBlocks.FindHold(record, _renderedChecksum) is { } hold)
         {
             Stop(hold);
         }
     }
 }
+
+/// <param name="HasBegun">False if the run failed before it reached the action.</param>
+internal sealed record FailedAction(PlannedAction Action, bool HasBegun);
