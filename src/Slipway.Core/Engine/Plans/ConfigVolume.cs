@@ -5,8 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs;
 
 /// <summary>A user, raw or swap volume of a machine config.</summary>
-/// <param name="Label">Of its partition: u-NAME, r-NAME or s-NAME.</param>
-/// <param name="Type">A <c>directory</c> lies on EPHEMERAL, and a <c>disk</c> has no partition.</param>
+/// <param name="Label">The partition label: u-NAME, r-NAME or s-NAME.</param>
+/// <param name="Type">The volume type. A <c>directory</c> is stored on EPHEMERAL, and a <c>disk</c> has no partition.</param>
 /// <param name="IsLockedToState">Every key needs the salt on STATE (Talos: controllers/secrets/encryption_salt.go).</param>
 internal sealed record ConfigVolume(string Label, string? Type, decimal MinSize, bool IsLockedToState)
 {
@@ -31,26 +31,36 @@ internal sealed record ConfigVolume(string Label, string? Type, decimal MinSize,
 
     public static ConfigVolume CreateUserVolume(string name) => new($"u-{name}", Type: null, MinSize: 0, IsLockedToState: false);
 
-    public static IEnumerable<ConfigVolume> Read(Sensitive? config) =>
-        config?.Reveal() is { } text && text.Contains("VolumeConfig", StringComparison.Ordinal)
-            ? from document in MachineConfigText.Parse("config", text, new List<Diagnostic>())
-            where document.Kind is "UserVolumeConfig" or "RawVolumeConfig" or "SwapVolumeConfig"
-            select new ConfigVolume(
-                $"{char.ToLowerInvariant(document.Kind![0])}-{document.Name}",
-                document.Root.Find("volumeType").Text(),
-                ByteSize.TryParse(Child(document.Root.Find("provisioning"), "minSize").Text() ?? "", out var bytes) ? bytes : 0,
-                Child(document.Root.Find("encryption"), "keys") is YamlSequenceNode { Children.Count: > 0 } keys
-                    && keys.All(key => Scalars.IsTrue(Child(key, "lockToState")))
-            )
-            {
-                Selector = Child(Child(document.Root.Find("provisioning"), "diskSelector"), "match").Text(),
-            }
-            : [];
+    public static IEnumerable<ConfigVolume> Read(Sensitive? config)
+    {
+        if (config?.Reveal() is not { } text || !text.Contains("VolumeConfig", StringComparison.Ordinal))
+        {
+            return [];
+        }
+
+        return MachineConfigText
+            .Parse("config", text, new List<Diagnostic>())
+            .Where(document => document.Kind is "UserVolumeConfig" or "RawVolumeConfig" or "SwapVolumeConfig")
+            .Select(document => Parse($"{char.ToLowerInvariant(document.Kind![0])}-{document.Name}", document.Root));
+    }
 
     /// <summary>The volumes that need space of their own on a disk.</summary>
     public static IEnumerable<ConfigVolume> OnDisks(Sensitive? config) => Read(config).Where(volume => volume.Type != "directory");
 
     public static string Describe(string label) => $"the {label[0] switch { 'r' => "raw ", 's' => "swap ", _ => "" }}volume {label[2..]}";
+
+    private static ConfigVolume Parse(string label, YamlMappingNode root)
+    {
+        var provisioning = root.Find("provisioning");
+        var minSize = ByteSize.TryParse(Child(provisioning, "minSize").Text() ?? "", out var bytes) ? bytes : 0;
+        var isLockedToState =
+            Child(root.Find("encryption"), "keys") is YamlSequenceNode { Children.Count: > 0 } keys
+            && keys.All(key => Scalars.IsTrue(Child(key, "lockToState")));
+        return new(label, root.Find("volumeType").Text(), minSize, isLockedToState)
+        {
+            Selector = Child(Child(provisioning, "diskSelector"), "match").Text(),
+        };
+    }
 
     private static YamlNode? Child(YamlNode? node, string key) => (node as YamlMappingNode)?.Find(key);
 }

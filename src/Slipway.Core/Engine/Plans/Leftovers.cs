@@ -85,26 +85,39 @@ public static class Leftovers
             : new($"remove it with 'talosctl -n {spec.ControlPlanes.First().Address} etcd remove-member {member.Id}'");
 
     /// <summary>
-    /// A node that no spec names any more, as far as the cluster tells: its address, and by its place in etcd its role. Null when the
-    /// cluster has none of that name.
+    /// Reconstructs a node that is no longer in the spec: its address from Kubernetes or etcd, and its role from its etcd membership.
+    /// Returns null if the cluster has no address for that name.
     /// </summary>
     public static NodeSpec? FindNode(ClusterObservation seen, string name)
     {
         var node = seen.Nodes?.FirstOrDefault(node => node.Name == name);
         var member = seen.Etcd?.FirstOrDefault(member => member.Hostname == name);
-        var address = (node is { InternalAddresses: [var first, ..] } ? first : null)
-            ?? member
-                ?.PeerUrls.Select(url => Uri.TryCreate(url, UriKind.Absolute, out var peer) ? peer.Host.Trim('[', ']') : null)
-                .FirstOrDefault(host => host is not null);
-        return address is null
-            ? null
-            : new NodeSpec
+        var address = node is { InternalAddresses: [var first, ..] } ? first : FindPeerAddress(member);
+        if (address is null)
+        {
+            return null;
+        }
+
+        return new NodeSpec
+        {
+            Name = name,
+            Address = address,
+            Role = member is null ? NodeRole.Worker : NodeRole.ControlPlane,
+            Install = new InstallSpec(),
+        };
+    }
+
+    private static string? FindPeerAddress(EtcdMember? member)
+    {
+        foreach (var url in member?.PeerUrls ?? [])
+        {
+            if (Uri.TryCreate(url, UriKind.Absolute, out var peer))
             {
-                Name = name,
-                Address = address,
-                Role = member is null ? NodeRole.Worker : NodeRole.ControlPlane,
-                Install = new InstallSpec(),
-            };
+                return peer.Host.Trim('[', ']');
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Members of etcd on machines that the spec does not have.</summary>

@@ -17,13 +17,15 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     /// <summary>Labels that Talos gives to the partitions of its own disk (Talos: pkg/machinery/constants).</summary>
     private static readonly string[] s_talos = ["EFI", "BIOS", "BOOT", "META", "STATE", "IMAGECACHE", .. s_data];
 
-    /// <summary>File systems and partitions that are not Talos' own, as they were seen; null when the node did not tell.</summary>
+    /// <summary>The observed file systems and partitions that are not Talos' own; null if the node did not report them.</summary>
     internal string? Holds { get; init; }
 
     /// <summary>True for the disk that the spec installs Talos on.</summary>
     internal bool GetsTalos { get; init; }
 
-    /// <summary>Every disk of a node. Talos' own disk loses its config and data; ledgers, accounts and snapshots lie on others.</summary>
+    /// <summary>
+    /// Lists every disk of a node for a wipe. The system disk loses its config and data; validator data is on other disks.
+    /// </summary>
     public static IReadOnlyList<PlannedDisk> Find(NodeSpec node, NodeObservation seen) =>
         ForWipe(node, seen, "machine config (STATE), and data of pods and etcd (EPHEMERAL)", wipesState: true);
 
@@ -34,7 +36,7 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
         var volumes = ConfigVolume.Read(seen.ActiveConfig).Union(ConfigVolume.Read(seen.Config)).ToList();
         // A node that keeps STATE reboots with its config.
         var atBoot = wipesState ? null : PendingVolumes.FindDisksAtBoot(node, seen);
-        return Create(node, seen, (disk, _) => string.Join("; ", Losses(disk).Distinct()) is { Length: > 0 } all ? all : null);
+        return Create(node, seen, disk => string.Join("; ", Losses(disk).Distinct()) is { Length: > 0 } all ? all : null);
 
         IEnumerable<string> Losses(DiskObservation disk)
         {
@@ -83,9 +85,9 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
         var patched = FindPatched(node, seen, volumes).ToList();
         var named = volumes.Where(volume => FindHolder(seen, volume.Label) is null).Except(patched).ToList();
         var arrays = DiskArrays.FindOn(DiskArrays.FindTargets(node, seen), seen.Disks);
-        return Create(node, seen, (disk, _) => FindFate(disk) is { } fate ? $"{fate}; {Describe(disk)}" : null);
+        return Create(node, seen, disk => FindLoss(disk) is { } loss ? $"{loss}; {Describe(disk)}" : null);
 
-        string? FindFate(DiskObservation disk)
+        string? FindLoss(DiskObservation disk)
         {
             if (disk == install && !disk.IsSystemDisk)
             {
@@ -138,41 +140,45 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     internal static DiskObservation? FindHolder(NodeObservation seen, string label) =>
         seen.Disks.FirstOrDefault(disk => Labels(disk.Content).Contains(label));
 
-    /// <param name="lose">Tells the loss of a disk with the volume that the spec puts on it.</param>
-    private static IReadOnlyList<PlannedDisk> Create(NodeSpec node, NodeObservation seen, Func<DiskObservation, string?, string?> lose)
+    /// <param name="findLoss">Describes the data that a disk loses; returns null for a disk that is kept.</param>
+    private static List<PlannedDisk> Create(NodeSpec node, NodeObservation seen, Func<DiskObservation, string?> findLoss)
     {
         var volumes = node.Disks.ToLookup(volume => InstallDisk.Find(volume.Value, seen.Disks), volume => volume.Key);
-        return
-        [
-            .. from disk in seen.Disks
-            let volume = volumes[disk].FirstOrDefault()
-            let getsTalos = disk == InstallDisk.Find(node.Install, seen.Disks)
-            // An open encrypted volume shares the fate of its disk, which is listed.
-            where !disk.ReadOnly && (!disk.IsOpenVolume || disk.IsSystemDisk || getsTalos || volume is not null)
-            select new PlannedDisk(disk.Device, disk.Serial is { Length: > 0 } ? disk.Serial : null, disk.Size, lose(disk, volume), volume)
+        var planned = new List<PlannedDisk>();
+        foreach (var disk in seen.Disks.Where(disk => !disk.ReadOnly))
+        {
+            var volume = volumes[disk].FirstOrDefault();
+            var getsTalos = disk == InstallDisk.Find(node.Install, seen.Disks);
+            var isUsedDirectly = disk.IsSystemDisk || getsTalos || volume is not null;
+            if (disk.IsOpenVolume && !isUsedDirectly)
             {
-                Holds = disk.Content is null ? null : string.Join(", ", Labels(disk.Content).Except(s_talos)),
-                GetsTalos = getsTalos,
-            },
-        ];
+                // An open encrypted volume is kept or lost with its underlying disk, which is listed.
+                continue;
+            }
+
+            var serial = string.IsNullOrEmpty(disk.Serial) ? null : disk.Serial;
+            var holds = disk.Content is null ? null : string.Join(", ", Labels(disk.Content).Except(s_talos));
+            planned.Add(new(disk.Device, serial, disk.Size, findLoss(disk), volume) { Holds = holds, GetsTalos = getsTalos });
+        }
+
+        return planned;
     }
 }
 
-/// <summary>A machine as a plan saw it. Marks that it did not tell are null.</summary>
+/// <summary>The identity of a machine at planning time. Values that it did not report are null.</summary>
 /// <param name="SystemDisk">Serial number or device of the disk that a node runs from.</param>
 internal sealed record PlannedMachine(string? Uuid, string? Serial, string? SystemDisk, string? EtcdMemberId, string? BootId)
 {
     /// <summary>Null for a machine that did not answer.</summary>
-    public static PlannedMachine? From(NodeObservation? seen) =>
-        seen is null or { Mode: NodeMode.Unreachable } or { Uuid: null, Disks.Count: 0 }
-            ? null
-            : new(
-                seen.Uuid,
-                seen.Serial,
-                seen.Disks.Where(disk => disk.IsSystemDisk && seen.Mode == NodeMode.Configured)
-                    .Select(disk => disk.Serial is { Length: > 0 } serial ? serial : disk.Device)
-                    .FirstOrDefault(),
-                seen.EtcdMemberId,
-                seen.BootId
-            );
+    public static PlannedMachine? From(NodeObservation? seen)
+    {
+        if (seen is null or { Mode: NodeMode.Unreachable } or { Uuid: null, Disks.Count: 0 })
+        {
+            return null;
+        }
+
+        var systemDisk = seen.Mode == NodeMode.Configured ? seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk) : null;
+        var diskId = string.IsNullOrEmpty(systemDisk?.Serial) ? systemDisk?.Device : systemDisk.Serial;
+        return new(seen.Uuid, seen.Serial, diskId, seen.EtcdMemberId, seen.BootId);
+    }
 }

@@ -9,10 +9,12 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// Lets one run at a time change a cluster, wherever it was started: a lock in the state folder is seen by that folder's runs alone.
-/// The lease of a run that died is free once nobody has renewed it for <see cref="s_duration"/>.
+/// A Kubernetes Lease that lets one run at a time change a cluster. The lock in a state directory excludes only the runs that use that
+/// directory. The lease of a killed run is free once it has not been renewed for <see cref="s_duration"/>.
 /// </summary>
-/// <param name="leader">Null unless a daemon makes the run. It need not wait for the run of a former leader, whose term is over.</param>
+/// <param name="leader">
+/// Set for a daemon's run, which takes over the lease of a previous leader immediately because that leader's term is over.
+/// </param>
 internal sealed class ClusterLock(
     ICluster kubernetes,
     StateFolder folder,
@@ -23,7 +25,7 @@ internal sealed class ClusterLock(
     ILeader? leader = null
 ) : IAsyncDisposable
 {
-    private const string OfDaemon = "slipway serve ";
+    private const string DaemonPrefix = "slipway serve ";
 
     private static readonly TimeSpan s_duration = TimeSpan.FromMinutes(1);
 
@@ -31,32 +33,27 @@ internal sealed class ClusterLock(
 
     private readonly CancellationTokenSource _stop = new();
 
-    /// <summary>The same for all runs of a folder, which exclude each other: one that was killed is continued at once.</summary>
-    private readonly Lazy<string> _me = new(() =>
-        leader is not null
-            ? OfDaemon + leader.Name
-            : $"{Environment.UserName}@{Environment.MachineName} "
-                + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder.Path + ReadId(folder))))[..8]
-    );
+    /// <summary>The holder name. The runs of a state directory share it, so a killed run can be resumed without waiting.</summary>
+    private readonly Lazy<string> _me = new(() => leader is not null ? DaemonPrefix + leader.Name : CreateOperatorName(folder));
 
     private readonly SemaphoreSlim _acquiring = new(1);
 
     /// <summary>Null until the lock is held.</summary>
     private HeldLease? _held;
 
-    /// <summary>When the API last was away, so that nobody could take the lease; null when it was not, and where none is needed.</summary>
-    private Moment? _missed;
+    /// <summary>When acquiring the lease last failed because the API was unavailable; null if no retry is needed.</summary>
+    private Moment? _lastFailedAttempt;
 
-    /// <summary>Whether etcd got other data, in which the lease has a holder of that time.</summary>
-    private bool _isOfFormerData;
+    /// <summary>True if etcd is being restored, so that the lease may show a holder from the time of the snapshot.</summary>
+    private bool _expectsRestoredLease;
 
     /// <inheritdoc cref="_me"/>
     public string Name => _me.Value;
 
     public bool IsHeld => _held is not null;
 
-    /// <summary>Held until the run ends. Does nothing when the run has it already, and where there is no Kubernetes yet.</summary>
-    /// <returns>Whether the run has it since this call.</returns>
+    /// <summary>Acquires the lease until the run ends. Does nothing if the run already holds it, or before etcd is bootstrapped.</summary>
+    /// <returns>True if this call acquired the lease.</returns>
     /// <exception cref="SlipwayException">Unsafe: another run has it.</exception>
     public async Task<bool> AcquireAsync(CancellationToken cancellationToken)
     {
@@ -68,30 +65,30 @@ internal sealed class ClusterLock(
         try
         {
             _held = await AcquireLeaseAsync(cancellationToken);
-            _missed = null;
+            _lastFailedAttempt = null;
             return true;
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Unsafe)
         {
-            // The change may be what brings the API back.
-            if (_missed is null)
+            // Continue without the lease, because the pending change may be what restores the API.
+            if (_lastFailedAttempt is null)
             {
                 log.Notice($"could not check whether another run is changing this cluster: {error.Message}", warning: true);
             }
 
-            _missed = clock.Now;
+            _lastFailedAttempt = clock.Now;
             return false;
         }
     }
 
     /// <summary>
-    /// Before each effect. A run that was stopped for longer than its lease lasts asks first whose the lease is: what it has planned may be
-    /// long out of date. One that could not take the lease tries again.
+    /// Call this before each effect. If the process was suspended for longer than the lease lasts, checks who holds the lease now, because
+    /// the plan may be outdated. If the lease could not be acquired earlier, tries again.
     /// </summary>
     /// <exception cref="SlipwayException">Unsafe: another run has the lease, or has had it since.</exception>
     public async Task ThrowIfLostAsync()
     {
-        await AcquireMissedAsync();
+        await RetryAcquireAsync();
         if (_held is not null && await _held.FindSuccessorAsync() is { } successor)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"another run has changed this cluster meanwhile: {successor}")
@@ -104,10 +101,10 @@ internal sealed class ClusterLock(
         }
     }
 
-    /// <summary>Before etcd gets other data: the lease holder in that data is not a run that is active now.</summary>
+    /// <summary>Call this before restoring etcd: the lease holder in the snapshot is not an active run.</summary>
     public void ExpectFormerData()
     {
-        _isOfFormerData = true;
+        _expectsRestoredLease = true;
         _held?.IsOfFormerData = true;
     }
 
@@ -116,10 +113,19 @@ internal sealed class ClusterLock(
         await _stop.CancelAsync();
         _stop.Dispose();
         _acquiring.Dispose();
-        await (_held?.DisposeAsync() ?? ValueTask.CompletedTask);
+        if (_held is not null)
+        {
+            await _held.DisposeAsync();
+        }
     }
 
-    /// <summary>Made up once: two operators may have the same name, machine name and path.</summary>
+    private static string CreateOperatorName(StateFolder folder)
+    {
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder.Path + ReadId(folder))));
+        return $"{Environment.UserName}@{Environment.MachineName} {hash[..8]}";
+    }
+
+    /// <summary>Returns a random ID that is generated once, because two operators may share user name, machine name and path.</summary>
     private static string ReadId(StateFolder folder)
     {
         if (!File.Exists(folder.Id))
@@ -130,24 +136,24 @@ internal sealed class ClusterLock(
         return RegularFile.ReadText(folder.Id);
     }
 
-    private async Task AcquireMissedAsync()
+    private async Task RetryAcquireAsync()
     {
         await _acquiring.WaitAsync();
         try
         {
-            if (_missed is null || _missed.IsWithin(s_retryEvery))
+            if (_lastFailedAttempt is null || _lastFailedAttempt.IsWithin(s_retryEvery))
             {
                 return;
             }
 
-            // An API that is away must not hold up what brings it back.
-            using var brief = new CancellationTokenSource(TimeSpan.FromSeconds(5), clock.Time);
-            await kubernetes.LeaseAsync(brief.Token);
+            // Use a short timeout, so that an unavailable API does not delay the change that restores it.
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5), clock.Time);
+            await kubernetes.LeaseAsync(timeout.Token);
             await AcquireAsync(_stop.Token);
         }
         catch (Exception error) when (error is SlipwayException { Reason: not FailureReason.Unsafe } or OperationCanceledException)
         {
-            _missed = clock.Now;
+            _lastFailedAttempt = clock.Now;
         }
         finally
         {
@@ -166,12 +172,12 @@ internal sealed class ClusterLock(
             var isFree =
                 seen.Holder is null
                 || seen.Holder == Name
-                || _isOfFormerData
-                || (leader is not null && seen.Holder.StartsWith(OfDaemon, StringComparison.Ordinal))
+                || _expectsRestoredLease
+                || (leader is not null && seen.Holder.StartsWith(DaemonPrefix, StringComparison.Ordinal))
                 || unrenewed.HasHeld(asked, seen == first);
             if (isFree && await HeldLease.TryTakeAsync(kubernetes, seen, Name, s_duration, clock.Time, cancellationToken) is { } held)
             {
-                _isOfFormerData = false;
+                _expectsRestoredLease = false;
                 return held;
             }
 

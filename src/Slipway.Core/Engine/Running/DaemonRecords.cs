@@ -34,7 +34,8 @@ public sealed class DaemonRecords(ICluster kubernetes)
         {
             var before = Read(live);
             var after = change(before);
-            if (Write(after) is var text && text == Write(before))
+            var text = Write(after);
+            if (text == Write(before))
             {
                 return after;
             }

@@ -6,10 +6,10 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
-/// <summary>The only way to have an effect: nothing is done that was not approved, recorded before and reported.</summary>
+/// <summary>Every effect of a run goes through this class, which checks that it is approved, journals it first, and reports it.</summary>
 /// <param name="approved">The plan that the operator approved; null approves whatever the run finds to do.</param>
-/// <param name="windows">Null where no maintenance windows hold.</param>
-/// <param name="held">Null where no other run can come between.</param>
+/// <param name="windows">Null if maintenance windows do not apply.</param>
+/// <param name="held">The cluster lease; null if no other run can interfere.</param>
 /// <param name="supervisor">Null for an operator's run.</param>
 /// <param name="leader">Null unless a daemon makes the run.</param>
 internal sealed class EffectRecorder(
@@ -40,7 +40,7 @@ internal sealed class EffectRecorder(
     /// <inheritdoc cref="IRunSupervisor.ThrowIfStoppedAsync"/>
     public Task ThrowIfStoppedAsync() => supervisor?.ThrowIfStoppedAsync() ?? Task.CompletedTask;
 
-    /// <summary>One effect: recorded as intended before, as done or failed after, and told to the reporter.</summary>
+    /// <summary>Performs one action. Journals the intent before it and the result after it, and reports both.</summary>
     /// <exception cref="SlipwayException">As <see cref="ThrowIfNotApproved"/>.</exception>
     public async Task EffectAsync(PlannedAction action, Func<Task> effect)
     {
@@ -57,25 +57,23 @@ internal sealed class EffectRecorder(
         }
         catch (Exception error)
         {
-            log.Report(new ActionFinished(action, false, started.Age, Describe(error)) { Time = time.GetUtcNow() });
+            log.Report(new ActionFinished(action, Succeeded: false, started.Age, Describe(error)) { Time = time.GetUtcNow() });
             throw;
         }
 
         Done.Enqueue(action);
-        log.Report(new ActionFinished(action, true, started.Age) { Time = time.GetUtcNow() });
+        log.Report(new ActionFinished(action, Succeeded: true, started.Age) { Time = time.GetUtcNow() });
     }
 
-    /// <summary>
-    /// A part of an effect that a node keeps when the rest of it never comes: recorded by itself, so that it can be died at by itself.
-    /// </summary>
+    /// <summary>Performs a step of an action whose result persists if the run is killed, and so needs its own journal entry.</summary>
     public Task StepAsync(string target, string summary, Func<Task> step) => RecordAsync(log.Phase, target, summary, step);
 
-    /// <summary>Keeps a file beside the record of the run. No secrets.</summary>
+    /// <summary>Stores a file with the run's journal. The content must have no secrets.</summary>
     public void Keep(string name, string content) => journal.Keep(name, content);
 
     /// <summary>
-    /// Keeps how something was before this run changed it, for 'slipway rollback'. Only the first content of a name is kept: later ones are
-    /// the run's own work. May hold keys.
+    /// Stores the previous state of something for 'slipway rollback'. Only the first content for a name is stored, because later contents
+    /// are the run's own changes. The content may contain keys.
     /// </summary>
     public void KeepFormer(string name, Sensitive content)
     {
@@ -116,13 +114,25 @@ internal sealed class EffectRecorder(
 
     private async Task RecordAsync(string phase, string target, string summary, Func<Task> step)
     {
-        await (held?.ThrowIfLostAsync() ?? Task.CompletedTask);
-        await (identities?.ThrowIfLostAsync() ?? Task.CompletedTask);
+        if (held is not null)
+        {
+            await held.ThrowIfLostAsync();
+        }
+
+        if (identities is not null)
+        {
+            await identities.ThrowIfLostAsync();
+        }
+
         await BeforeEach();
         var id = journal.Intend(phase, target, summary);
         try
         {
-            await (leader?.BeforeEffectAsync(journal.Folder) ?? Task.CompletedTask);
+            if (leader is not null)
+            {
+                await leader.BeforeEffectAsync(journal.Folder);
+            }
+
             await step();
         }
         catch (Exception error)

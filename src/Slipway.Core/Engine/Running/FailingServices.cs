@@ -5,17 +5,17 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>
-/// Gives a wait the last words of the Talos service that holds it up. What is waited for only shows a symptom, such as a node that does
-/// not register; the cause is in the events of a service that exits at each start.
+/// Reports the errors of the Talos services that block a wait. The awaited condition shows only a symptom, such as a node that does not
+/// register; the cause is in the events of a service that exits at each start.
 /// </summary>
 internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
     private const int MaxNamed = 4;
 
     private readonly ConcurrentDictionary<(string Phase, string Node), SideQuestion<IReadOnlyList<ServiceObservation>>> _questions = [];
-    private readonly ConcurrentDictionary<(string Phase, string Node, string Service), bool> _told = [];
+    private readonly ConcurrentDictionary<(string Phase, string Node, string Service), bool> _warned = [];
 
-    /// <summary>To be called at each look of a wait. Warns once in a phase of each service that exits or cannot start.</summary>
+    /// <summary>Call this at each poll of a wait. Warns once per phase about each service that exits or cannot start.</summary>
     /// <param name="node">The node that is waited for; null for the control planes.</param>
     public async Task ReportAsync(string? node, CancellationToken cancellationToken)
     {
@@ -25,7 +25,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
         {
             foreach (var service in services ?? [])
             {
-                if (service.Failure is not null && _told.TryAdd((log.Phase, suspect.Name, service.Id), true))
+                if (service.Failure is not null && _warned.TryAdd((log.Phase, suspect.Name, service.Id), true))
                 {
                     log.Notice(Describe(suspect, service), warning: true);
                 }
@@ -72,9 +72,13 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
             step = step?.After(fix) ?? fix;
         }
 
-        return lines.Count == 0
-            ? timeout
-            : timeout.WithStep(step, $"{(timeout.Found is null ? "" : $"{timeout.Found}; ")}{ShortList.Sentences(lines, MaxNamed)}");
+        if (lines.Count == 0)
+        {
+            return timeout;
+        }
+
+        var causes = ShortList.Sentences(lines, MaxNamed);
+        return timeout.WithStep(step, timeout.Found is null ? causes : $"{timeout.Found}; {causes}");
     }
 
     private async Task<string?> ExplainClockAsync(NodeSpec node, CancellationToken cancellationToken)
@@ -89,18 +93,19 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
         return current.TimeSynced == false ? $"{node.Name}: the clock is not synchronized" : null;
     }
 
-    /// <param name="told">What the wait has found by itself.</param>
-    private async Task<string?> ExplainApiServerAsync(NodeSpec node, string told, CancellationToken cancellationToken)
+    /// <param name="reported">The text that the timeout already reports, which is not repeated.</param>
+    private async Task<string?> ExplainApiServerAsync(NodeSpec node, string reported, CancellationToken cancellationToken)
     {
         try
         {
-            return
-                latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured
-                && !told.Contains(ApiServerPod.Quotes, StringComparison.Ordinal)
-                && await ApiServerPod.FindProblemAsync(fleet.Node(node), cancellationToken) is { } problem
-                && !told.Contains(problem, StringComparison.Ordinal)
-                ? $"{node.Name}: {problem}"
-                : null;
+            var isConfigured = latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured;
+            if (!isConfigured || reported.Contains(ApiServerPod.Quotes, StringComparison.Ordinal))
+            {
+                return null;
+            }
+
+            var problem = await ApiServerPod.FindProblemAsync(fleet.Node(node), cancellationToken);
+            return problem is null || reported.Contains(problem, StringComparison.Ordinal) ? null : $"{node.Name}: {problem}";
         }
         catch (SlipwayException)
         {
@@ -113,7 +118,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
     private IEnumerable<NodeSpec> Suspects(string? name) =>
         name is null ? desired.ActiveControlPlanes : desired.ActiveNodes.Where(node => node.Name == name);
 
-    /// <summary>Not asked at once, since most waits are over soon.</summary>
+    /// <summary>The first query is delayed, because most waits end quickly.</summary>
     private SideQuestion<IReadOnlyList<ServiceObservation>> QuestionFor(NodeSpec node) =>
         _questions.GetOrAdd((log.Phase, node.Name), _ =>
             new(async token => await FindAsync(node, token), clock.Time, SideQuestion.Interval)
@@ -128,29 +133,27 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
                 return [];
             }
 
-            var unwell = (await fleet.Node(node).ServicesAsync(cancellationToken)).Where(service => service.Problem is not null).ToList();
-            // A service whose image does not come stays in Preparing without an event.
-            var pulls = unwell.Exists(IsPreparing)
+            var unhealthy = (await fleet.Node(node).ServicesAsync(cancellationToken))
+                .Where(service => service.Problem is not null)
+                .ToList();
+            // A service whose image cannot be pulled stays in Preparing without an event.
+            var pulls = unhealthy.Exists(IsPreparing)
                 ? await LogSearch.FindAsync(fleet.Node(node), service: null, KernelLine.FindPullFailure, cancellationToken)
                 : [];
-            return
-            [
-                .. unwell.Select(service =>
-                    // The images of etcd and the kubelet have their service's name.
-                    IsPreparing(service) && pulls.FindLast(pull => pull.Contains($"/{service.Id}:", StringComparison.Ordinal)) is { } pull
-                        ? service with
-                        {
-                            Failure = pull,
-                        }
-                        : service
-                ),
-            ];
+            return [.. unhealthy.Select(service => WithPullFailure(service, pulls))];
         }
         catch (SlipwayException)
         {
-            // The wait itself tells of a node that does not answer.
+            // The wait itself reports an unreachable node.
             return [];
         }
+    }
+
+    private static ServiceObservation WithPullFailure(ServiceObservation service, List<string> pulls)
+    {
+        // The images of etcd and the kubelet are named after their service.
+        var failure = pulls.FindLast(pull => pull.Contains($"/{service.Id}:", StringComparison.Ordinal));
+        return IsPreparing(service) && failure is not null ? service with { Failure = failure } : service;
     }
 
     private static bool IsPreparing(ServiceObservation service) => service is { State: "Preparing", Failure: null };

@@ -7,8 +7,8 @@ using Slipway.Core.Journal;
 namespace Slipway.Core.Rollbacks.Effects;
 
 /// <summary>
-/// The files in a run's folder that 'slipway rollback' goes back to. The configs in them hold keys, so they are deleted sooner than the
-/// rest of the run (<see cref="OldRuns"/>).
+/// The files in a run's directory that hold the previous state for 'slipway rollback'. The machine configs among them contain keys, so
+/// these files are deleted sooner than the rest of the run (<see cref="OldRuns"/>).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormerFiles
@@ -73,7 +73,7 @@ public static class FormerFiles
 
     /// <param name="runFolder">Folder of the run that is undone.</param>
     /// <param name="interrupted">
-    /// Folder of a rollback of the same run that is continued; null for none. To undo both is to go back to before the first of them.
+    /// The directory of an interrupted rollback that this one resumes, or null. Undoing it restores the state before both.
     /// </param>
     internal static void KeepUndone(EffectRecorder effects, string runFolder, string? interrupted)
     {
@@ -84,7 +84,7 @@ public static class FormerFiles
         }
     }
 
-    /// <param name="runFolder">Folder of the run that is continued: to undo one of the two is to go back to before both.</param>
+    /// <param name="runFolder">The directory of the resumed run. Undoing either run restores the state before both.</param>
     internal static void KeepContinued(EffectRecorder effects, string runFolder)
     {
         effects.Keep(Continued, Path.GetFileName(runFolder));
@@ -106,19 +106,19 @@ public static class FormerFiles
     /// <summary>Name of the run that is undone together with this one; null for none.</summary>
     public static string? FindContinued(string runFolder) => ReadName(runFolder, Continued);
 
-    private static string? ReadName(string runFolder, string file) =>
-        Path.Combine(runFolder, file) is var path && File.Exists(path) ? RegularFile.ReadText(path).Trim() : null;
+    private static string? ReadName(string runFolder, string file) => ReadIfExists(Path.Combine(runFolder, file))?.Trim();
 
-    private static IEnumerable<string> FindFiles(string folder) =>
-        new[] { Release, Policies, Validators }
-            .Where(name => File.Exists(Path.Combine(folder, name)))
-            .Concat(
-                new[] { Configs, Talos, Machines, Boots }
-                    .Where(name => Directory.Exists(Path.Combine(folder, name)))
-                    .SelectMany(name => Directory.EnumerateFiles(Path.Combine(folder, name)))
-                    .Select(path => Path.GetRelativePath(folder, path))
-                    .Where(name => Path.GetFileName(name)[0] != '.')
-            );
+    private static string? ReadIfExists(string path) => File.Exists(path) ? RegularFile.ReadText(path) : null;
+
+    private static IEnumerable<string> ListVisibleFiles(string folder) =>
+        Directory.Exists(folder) ? Directory.EnumerateFiles(folder).Where(file => Path.GetFileName(file)[0] != '.') : [];
+
+    private static IEnumerable<string> FindFiles(string folder)
+    {
+        var clusterFiles = new[] { Release, Policies, Validators }.Where(name => File.Exists(Path.Combine(folder, name)));
+        var nodeFiles = new[] { Configs, Talos, Machines, Boots }.SelectMany(name => ListVisibleFiles(Path.Combine(folder, name)));
+        return clusterFiles.Concat(nodeFiles.Select(path => Path.GetRelativePath(folder, path)));
+    }
 
     /// <exception cref="SlipwayException">LocalState: a file cannot be read.</exception>
     public static FormerState Read(string runFolder)
@@ -153,12 +153,9 @@ public static class FormerFiles
             };
         }
 
-        IEnumerable<string> In(string name) =>
-            Path.Combine(folder, name) is var path && Directory.Exists(path)
-                ? Directory.EnumerateFiles(path).Where(file => Path.GetFileName(file)[0] != '.')
-                : [];
+        IEnumerable<string> In(string name) => ListVisibleFiles(Path.Combine(folder, name));
 
-        string? Find(string name) => Path.Combine(folder, name) is var path && File.Exists(path) ? Text(path) : null;
+        string? Find(string name) => ReadIfExists(Path.Combine(folder, name));
 
         List<Manifest>? Objects(string name) =>
             Find(name) is { } text ? [.. JsonNode.Parse(text)!.AsArray().Select(item => Manifest.Read(item!.AsObject()))] : null;
@@ -166,25 +163,20 @@ public static class FormerFiles
         static string Text(string path) => RegularFile.ReadText(path);
     }
 
-    /// <summary>Whether a run left something to go back to. The one that created a cluster has no former state.</summary>
+    /// <summary>True if a run stored a previous state. The run that created a cluster has none.</summary>
     internal static bool CanUndo(string runFolder) =>
         Directory.Exists(Path.Combine(runFolder, FileJournal.FormerFolder))
         && !Read(runFolder).IsEmpty
         && !JournalReader.HasEffect(runFolder, PhaseIds.Bootstrap);
 
     /// <summary>
-    /// Lets a run towards the spec take over what an unfinished one before it kept. Else the half of an upgrade that was done first could
-    /// not be undone: the later run finds it done.
+    /// Copies the previous state from an unfinished run into the run that resumes it. Otherwise the part of an upgrade that the first run
+    /// completed could not be rolled back.
     /// </summary>
     internal static void Continue(RunContext run)
     {
-        if (
-            JournalReader.LockedRuns(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(folder => folder != run.Journal.Folder)
-                is { } last
-            && !JournalReader.Read(last).Succeeded
-            && FindUndone(last) is null
-            && CanUndo(last)
-        )
+        var last = JournalReader.LockedRuns(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(folder => folder != run.Journal.Folder);
+        if (last is not null && !JournalReader.Read(last).Succeeded && FindUndone(last) is null && CanUndo(last))
         {
             KeepContinued(run.Effects, last);
         }

@@ -30,12 +30,21 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     private readonly Lock _gate = new();
 
     /// <returns>Talos' reason; null when none was heard.</returns>
-    public string? FindFailure(NodeSpec node) =>
-        !_failures.TryGetValue(node.Name, out var failure) ? null
-        // Of an installer that ran, the event only has the exit code.
-        : failure.Contains("exit code", StringComparison.Ordinal) && _installerLines.TryGetValue(node.Name, out var line)
-            ? $"{failure} (last log: {line})"
-        : failure;
+    public string? FindFailure(NodeSpec node)
+    {
+        if (!_failures.TryGetValue(node.Name, out var failure))
+        {
+            return null;
+        }
+
+        // If the installer ran, Talos' event contains only its exit code.
+        if (failure.Contains("exit code", StringComparison.Ordinal) && _installerLines.TryGetValue(node.Name, out var line))
+        {
+            return $"{failure} (last log: {line})";
+        }
+
+        return failure;
+    }
 
     /// <returns>The last error of a pull that Talos repeats; null when none was heard, or the installer ran since.</returns>
     public string? FindPullFailure(NodeSpec node) => _pullFailures.GetValueOrDefault(node.Name);
