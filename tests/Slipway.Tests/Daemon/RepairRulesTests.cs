@@ -20,7 +20,7 @@ public sealed class RepairRulesTests
         Path = "data.enable-policy",
     };
 
-    private readonly DesiredState _desired = Sample.Desired();
+    private DesiredState _desired = Sample.Desired();
     private ObservedState _observed;
     private DaemonRecord _record;
 
@@ -94,7 +94,8 @@ public sealed class RepairRulesTests
     [Theory]
     [InlineData("deployed validator")]
     [InlineData("validator label in the live config")]
-    public void A_validator_that_the_spec_does_not_name_is_protected_from_a_new_spec(string change)
+    [InlineData("validator label in the spec")]
+    public void Any_sign_of_a_validator_protects_its_node_from_a_new_spec(string change)
     {
         _record = new DaemonRecord();
         var action = WithRisk(Live(PhaseIds.Workers), Risks.Validator);
@@ -154,6 +155,17 @@ public sealed class RepairRulesTests
         Assert.Equal("follows w1: reboot", FindHoldOfLast(held, Reboot(PhaseIds.Upgrade, "w2")));
         Assert.Equal("follows: reboot", FindHoldOfLast(held, Live(PhaseIds.Workers)));
         Assert.Null(FindHoldOfLast(held, Live(PhaseIds.Workers, "w2")));
+    }
+
+    [Fact]
+    public void A_new_spec_waits_when_one_of_its_configs_waits_behind_another_action()
+    {
+        _record = new DaemonRecord();
+        var held = Live(PhaseIds.Registration) with { Kind = ActionKind.Delete };
+
+        var reason = FindHoldOfLast(held, Live(PhaseIds.Workers), Live(PhaseIds.Workers, "w2"));
+
+        Assert.Equal("a new spec is applied whole, so it waits with w1: change", reason);
     }
 
     [Fact]
@@ -228,7 +240,8 @@ public sealed class RepairRulesTests
     [InlineData("SETTING: one", "SETTING: two", false)]
     [InlineData("kubelet:v1.34.1", "kubelet:v1.34.0", false)]
     [InlineData("token: secret", "token: other", false)]
-    public void While_a_new_spec_waits_only_harmless_edits_are_undone(string before, string after, bool isUndone)
+    [InlineData("rack: one", "rack: two", false, true)]
+    public void While_a_new_spec_waits_only_harmless_edits_are_undone(string before, string after, bool isUndone, bool isOnTrial = false)
     {
         const string Applied = """
             version: v1alpha1
@@ -243,7 +256,7 @@ public sealed class RepairRulesTests
         var previous = _desired with { Configs = new Dictionary<string, Sensitive>(_desired.Configs) { ["w1"] = new(Applied) } };
         _record = inForce.Learn(_record, previous, new Plan([], []));
         var edited = Applied.Replace(before, after, StringComparison.Ordinal) + "\n  sysctls: {vm.swappiness: '1'}\n";
-        EditMachine(seen => seen with { Config = new(edited) });
+        EditMachine(seen => seen with { Config = new(edited), ActiveConfig = isOnTrial ? new(edited) : null });
         var waiting = new Plan([WithRisk(Live(PhaseIds.Workers), Risks.Unknown)], []);
 
         var choice = new RepairChoice(_desired, _observed, waiting, _record, s_now, new(inForce, _ => null, CanHandOver: true));
@@ -264,6 +277,29 @@ public sealed class RepairRulesTests
         var choice = new RepairChoice(_desired, _observed, new Plan([reboot], []), record, s_now, new(new(), _ => null, CanHandOver: true));
 
         Assert.Equal(isUncordoned, choice.IsDue);
+    }
+
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public void While_a_new_spec_waits_a_repair_still_respects_etcd_and_its_backoff(bool isMemberDown, bool hasFailed, bool isDue)
+    {
+        var applied = new Sensitive(_desired.Configs["cp1"].Reveal() + "---\napiVersion: v1alpha1\nkind: TimeSyncConfig\nenabled: true\n");
+        var previous = _desired with { Configs = new Dictionary<string, Sensitive>(_desired.Configs) { ["cp1"] = applied } };
+        var process = new DaemonProcess(new PartsInForce(), _ => null, CanHandOver: true);
+        var waiting = WithRisk(Live(PhaseIds.ControlPlanes, "cp1"), Risks.Unknown);
+        var learned = process.InForce.Learn(_record, previous, new Plan([], []));
+        var record = hasFailed ? RepairHistory.Fail(learned, waiting, hasBegun: false, "refused", s_now) : learned;
+        var nodes = _observed.Nodes.ToDictionary();
+        if (isMemberDown)
+        {
+            nodes["cp3"] = new NodeObservation { Name = "cp3", Mode = NodeMode.Unreachable };
+        }
+
+        var choice = new RepairChoice(_desired, _observed with { Nodes = nodes }, new Plan([waiting], []), record, s_now, process);
+
+        Assert.Equal(isDue, choice.IsDue);
     }
 
     [Fact]
@@ -337,12 +373,19 @@ public sealed class RepairRulesTests
             "no Nodes" => () => Cluster = Cluster with { Nodes = null },
             "staged config" => () => EditMachine(seen => seen with { ActiveConfig = seen.Config, Config = labeled }),
             "validator label in the live config" => () => EditMachine(seen => seen with { Config = labeled }),
+            "validator label in the spec" => MarkAsValidator,
             "not ready in Talos" => () => EditMachine(seen => seen with { Ready = false }),
             "not ready in Kubernetes" => () => EditNode(node => node with { Ready = false }),
             "registered as a control plane" => () => EditNode(node => node with { Labels = labels }),
             _ => throw new ArgumentException(change, nameof(change)),
         };
         apply();
+    }
+
+    private void MarkAsValidator()
+    {
+        var labels = new Dictionary<string, string> { ["slipway/role"] = "validator" };
+        _desired = _desired.WithNode(_desired.Spec.Nodes.Single(node => node.Name == "w1") with { Labels = labels });
     }
 
     private void EditMachine(Func<NodeObservation, NodeObservation> edit) =>

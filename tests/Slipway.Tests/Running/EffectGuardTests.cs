@@ -206,6 +206,16 @@ public sealed class EffectGuardTests : RunTests
     }
 
     [Fact]
+    public async Task A_stopped_daemon_begins_no_further_phase()
+    {
+        using var supervisor = new RunSupervisor(new DaemonRecords(Fake), Fake.Desired, Fake.Time, _ => { });
+        Fake.Options = Fake.Options with { Supervisor = supervisor };
+        supervisor.Stop("paused");
+
+        await AssertRefusedAsync("stopped after 0 changes: paused", () => RunAsync(Fake.Operations(), Propose(s_reboot)));
+    }
+
+    [Fact]
     public async Task Yes_overrides_neither_a_refusal_nor_a_check_that_needs_a_person()
     {
         var refusal = new SlipwayException(FailureReason.Unsafe, "refused");

@@ -3,6 +3,7 @@ using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Journal;
+using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
@@ -142,6 +143,18 @@ public sealed class UpGuardTests : RunTests
         var other = Sample.Configured(Fake.Desired, Fake.Nodes["cp1"].Spec);
 
         Assert.Equal(["UUID", "serial number", "MAC", "role"], NodeIdentityCheck.Mismatches(node, other).Select(mismatch => mismatch.Mark));
+    }
+
+    [Fact]
+    public void A_disk_is_recognized_by_its_size_and_serial_number_or_else_its_device()
+    {
+        var disk = new PlannedDisk("/dev/sda", "S", 100, Lost: null, Volume: null);
+        var anonymous = disk with { Serial = null };
+
+        Assert.True(disk.IsSame(disk with { Device = "/dev/sdb" }));
+        Assert.False(disk.IsSame(disk with { Serial = "T" }));
+        Assert.False(disk.IsSame(disk with { Size = 200 }));
+        Assert.False(anonymous.IsSame(anonymous with { Device = "/dev/sdb" }));
     }
 
     /// <summary>Returns a fleet in which this control plane leads an etcd cluster of its own.</summary>
