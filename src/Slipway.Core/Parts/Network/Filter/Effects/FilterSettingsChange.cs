@@ -117,8 +117,6 @@ public sealed class FilterSettingsChange
         (_nodes.TryGetValue(seen.Name, out var changed) ? changed.Config : seen.Config) is { } config
         && FilterSettings.ReadMode(config) == FilterMode.Off;
 
-    internal static string PhaseOf(NodeRole role) => PhaseIds.ForRole(role);
-
     private static PlannedAction Action(NodeSpec node, IReadOnlyList<ConfigChange> changes) =>
         new()
         {
