@@ -18,47 +18,49 @@ internal static class RestorePlanner
 
     public static IReadOnlyList<PlannedAction> Plan(RestoreRequest request, DesiredState desired, ObservedState observed) =>
         [
-            .. request.Mode == RestoreMode.FinishOnly ? [] : PlanStart(request, desired, observed),
+            .. request.Mode == RestoreMode.FinishOnly ? [] : PlanWipesAndStart(request, desired, observed),
             .. desired.ActiveWorkers.Select(worker =>
                 Action(worker.Name, ActionCost.Live, "restart kubelet, which does not notice by itself that the data went back")
             ),
         ];
 
-    private static IReadOnlyList<PlannedAction> PlanStart(RestoreRequest request, DesiredState desired, ObservedState observed) =>
-        [
-            .. desired
-                .ActiveControlPlanes.Where(node => request.Mode == RestoreMode.Full && !request.Installed.Contains(node.Name))
-                .Select(node =>
-                    Action(
-                        node.Name,
-                        ActionCost.Reboot,
-                        "delete etcd's data (the partition EPHEMERAL, and ETCD if there is one), and reboot",
-                        [
-                            .. request.Survivors.Contains(node.Name) && !request.HadQuorum
-                                ? ["its data of etcd are saved in the state folder first"]
-                                : (string[])[],
-                            "images, logs and emptyDir volumes on this node are lost too",
-                        ]
-                    ) with
-                    {
-                        Machine = PlannedMachine.From(observed.Nodes[node.Name]),
-                        Disks = PlannedDisk.ForWipe(node, observed.Nodes[node.Name], "data of pods and etcd (EPHEMERAL)"),
-                    }
-                ),
-            Action(
-                    Target,
-                    ActionCost.Live,
-                    $"start etcd on {request.StartNode} with {DescribeSource(request)}",
-                    "all that changed in Kubernetes since then is lost: objects, secrets, and which pod runs where",
-                    "volumes keep their data; those that were created since then have no owner any more"
-                )
-                .On(TargetKind.Etcd) with
-            {
-                Loss = request.File is { } file
-                    ? $"all changes to Kubernetes' objects and Secrets since the snapshot ({file.Age})"
-                    : "the last changes to Kubernetes' objects and Secrets that no survivor has in its database",
-            },
-        ];
+    private static List<PlannedAction> PlanWipesAndStart(RestoreRequest request, DesiredState desired, ObservedState observed)
+    {
+        var wiped = desired.ActiveControlPlanes.Where(node => request.Mode == RestoreMode.Full && !request.Installed.Contains(node.Name));
+        return [.. wiped.Select(node => PlanWipe(request, node, observed.Nodes[node.Name])), PlanStart(request)];
+    }
+
+    private static PlannedAction PlanWipe(RestoreRequest request, NodeSpec node, NodeObservation seen)
+    {
+        var isSaved = request.Survivors.Contains(node.Name) && !request.HadQuorum;
+        string[] saving = isSaved ? ["its data of etcd are saved in the state folder first"] : [];
+        var wipe = Action(
+            node.Name,
+            ActionCost.Reboot,
+            "delete etcd's data (the partition EPHEMERAL, and ETCD if there is one), and reboot",
+            [.. saving, "images, logs and emptyDir volumes on this node are lost too"]
+        );
+        return wipe with
+        {
+            Machine = PlannedMachine.From(seen),
+            Disks = PlannedDisk.ForWipe(node, seen, "data of pods and etcd (EPHEMERAL)"),
+        };
+    }
+
+    private static PlannedAction PlanStart(RestoreRequest request)
+    {
+        var start = Action(
+            Target,
+            ActionCost.Live,
+            $"start etcd on {request.StartNode} with {DescribeSource(request)}",
+            "all that changed in Kubernetes since then is lost: objects, secrets, and which pod runs where",
+            "volumes keep their data; those that were created since then have no owner any more"
+        );
+        var loss = request.File is { } file
+            ? $"all changes to Kubernetes' objects and Secrets since the snapshot ({file.Age})"
+            : "the last changes to Kubernetes' objects and Secrets that no survivor has in its database";
+        return start.On(TargetKind.Etcd) with { Loss = loss };
+    }
 
     public static IReadOnlyList<PlannedAction> PlanCiliumRestart() =>
         [

@@ -19,30 +19,34 @@ internal static class BlankControlPlanes
     {
         var candidates = spec.ControlPlanes.Intersect(blank).ToList();
         var confirmed = candidates.FindAll(node => BlankMachineCheck.Find(spec, [node], observed).Count == 0);
+        if (confirmed.Count > 0)
+        {
+            return confirmed;
+        }
+
         var first = candidates.FirstOrDefault() ?? spec.ControlPlanes.First();
-        // A command in a sentence stands in quotes, and can have none inside.
+        // The hint puts the command in quotes, so a path that needs quotes itself is replaced by a placeholder.
         var file = request.File?.Path is { } path && ShellText.Quote(path) != path ? "SNAPSHOT" : request.File?.Path;
         var step = new NextStep(NodeFixes.WithFingerprint, AdvisedCommand.RestoreEtcd(file, request.Dead.Except([first.Name]), first.Name));
-        return confirmed.Count > 0
-            ? confirmed
-            : throw new SlipwayException(FailureReason.Unsafe, "no control plane is left on which etcd could start")
-            {
-                Expected = "a control plane that has its config, or a blank one whose fingerprint is confirmed",
-                Found = string.Join(", ", spec.ControlPlanes.Select(node => $"{node.Name} is {(blank.Contains(node) ? "blank" : "dead")}")),
-                Step = candidates.Count > 0 ? step : new QuorumRecovery(spec, observed).SuggestRestore(),
-            };
+        var states = spec.ControlPlanes.Select(node => $"{node.Name} is {(blank.Contains(node) ? "blank" : "dead")}");
+        throw new SlipwayException(FailureReason.Unsafe, "no control plane is left on which etcd could start")
+        {
+            Expected = "a control plane that has its config, or a blank one whose fingerprint is confirmed",
+            Found = string.Join(", ", states),
+            Step = candidates.Count > 0 ? step : new QuorumRecovery(spec, observed).SuggestRestore(),
+        };
     }
 
-    /// <summary>The context in which the preflight of 'up' judges the installs, and nothing that is pending for workers.</summary>
+    /// <summary>Returns a context in which the preflight of 'up' checks the installs, but no pending changes of workers.</summary>
     public static RunContext Narrow(RunContext run)
     {
         var narrowed = run.WithFacts(run.Wanted with { Scope = run.Wanted.ActiveControlPlanes.Select(node => node.Name).ToHashSet() });
-        narrowed.Facts.Local = run.Facts.Local with { Bootstrap = RecordOf(run) };
+        narrowed.Facts.Local = run.Facts.Local with { Bootstrap = ConfirmedBootstrap(run) };
         return narrowed;
     }
 
-    /// <summary>The snapshot shows that there was a cluster, also to a state folder that has never seen it.</summary>
-    private static BootstrapRecord RecordOf(RunContext run) =>
+    /// <summary>A snapshot proves that etcd was bootstrapped, even if the state folder has no record of that.</summary>
+    private static BootstrapRecord ConfirmedBootstrap(RunContext run) =>
         run.Facts.Local.Bootstrap is { Confirmed: true } known ? known : new(run.Wanted.ActiveControlPlanes.First().Name, Confirmed: true);
 
     private sealed class CheckPhase(RunContext run) : Phase
@@ -52,7 +56,7 @@ internal static class BlankControlPlanes
             var local = LocalFacts.For(run);
             local.Observe();
             // After an interruption, 'up' must not begin an empty cluster on these machines.
-            new BootstrapFile(run.Folder).Write(RecordOf(run));
+            new BootstrapFile(run.Folder).Write(ConfirmedBootstrap(run));
             local.Observe();
             await NodeConnector.For(run).ReachAsync(run.Wanted.ActiveControlPlanes, cancellationToken);
             run.Facts.Blank.UnionWith(run.Facts.Nodes.Values.Where(seen => seen.IsBlank).Select(seen => seen.Name));

@@ -40,7 +40,7 @@ internal static class RestoreRefusals
         }
     }
 
-    public static void ThrowIfOfOther(DesiredState desired, EtcdSnapshot? snapshot)
+    public static void ThrowIfFromOtherCluster(DesiredState desired, EtcdSnapshot? snapshot)
     {
         if (snapshot?.IsOf(desired.Kubernetes.Ca) == false)
         {
@@ -57,7 +57,7 @@ internal static class RestoreRefusals
         }
     }
 
-    /// <summary>Keeps a former Talos CA from blank control planes, which would take any secrets.</summary>
+    /// <summary>Refuses to install an outdated Talos CA. Blank control planes would accept any secrets.</summary>
     public static void ThrowIfSecretsAreRefused(DesiredState desired, ObservedState observed)
     {
         var spec = desired.Spec;

@@ -12,18 +12,21 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
 
     public static RestoreSource For(RunContext run) => new(run.Ports.Fleet, run.Journal, EtcdBackup.For(run), run.Effects, run.Log);
 
-    /// <summary>Finds the data that a restore has saved and chosen, unless etcd has come back since. The nodes may have none.</summary>
-    public static async Task<EtcdSnapshot?> FindUnfinishedAsync(StateFolder folder, CancellationToken cancellationToken) =>
-        JournalReader
-            .Runs(folder)
-            .Reverse()
-            .TakeWhile(run => !HadEtcd(run))
-            .FirstOrDefault(run => File.Exists(Path.Combine(run, ChoiceFile)))
-            is { } last
-        && Path.Combine(folder.Runs, await File.ReadAllTextAsync(Path.Combine(last, ChoiceFile), cancellationToken)) is var path
-        && File.Exists(path)
-            ? await SnapshotFile.CheckAsync(path, mayBeCopy: true, cancellationToken)
-            : null;
+    /// <summary>
+    /// Finds the data that an interrupted restore saved and chose, which the wiped nodes no longer have. Returns null if etcd ran since.
+    /// </summary>
+    public static async Task<EtcdSnapshot?> FindUnfinishedAsync(StateFolder folder, CancellationToken cancellationToken)
+    {
+        var runsWithoutEtcd = JournalReader.Runs(folder).Reverse().TakeWhile(run => !HadEtcd(run));
+        var choice = runsWithoutEtcd.Select(run => Path.Combine(run, ChoiceFile)).FirstOrDefault(File.Exists);
+        if (choice is null)
+        {
+            return null;
+        }
+
+        var path = Path.Combine(folder.Runs, await File.ReadAllTextAsync(choice, cancellationToken));
+        return File.Exists(path) ? await SnapshotFile.CheckAsync(path, mayBeCopy: true, cancellationToken) : null;
+    }
 
     public static SlipwayException NoData(string found, AdvisedCommand fromFile) =>
         new(FailureReason.Unsafe, "no control plane has data of etcd to start from")
@@ -35,7 +38,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
             ),
         };
 
-    /// <returns>A whole snapshot, with its checksum.</returns>
+    /// <returns>A complete snapshot, with its checksum.</returns>
     /// <exception cref="SlipwayException">Unsafe: data could not be saved, or there are none to start from.</exception>
     public async Task<EtcdSnapshot> PrepareAsync(RestoreRequest request, NodeSpec[] wiped, CancellationToken cancellationToken)
     {
@@ -43,22 +46,12 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         List<EtcdSnapshot> saved = request.Unfinished is { } earlier ? [earlier] : [];
         if (health.HasQuorum)
         {
-            // This snapshot undoes a restore from the wrong file.
+            // With this backup, the operator can undo a restore from the wrong file.
             await backup.SaveAsync(cancellationToken);
         }
         else
         {
-            foreach (var (node, member) in MemberData.Rank(wiped, health))
-            {
-                if (await SaveAsync(node, member, cancellationToken) is { } data)
-                {
-                    log.Notice($"the data of {node.Name} ({data.Age}) were saved to {data.Path}");
-                    if (!request.OldMembers.Contains(node.Name))
-                    {
-                        saved.Add(data);
-                    }
-                }
-            }
+            saved.AddRange(await SaveMembersAsync(request, wiped, health, cancellationToken));
         }
 
         if (request.File is { } file)
@@ -66,7 +59,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
             return await AddChecksumAsync(file, cancellationToken);
         }
 
-        // The first among equals has applied the most of etcd's log.
+        // On a tie MaxBy returns the first, and members that have applied more of etcd's log are ranked first.
         var newest = saved.MaxBy(data => data.Newest ?? DateTimeOffset.MinValue)
             ?? throw NoData("no database that could be read", AdvisedCommand.RestoreEtcd("SNAPSHOT", request.Dead, blank: null));
         journal.Keep(ChoiceFile, Path.GetRelativePath(Path.GetDirectoryName(journal.Folder)!, newest.Path));
@@ -74,10 +67,36 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         return await AddChecksumAsync(newest, cancellationToken);
     }
 
+    /// <summary>Saves the database of each member, and returns the databases that etcd may start from.</summary>
+    private async Task<List<EtcdSnapshot>> SaveMembersAsync(
+        RestoreRequest request,
+        NodeSpec[] nodes,
+        EtcdHealth health,
+        CancellationToken cancellationToken
+    )
+    {
+        var candidates = new List<EtcdSnapshot>();
+        foreach (var (node, member) in MemberData.Rank(nodes, health))
+        {
+            if (await SaveAsync(node, member, cancellationToken) is not { } data)
+            {
+                continue;
+            }
+
+            log.Notice($"the data of {node.Name} ({data.Age}) were saved to {data.Path}");
+            if (!request.OldMembers.Contains(node.Name))
+            {
+                candidates.Add(data);
+            }
+        }
+
+        return candidates;
+    }
+
     /// <returns>Null when the node has no database, or a damaged one, which may be the very reason for the restore.</returns>
     private async Task<EtcdSnapshot?> SaveAsync(NodeSpec node, EtcdNode member, CancellationToken cancellationToken)
     {
-        var path = At(node.Name);
+        var path = BackupPath(node.Name);
         var machine = fleet.Node(node);
         EtcdSnapshot? saved = null;
         try
@@ -88,6 +107,8 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
                     ? await SnapshotFile.SaveAsync(machine, path, replace: false, cancellationToken)
                     : await CopyAsync(machine, path, cancellationToken)
             );
+
+            // CopyAsync has checked the pages of a copy. For a snapshot, only the checksum has been checked so far.
             return saved is null || saved.IsCopy ? saved : await CheckAsync(machine, path, cancellationToken);
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.LocalState)
@@ -107,7 +128,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         }
     }
 
-    /// <summary>Keeps also a damaged database, from which etcd's own tools may still save something.</summary>
+    /// <summary>Copies the database. A damaged copy is kept too, because etcd's own tools may recover data from it.</summary>
     private async Task<EtcdSnapshot?> CopyAsync(ITalosNode node, string path, CancellationToken cancellationToken)
     {
         try
@@ -152,7 +173,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         return await SnapshotFile.SaveAsync(
             target => file.CopyToAsync(target, cancellationToken),
             isCopy: true,
-            At("the.restore"),
+            BackupPath("the.restore"),
             replace: false,
             cancellationToken
         );
@@ -161,5 +182,5 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
     private static bool HadEtcd(string run) =>
         JournalReader.Read(run) is { Succeeded: true } record && (record.IsUp || JournalReader.HasEffect(run, RestorePlanner.Phase));
 
-    private string At(string origin) => Path.Combine(journal.Folder, FileJournal.FormerFolder, $"etcd-of-{origin}.db");
+    private string BackupPath(string origin) => Path.Combine(journal.Folder, FileJournal.FormerFolder, $"etcd-of-{origin}.db");
 }

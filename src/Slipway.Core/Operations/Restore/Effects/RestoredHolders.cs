@@ -4,13 +4,14 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// What a restore means for validators. The records of their holders lie on the ledger disks and stay. The ConfigMap that revokes the
-/// record of a machine which was off at a switch goes back with etcd, so it is written again from the disks.
+/// Keeps a restore from starting a second holder of a staked identity. Holder records are stored on the ledger disks and are unaffected.
+/// But the restore rolls back the ConfigMap that revokes the record of a machine that was off during a switch, so the ConfigMap's term is
+/// rewritten from the disks.
 /// </summary>
-/// <param name="Terms">Of each validator whose holder was read.</param>
+/// <param name="Terms">One for each validator whose disks record a term.</param>
 internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadOnlyList<string> Warnings)
 {
-    /// <summary>Asks Talos, since there may be no Kubernetes.</summary>
+    /// <summary>Reads the holder records through Talos, because Kubernetes may be down.</summary>
     /// <exception cref="SlipwayException">Unsafe: two machines would start with one identity.</exception>
     public static async Task<RestoredHolders> ReadAsync(RunContext run, CancellationToken cancellationToken)
     {
@@ -27,52 +28,21 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
 
         foreach (var validator in spec.Validators.Where(validator => validator.VoteAccount is not null))
         {
-            var records = await DiskRecords
-                .For(run)
-                .ReadAsync(
-                    [.. validator.Nodes.Where(node => run.Facts.Nodes.GetValueOrDefault(node)?.Mode == NodeMode.Configured)],
-                    node => new AgaveArguments(spec, node, new NodeCommandLine(spec, validator, node.Name).Request).Ledger,
-                    validator.VoteAccount!,
-                    cancellationToken
-                );
-            var holders = records.Where(one => one.Value.State == HolderRecord.Holder).OrderBy(one => one.Value.Term).ToList();
-            if (holders is [var former, var present])
+            var records = await ReadRecordsAsync(run, validator, cancellationToken);
+            var holders = records
+                .Where(record => record.Value.State == HolderRecord.Holder)
+                .Select(record => new RecordedHolder(record.Key, record.Value.Term))
+                .OrderBy(holder => holder.Term)
+                .ToList();
+            ThrowIfTwoHolders(validator, holders);
+
+            var newestTerm = HolderRecord.FindNewestTerm(records.Values);
+            if (newestTerm > 0)
             {
-                throw new SlipwayException(
-                    FailureReason.Unsafe,
-                    $"{former.Key} and {present.Key} could both start as the holder of {validator.Name}"
-                )
-                {
-                    Node = former.Key,
-                    Found = $"{former.Key} was off when the identity moved, and an older snapshot does not know of that",
-                    Step = NextStep.Do(
-                        new ManualStep.Retry($"--dead {former.Key}"),
-                        $"nothing was changed; switch {former.Key} off, and restore with --dead {former.Key}. Later it boots as a spare"
-                    ),
-                };
+                terms.Add(holders is [var only] ? new(validator, only.Term, only.Node) : new(validator, newestTerm, Holder: null));
             }
 
-            if (HolderRecord.FindNewestTerm(records.Values) is > 0 and var term)
-            {
-                terms.Add(holders is [var holder] ? new(validator, holder.Value.Term, holder.Key) : new(validator, term, null));
-            }
-
-            warnings.AddRange(
-                holders.Select(holder =>
-                    $"{holder.Key} starts as the holder of {validator.Name}: after 'slipway up', if the snapshot lacks its pod. If it was "
-                    + "replaced with --switched-off, and the new holder cannot be read, first switch it off"
-                )
-            );
-            warnings.AddRange(
-                validator
-                    .Nodes.Except(records.Keys)
-                    .Select(unread =>
-                        holders.Count > 0
-                            ? $"{unread} may have been the holder of {validator.Name}: if it is off, keep it off until this run has ended"
-                            : $"the record of {validator.Name} on {unread} cannot be read; 'slipway validator status' shows afterwards "
-                                + "whether it has a holder"
-                    )
-            );
+            warnings.AddRange(ListWarnings(validator, holders, unreadNodes: validator.Nodes.Except(records.Keys)));
         }
 
         return new(terms, warnings);
@@ -91,37 +61,92 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                 ),
             ];
 
-    private static PlannedAction Plan(RestoredTerm one) =>
+    private static Task<Dictionary<string, HolderRecord>> ReadRecordsAsync(
+        RunContext run,
+        ValidatorSpec validator,
+        CancellationToken cancellationToken
+    )
+    {
+        var spec = run.Desired.Spec;
+        var running = validator.Nodes.Where(node => run.Facts.Nodes.GetValueOrDefault(node)?.Mode == NodeMode.Configured).ToList();
+        return DiskRecords.For(run).ReadAsync(running, FindLedger, validator.VoteAccount!, cancellationToken);
+
+        string FindLedger(NodeSpec node) => new AgaveArguments(spec, node, new NodeCommandLine(spec, validator, node.Name).Request).Ledger;
+    }
+
+    private static void ThrowIfTwoHolders(ValidatorSpec validator, List<RecordedHolder> holders)
+    {
+        if (holders is [var previous, var current])
+        {
+            throw new SlipwayException(
+                FailureReason.Unsafe,
+                $"{previous.Node} and {current.Node} could both start as the holder of {validator.Name}"
+            )
+            {
+                Node = previous.Node,
+                Found = $"{previous.Node} was off when the identity moved, and an older snapshot does not know of that",
+                Step = NextStep.Do(
+                    new ManualStep.Retry($"--dead {previous.Node}"),
+                    $"nothing was changed; switch {previous.Node} off, and restore with --dead {previous.Node}. Later it boots as a spare"
+                ),
+            };
+        }
+    }
+
+    private static IEnumerable<string> ListWarnings(ValidatorSpec validator, List<RecordedHolder> holders, IEnumerable<string> unreadNodes)
+    {
+        foreach (var holder in holders)
+        {
+            yield return $"{holder.Node} starts as the holder of {validator.Name}: after 'slipway up', if the snapshot lacks its pod. "
+                + "If it was replaced with --switched-off, and the new holder cannot be read, first switch it off";
+        }
+
+        foreach (var unread in unreadNodes)
+        {
+            yield return holders.Count > 0
+                ? $"{unread} may have been the holder of {validator.Name}: if it is off, keep it off until this run has ended"
+                : $"the record of {validator.Name} on {unread} cannot be read; 'slipway validator status' shows afterwards "
+                    + "whether it has a holder";
+        }
+    }
+
+    private static PlannedAction Plan(RestoredTerm term) =>
         PlannedAction
             .Update(
-                ValidatorObjects.TargetOf(one.Validator.Name),
+                ValidatorObjects.TargetOf(term.Validator.Name),
                 "revoke its former holders again, and stop a pod of theirs that ignores that"
             )
             .On(TargetKind.KubernetesObject);
+
+    private sealed record RecordedHolder(string Node, long Term);
 
     private sealed class RevokePhase(IReadOnlyList<RestoredTerm> terms, KubernetesFacts api, ICluster kubernetes, EffectRecorder effects)
         : Phase
     {
         public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
         {
-            foreach (var (action, (validator, term, holder)) in actions.Zip(terms))
+            foreach (var (action, term) in actions.Zip(terms))
             {
-                await effects.EffectAsync(action, () => api.AwaitAsync(WriteAsync, cancellationToken));
-
-                async Task WriteAsync(CancellationToken token)
-                {
-                    await StopOlderPodsAsync(validator, holder, token);
-                    var map = ValidatorObjects.Term(validator.Name, validator.Namespace, term);
-                    if ((await kubernetes.ReadTermAsync(validator, token)).Term < term)
-                    {
-                        await kubernetes.ApplyAsync(ValidatorManifest.Namespace(validator.Namespace), token);
-                        await kubernetes.ApplyAsync(map, token);
-                    }
-                }
+                await effects.EffectAsync(action, () => api.AwaitAsync(token => RevokeAsync(term, token), cancellationToken));
             }
         }
 
-        /// <summary>A snapshot from before the take-over has the pod of 'validator manifest', which starts with the staked key.</summary>
+        private async Task RevokeAsync(RestoredTerm restored, CancellationToken cancellationToken)
+        {
+            var (validator, term, holder) = restored;
+            await StopOlderPodsAsync(validator, holder, cancellationToken);
+            var stored = await kubernetes.ReadTermAsync(validator, cancellationToken);
+            if (stored.Term < term)
+            {
+                await kubernetes.ApplyAsync(ValidatorManifest.Namespace(validator.Namespace), cancellationToken);
+                await kubernetes.ApplyAsync(ValidatorObjects.Term(validator.Name, validator.Namespace, term), cancellationToken);
+            }
+        }
+
+        /// <summary>
+        /// Deletes workloads that always start with the staked key, except on the holder. A snapshot has such a workload if the validator
+        /// was still deployed with 'validator manifest' when it was taken.
+        /// </summary>
         private async Task StopOlderPodsAsync(ValidatorSpec validator, string? holder, CancellationToken cancellationToken)
         {
             var sets = await kubernetes.ValidatorsAsync(cancellationToken);
@@ -132,16 +157,18 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                 select set;
             foreach (var set in others)
             {
-                var pod = set.PodId;
-                var obeys = set.Template.ObeysRecord;
-                if (!obeys || await kubernetes.FindPodAsync(pod, cancellationToken) is { ObeysRecord: false })
+                if (!set.Template.ObeysRecord)
                 {
-                    await kubernetes.DeleteAsync(obeys ? pod : set.Id, cancellationToken);
+                    await kubernetes.DeleteAsync(set.Id, cancellationToken);
+                }
+                else if (await kubernetes.FindPodAsync(set.PodId, cancellationToken) is { ObeysRecord: false })
+                {
+                    await kubernetes.DeleteAsync(set.PodId, cancellationToken);
                 }
             }
         }
     }
 }
 
-/// <param name="Holder">Null when none was read.</param>
+/// <param name="Holder">Null if no readable disk has a holder's record.</param>
 internal sealed record RestoredTerm(ValidatorSpec Validator, long Term, string? Holder);
