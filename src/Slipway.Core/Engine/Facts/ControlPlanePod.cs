@@ -16,20 +16,28 @@ public sealed record ControlPlanePod(
     string? Waiting
 )
 {
-    /// <summary>Its container ended or cannot be made; one that is only on its way is not meant.</summary>
+    /// <summary>True if the container has exited or cannot be created; false while it is starting.</summary>
     public bool Fails =>
         Started is null
         && Waiting is not null
         && !Waiting.StartsWith("ContainerCreating", StringComparison.Ordinal)
         && !Waiting.StartsWith("PodInitializing", StringComparison.Ordinal);
 
-    /// <summary>Why the pod does not serve with its present settings; null when it does.</summary>
-    /// <param name="redefined">Whether its settings were just changed, so that a container which started before has the former
-    /// ones.</param>
-    public string? Problem(bool redefined) =>
-        Started is not { } started ? $"{Name} does not run{(Waiting is null ? "" : $": {Waiting}")}"
-        // Kubelet tells whole seconds.
-        : redefined && started.ToUnixTimeSeconds() < Defined.ToUnixTimeSeconds() ? $"{Name} still runs with its old settings"
-        : Ready ? null
-        : $"{Name} is not ready";
+    /// <summary>Returns why the pod is not serving with its current settings, or null if it is.</summary>
+    /// <param name="redefined">True if the settings were just changed, so that an older container still has the previous ones.</param>
+    public string? Problem(bool redefined)
+    {
+        if (Started is not { } started)
+        {
+            return Waiting is null ? $"{Name} does not run" : $"{Name} does not run: {Waiting}";
+        }
+
+        // Kubelet reports whole seconds.
+        if (redefined && started.ToUnixTimeSeconds() < Defined.ToUnixTimeSeconds())
+        {
+            return $"{Name} still runs with its old settings";
+        }
+
+        return Ready ? null : $"{Name} is not ready";
+    }
 }

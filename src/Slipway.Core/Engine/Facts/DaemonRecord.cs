@@ -23,7 +23,7 @@ public sealed record DaemonRecord
     /// <summary>The spec that an operator applied last; null once the daemon has it too.</summary>
     public AppliedSpec? Applied { get; init; }
 
-    /// <summary>The same, but it stays: a daemon that stood by has not got that spec.</summary>
+    /// <summary>Like <see cref="Applied"/>, but kept afterwards, because a standby daemon may still have an older spec.</summary>
     public AppliedSpec? LastApplied { get; init; }
 
     /// <summary>Checksum of the daemon's spec.</summary>
@@ -39,7 +39,7 @@ public sealed record DaemonRecord
     /// <summary>Checksum of the network policies that were applied last.</summary>
     public string? Policies { get; init; }
 
-    /// <summary>The same for the other parts of a spec: each node, and Cilium.</summary>
+    /// <summary>Checksums of the other parts of a spec that were applied last: each node, and Cilium.</summary>
     [JsonInclude]
     internal IReadOnlyDictionary<string, string>? Parts { get; init; }
 
@@ -113,17 +113,11 @@ public sealed record DaemonRecord
 
     /// <summary>Ends the pause, and forgets failures and repeats.</summary>
     /// <param name="endsHolds">True also lets the daemon undo the work of operators.</param>
-    public DaemonRecord Resume(bool endsHolds) =>
-        this with
-        {
-            Pause = null,
-            Failures = [],
-            Repairs = [],
-            Holds = endsHolds ? [] : Holds,
-            Applied = endsHolds ? null : Applied,
-            LastApplied = endsHolds ? null : LastApplied,
-            FormerSpecs = endsHolds ? [] : FormerSpecs,
-        };
+    public DaemonRecord Resume(bool endsHolds)
+    {
+        var resumed = this with { Pause = null, Failures = [], Repairs = [] };
+        return endsHolds ? resumed with { Holds = [], Applied = null, LastApplied = null, FormerSpecs = [] } : resumed;
+    }
 
     /// <summary>Replaces an older hold of the same reason.</summary>
     internal DaemonRecord With(DaemonHold hold) => this with { Holds = [.. Without(hold.Reason).Holds, hold] };
@@ -156,7 +150,7 @@ public sealed record DoneRepair(string Id, DateTimeOffset Time)
     }
 }
 
-/// <summary>An action that the daemon waits with, or has given up.</summary>
+/// <summary>A failed action that the daemon retries later, or has given up.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairFailure
 {

@@ -22,21 +22,38 @@ public sealed record DaemonStatus(DaemonHold? Pause, IReadOnlyList<DaemonHold> H
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Cleared { get; init; }
 
-    /// <summary>The status after a resume, with all that the record had before and lacks now.</summary>
-    internal static DaemonStatus AfterResume(DaemonRecord before, DaemonRecord after) =>
-        From(after) with
+    /// <summary>Returns the status after a resume, with a list of what the resume cleared.</summary>
+    internal static DaemonStatus AfterResume(DaemonRecord before, DaemonRecord after)
+    {
+        var status = From(after);
+        var cleared = new List<string>();
+        if (before.Pause is { } pause)
         {
-            Cleared =
-            [
-                .. before.Pause is { } pause ? [$"the pause: {pause}"] : (string[])[],
-                .. From(before).Holds.Except(From(after).Holds).Select(hold => $"the hold: {hold}"),
-                .. before.Failures.Select(one => $"the {(one.IsStopped ? "stop" : "backoff")}: {one.Target}: {one.Summary}: {one.Message}"),
-                .. before.Repairs.Count > 0 ? [$"the count of recent repairs: {before.Repairs.Count}"] : (string[])[],
-                .. before.FormerSpecs.Count > after.FormerSpecs.Count
-                    ? ["the list of replaced specs: a daemon may now start with one of them"]
-                    : (string[])[],
-            ],
+            cleared.Add($"the pause: {pause}");
+        }
+
+        cleared.AddRange(From(before).Holds.Except(status.Holds).Select(hold => $"the hold: {hold}"));
+        foreach (var failure in before.Failures)
+        {
+            var kind = failure.IsStopped ? "stop" : "backoff";
+            cleared.Add($"the {kind}: {failure.Target}: {failure.Summary}: {failure.Message}");
+        }
+
+        if (before.Repairs.Count > 0)
+        {
+            cleared.Add($"the count of recent repairs: {before.Repairs.Count}");
+        }
+
+        if (before.FormerSpecs.Count > after.FormerSpecs.Count)
+        {
+            cleared.Add("the list of replaced specs: a daemon may now start with one of them");
+        }
+
+        return status with
+        {
+            Cleared = cleared,
         };
+    }
 
     public static DaemonStatus From(DaemonRecord record)
     {
@@ -44,11 +61,13 @@ public sealed record DaemonStatus(DaemonHold? Pause, IReadOnlyList<DaemonHold> H
         [
             .. record.Reinstalls.Where(request => !record.Approvals.Any(given => given.Digest == request.Digest && !given.IsUsed)),
         ];
-        return new(
-            record.Pause,
-            [.. record.Holds, .. record.Applied is { } applied && applied.Checksum != record.Spec ? [applied.Hold] : (DaemonHold[])[]],
-            [.. record.Failures.Where(failure => failure.IsStopped)]
-        )
+        var holds = record.Holds.ToList();
+        if (record.Applied is { } applied && applied.Checksum != record.Spec)
+        {
+            holds.Add(applied.Hold);
+        }
+
+        return new(record.Pause, holds, [.. record.Failures.Where(failure => failure.IsStopped)])
         {
             Requests = waiting,
             Approvals = [.. waiting.Select(request => request.ToCommand())],

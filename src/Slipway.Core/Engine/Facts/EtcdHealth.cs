@@ -4,7 +4,7 @@ namespace Slipway.Core.Etcd;
 
 /// <summary>etcd as its members see it.</summary>
 /// <param name="Nodes">One for each control plane of the spec.</param>
-/// <param name="Members">Null when no member could list them, which takes a quorum.</param>
+/// <param name="Members">Null when no member could list them, which requires a quorum.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<EtcdMember>? Members)
 {
@@ -26,7 +26,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
         Nodes.All(node => !node.IsLate && !node.IsStarting && node.Status?.LeaderId is null)
         && Nodes.Any(node => node.Status is not null || node.HasStopped);
 
-    /// <summary>True when the etcd of a control plane is on its way up, or waits for a cluster to join.</summary>
+    /// <summary>True when the etcd of a control plane is starting, or waits for a cluster to join.</summary>
     public bool IsStarting => Nodes.Any(node => node.IsStarting);
 
     /// <summary>True when a control plane gave no answer in time.</summary>
@@ -46,16 +46,16 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     {
         if (IsSplit)
         {
-            return EtcdAdvice.ForSplit(StaleMembers, Silent);
+            return EtcdAdvice.ForSplit(StaleMembers, UnreachableNodes);
         }
 
-        return restore?.IsUndoneBy(Nodes) == true ? EtcdAdvice.ForUndoneRestore([.. Silent]) : null;
+        return restore?.IsUndoneBy(Nodes) == true ? EtcdAdvice.ForUndoneRestore([.. UnreachableNodes]) : null;
     }
 
     /// <summary>Returns the conflict if a snapshot might not have the current data.</summary>
     internal Advice? FindSnapshotConflict(RestoreRecord? restore) => IsSplit && Members is not null ? null : FindConflict(restore);
 
-    private IEnumerable<string> Silent =>
+    private IEnumerable<string> UnreachableNodes =>
         Nodes.Where(node => node is { Status: null, Cause: FailureReason.Unreachable }).Select(node => node.Node);
 
     /// <summary>Problems that need an operator's attention, a sentence each.</summary>
@@ -64,77 +64,96 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     /// <inheritdoc cref="Problems()"/>
     internal IEnumerable<string> Problems(RestoreRecord? restore)
     {
-        if (FindConflict(restore) is { } conflict)
+        if (FindClusterProblem(restore) is { } clusterProblem)
         {
-            yield return conflict.ToString();
-        }
-        else if (!HasQuorum && restore?.Dead.Intersect(Silent).Any() == true)
-        {
-            yield return "no quorum is seen, and control planes that the last restore left out may have to stay off: "
-                + $"'{AdvisedCommand.Status}' shows the next step";
-        }
-        else if (HasLostQuorum)
-        {
-            yield return "etcd has no quorum: Kubernetes takes no changes. "
-                + (
-                    Nodes.All(node => node.Status is not null)
-                        ? "All members run and find no leader: check their load, their disks and the network between them"
-                        : "Start the control planes that are away; if they are lost for good, "
-                            + $"'{AdvisedCommand.RestoreEtcd(file: null, Silent, blank: null)}' starts again from the others' data"
-                );
-        }
-        else if (AwaitsQuorum)
-        {
-            yield return "too few members are seen for a quorum, and an etcd that starts without one does not respond: "
-                + $"'{AdvisedCommand.Status}' shows the next step";
-        }
-        else if (!HasQuorum && Nodes.FirstOrDefault(node => node.IsStarting) is { } starting)
-        {
-            // One that has lost its data looks the same, until Talos gives up joining (Talos: EtcdJoinTimeout).
-            yield return "the state of etcd is unknown: it is starting. On a new cluster 'slipway up' continues. If it stays so, "
-                + $"'slipway dmesg {starting.Node}' tells what it waits for; if that is members or data that are gone for good, "
-                + "see 'Restore etcd' in the manual";
-        }
-        else if (!HasQuorum)
-        {
-            yield return "the state of etcd is unknown: too few control planes answered";
-        }
-        else if (MayFail == 0 && Voters > 1 && !IsLate)
-        {
-            yield return "no further member may fail";
+            yield return clusterProblem;
         }
 
-        foreach (var node in Nodes)
+        foreach (var problem in Nodes.SelectMany(ListNodeProblems))
         {
-            if (node.IsStale)
-            {
-                yield return EtcdAdvice.ForStaleMember(node.Node).ToString();
-                continue;
-            }
-
-            if (node.Problem is { } problem)
-            {
-                yield return $"{node.Node}: {LateAnswer.Describe(problem, node.IsLate)}";
-            }
-
-            foreach (var error in node.Status?.Errors ?? [])
-            {
-                yield return $"{node.Node}: {error}";
-            }
+            yield return problem;
         }
 
         foreach (var member in Members ?? [])
         {
-            if (Nodes.All(node => node.Status?.MemberId != member.Id) && Nodes.All(node => node.Node != member.Hostname))
+            if (!Nodes.Any(node => node.Status?.MemberId == member.Id || node.Node == member.Hostname))
             {
                 yield return $"member {member.Id} ({member.Hostname}) is on no control plane of the spec";
             }
         }
     }
+
+    private string? FindClusterProblem(RestoreRecord? restore)
+    {
+        if (FindConflict(restore) is { } conflict)
+        {
+            return conflict.ToString();
+        }
+
+        if (!HasQuorum)
+        {
+            return ExplainMissingQuorum(restore);
+        }
+
+        return MayFail == 0 && Voters > 1 && !IsLate ? "no further member may fail" : null;
+    }
+
+    private string ExplainMissingQuorum(RestoreRecord? restore)
+    {
+        if (restore?.Dead.Intersect(UnreachableNodes).Any() == true)
+        {
+            return "no quorum is seen, and control planes that the last restore left out may have to stay off: "
+                + $"'{AdvisedCommand.Status}' shows the next step";
+        }
+
+        if (HasLostQuorum)
+        {
+            var advice = Nodes.All(node => node.Status is not null)
+                ? "All members run and find no leader: check their load, their disks and the network between them"
+                : "Start the control planes that are away; if they are lost for good, "
+                    + $"'{AdvisedCommand.RestoreEtcd(file: null, UnreachableNodes, blank: null)}' starts again from the others' data";
+            return $"etcd has no quorum: Kubernetes takes no changes. {advice}";
+        }
+
+        if (AwaitsQuorum)
+        {
+            return "too few members are seen for a quorum, and an etcd that starts without one does not respond: "
+                + $"'{AdvisedCommand.Status}' shows the next step";
+        }
+
+        if (Nodes.FirstOrDefault(node => node.IsStarting) is { } starting)
+        {
+            // A member that has lost its data looks the same, until Talos gives up joining (Talos: EtcdJoinTimeout).
+            return "the state of etcd is unknown: it is starting. On a new cluster 'slipway up' continues. If it stays so, "
+                + $"'slipway dmesg {starting.Node}' tells what it waits for; if that is members or data that are gone for good, "
+                + "see 'Restore etcd' in the manual";
+        }
+
+        return "the state of etcd is unknown: too few control planes answered";
+    }
+
+    private static IEnumerable<string> ListNodeProblems(EtcdNode node)
+    {
+        if (node.IsStale)
+        {
+            yield return EtcdAdvice.ForStaleMember(node.Node).ToString();
+            yield break;
+        }
+
+        if (node.Problem is { } problem)
+        {
+            yield return $"{node.Node}: {LateAnswer.Describe(problem, node.IsLate)}";
+        }
+
+        foreach (var error in node.Status?.Errors ?? [])
+        {
+            yield return $"{node.Node}: {error}";
+        }
+    }
 }
 
 /// <param name="Status">Null when the node's etcd does not answer.</param>
-/// <param name="Problem">Why not.</param>
+/// <param name="Problem">Why the query failed.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdNode(string Node, EtcdStatus? Status, string? Problem)
 {

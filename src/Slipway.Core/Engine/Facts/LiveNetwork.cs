@@ -4,11 +4,11 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>Makes the picture of a node's network from what the node reports.</summary>
+/// <summary>Builds the model of a node's network from what the node reports.</summary>
 internal static class LiveNetwork
 {
     /// <param name="detail">Has the routes.</param>
-    /// <param name="settings">Of the config that the node runs.</param>
+    /// <param name="settings">The settings of the config that the node runs.</param>
     public static NodeNetwork Read(NodeObservation seen, NodeDetail detail, NetworkSettings settings, string address) =>
         new([.. seen.Links.Select(link => Read(link, seen, detail))], settings with { HasDefaultDhcp = false }, address);
 
@@ -16,7 +16,7 @@ internal static class LiveNetwork
     public static NodeNetwork WithLeases(NodeNetwork wanted, NodeObservation seen, string address)
     {
         var live = seen.Links.Where(link => link.Up).Select(link => Read(link, seen, NodeDetail.Nothing)).ToList();
-        // A selector may mean any of the NICs that no name means.
+        // A link selector may match any NIC that is not configured by name.
         var unnamed =
             wanted.Settings.HasDefaultDhcp && !wanted.Links.Any(link => link.IsSelected)
                 ? live.Where(link => link.Kind == LinkKind.Nic && wanted.Links.All(other => other.Name != link.Name))
@@ -36,14 +36,23 @@ internal static class LiveNetwork
         {
             Mtu = link.Mtu,
             Addresses = [.. link.Addresses.Select(NetworkSettings.ParseRange).OfType<Cidr>().Where(own => own.IsGlobal)],
-            Routes = [.. (detail.Routes ?? []).Where(route => route.Link == link.Name).Select(Route).OfType<NetworkRoute>().Distinct()],
+            Routes =
+            [
+                .. (detail.Routes ?? []).Where(route => route.Link == link.Name).Select(ParseRoute).OfType<NetworkRoute>().Distinct(),
+            ],
             Lower = [.. seen.Links.Where(other => link.RestsOn(other)).Select(other => other.Name)],
         };
 
-    private static NetworkRoute? Route(RouteObservation route) =>
-        Cidr.TryParse(route.Destination, out var destination)
-            ? new NetworkRoute(destination, IPAddress.TryParse(route.Gateway, out var gateway) ? gateway : null)
-            : null;
+    private static NetworkRoute? ParseRoute(RouteObservation route)
+    {
+        if (!Cidr.TryParse(route.Destination, out var destination))
+        {
+            return null;
+        }
+
+        var gateway = IPAddress.TryParse(route.Gateway, out var address) ? address : null;
+        return new NetworkRoute(destination, gateway);
+    }
 
     private static LinkKind Kind(LinkObservation link) =>
         link.Kind switch

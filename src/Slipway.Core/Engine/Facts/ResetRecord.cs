@@ -2,32 +2,25 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Leaving;
 
-/// <summary>A machine that Slipway itself told to forget its cluster.</summary>
+/// <summary>A machine that Slipway has reset.</summary>
 /// <param name="Fingerprint">The spec's old fingerprint: no machine shows it any more. Null when the spec had none.</param>
 /// <param name="Wiped">When the machine was seen to be blank; null before that, and once it is a node again.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResetRecord(string? Fingerprint, DateTimeOffset? Wiped)
 {
     /// <summary>
-    /// The spec without fingerprints of workers that are out of date by our own doing. Such a machine is then judged as any new worker:
-    /// by its UUID, MAC and serial number. A control plane gets all keys, so its new fingerprint has to be confirmed in any case.
+    /// Returns the spec without the fingerprints of workers that Slipway has reset. Such a machine is then identified like any new worker:
+    /// by its UUID, MAC and serial number. A control plane receives all keys, so its new fingerprint always has to be confirmed.
     /// </summary>
-    public static ClusterSpec WithoutStale(ClusterSpec spec, IReadOnlyDictionary<string, ResetRecord> resets) =>
-        spec with
-        {
-            Nodes =
-            [
-                .. spec.Nodes.Select(node =>
-                    node.Role == NodeRole.Worker
-                    && resets.TryGetValue(node.Name, out var reset)
-                    && reset.Fingerprint is not null
-                    && reset.Fingerprint == node.MaintenanceFingerprint
-                        ? node with
-                        {
-                            MaintenanceFingerprint = null,
-                        }
-                        : node
-                ),
-            ],
-        };
+    public static ClusterSpec WithoutStale(ClusterSpec spec, IReadOnlyDictionary<string, ResetRecord> resets)
+    {
+        var nodes = spec.Nodes.Select(node => IsResetWorker(node) ? node with { MaintenanceFingerprint = null } : node);
+        return spec with { Nodes = [.. nodes] };
+
+        bool IsResetWorker(NodeSpec node) =>
+            node.Role == NodeRole.Worker
+            && resets.TryGetValue(node.Name, out var reset)
+            && reset.Fingerprint is not null
+            && reset.Fingerprint == node.MaintenanceFingerprint;
+    }
 }

@@ -149,11 +149,21 @@ internal sealed record BootedSystem(string Talos, string Content, string? Entry 
 /// <summary>A mark, read against what its node runs now.</summary>
 internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, NodeObservation Seen)
 {
-    /// <summary>Whether the system that runs now came from an upgrade that failed. A run that was killed left no verdict.</summary>
-    public bool RunsFailed =>
-        Progress == UpgradeProgress.RunsNew
-            ? (Mark.New?.HasFailed ?? (LostExtensions.Count > 0 || $"{Seen.Talos}" != Mark.Talos)) || (Mark.AwaitsReady && !Seen.Ready)
-            : Mark.Former.HasFailed;
+    /// <summary>True if the running system was installed by an upgrade that failed.</summary>
+    public bool RunsFailed
+    {
+        get
+        {
+            if (Progress != UpgradeProgress.RunsNew)
+            {
+                return Mark.Former.HasFailed;
+            }
+
+            // A run that was killed has recorded no result, so the running system is compared with the mark instead.
+            var hasFailed = Mark.New?.HasFailed ?? (LostExtensions.Count > 0 || $"{Seen.Talos}" != Mark.Talos);
+            return hasFailed || (Mark.AwaitsReady && !Seen.Ready);
+        }
+    }
 
     /// <summary>The image was written, and the node came back without it.</summary>
     public bool HasFallenBack => Progress == UpgradeProgress.RunsFormer && Mark is { IsWritten: true, New: null };

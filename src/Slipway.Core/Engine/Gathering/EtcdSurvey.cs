@@ -3,7 +3,7 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>Asks the etcd of every control plane how it is, each by itself.</summary>
+/// <summary>Queries each control plane's own etcd for its status and member list.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EtcdSurvey
 {
@@ -34,7 +34,7 @@ public static class EtcdSurvey
         }
     }
 
-    /// <returns>Null if the node does not tell.</returns>
+    /// <returns>Null if the request fails.</returns>
     internal static async Task<bool?> HasDatabaseAsync(ITalosNode node, CancellationToken cancellationToken)
     {
         try
@@ -61,10 +61,10 @@ public static class EtcdSurvey
         }
         catch (SlipwayException error)
         {
-            // The caller adds the node's name when it prints the problem.
-            var names = error.Message.StartsWith($"{node.Name} (", StringComparison.Ordinal);
-            var problem = names ? error.Message.Split("): ", 2)[^1] : error.Message;
-            var answer = new EtcdNode(node.Name, status, problem) { Cause = error.IsLate ? FailureReason.TimedOut : error.Reason };
+            var answer = new EtcdNode(node.Name, status, TrimNodePrefix(error.Message, node))
+            {
+                Cause = error.IsLate ? FailureReason.TimedOut : error.Reason,
+            };
             if (answer.IsLate && error.Reason != FailureReason.Unreachable)
             {
                 // A missing database proves nothing here, because its volume may not be mounted yet.
@@ -72,20 +72,35 @@ public static class EtcdSurvey
                 return hasData ? answer with { HasData = true } : answer;
             }
 
-            if (error.Reason != FailureReason.NotYet || await FindServiceAsync(fleet.Node(node), cancellationToken) is not { } service)
+            if (error.Reason == FailureReason.NotYet)
             {
-                return answer;
+                return await AddServiceStateAsync(answer, fleet.Node(node), cancellationToken);
             }
 
-            // A service that waits for its volumes has no data directory yet, although the disk may have one.
-            var isMounted = service.HasStopped() || service.State == "Preparing";
-            return answer with
-            {
-                HasStopped = service.HasStopped(),
-                HasLeft = service.HasStopped() && service.State == "Finished",
-                HasData = isMounted ? await HasDatabaseAsync(fleet.Node(node), cancellationToken) : null,
-            };
+            return answer;
         }
+    }
+
+    /// <summary>Removes "name (address): " from a message, for display only. Callers print the node's name themselves.</summary>
+    private static string TrimNodePrefix(string message, NodeSpec node) =>
+        message.StartsWith($"{node.Name} (", StringComparison.Ordinal) ? message.Split("): ", 2)[^1] : message;
+
+    /// <summary>For an etcd that does not run: adds whether its service has stopped, and whether the node has a database.</summary>
+    private static async Task<EtcdNode> AddServiceStateAsync(EtcdNode answer, ITalosNode node, CancellationToken cancellationToken)
+    {
+        if (await FindServiceAsync(node, cancellationToken) is not { } service)
+        {
+            return answer;
+        }
+
+        // A service that waits for its volumes has no data directory yet, although the disk may have one.
+        var isMounted = service.HasStopped() || service.State == "Preparing";
+        return answer with
+        {
+            HasStopped = service.HasStopped(),
+            HasLeft = service.HasStopped() && service.State == "Finished",
+            HasData = isMounted ? await HasDatabaseAsync(node, cancellationToken) : null,
+        };
     }
 
     private static async Task<ServiceObservation?> FindServiceAsync(ITalosNode node, CancellationToken cancellationToken)

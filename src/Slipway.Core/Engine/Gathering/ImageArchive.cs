@@ -16,26 +16,29 @@ public static class ImageArchive
     /// <summary>Index file of an OCI layout.</summary>
     private const string Index = "index.json";
 
-    private const int LargestManifest = 1 << 20;
+    private const int MaxManifestBytes = 1 << 20;
 
-    /// <summary>The one archive in a folder.</summary>
-    /// <exception cref="SlipwayException">There is none, or what is there is no image.</exception>
+    /// <summary>Returns the path of the only image archive in a folder.</summary>
+    /// <exception cref="SlipwayException">The folder does not have exactly one tar file, or that file is not an image.</exception>
     public static string In(string folder)
     {
         var tars = Directory.GetFiles(folder, "*.tar");
-        return tars is [var tar] && Names(tar) is not null
-            ? tar
-            : throw new SlipwayException(FailureReason.Rejected, "the imager succeeded but wrote no installer")
-            {
-                Expected = "one image as .tar",
-                Found = tars.Length == 1 ? $"{Path.GetFileName(tars[0])}, which is not an image" : $"{tars.Length} tar files",
-                Hint = "is it Talos' imager?",
-            };
+        if (tars is [var tar] && Names(tar) is not null)
+        {
+            return tar;
+        }
+
+        throw new SlipwayException(FailureReason.Rejected, "the imager succeeded but wrote no installer")
+        {
+            Expected = "one image as .tar",
+            Found = tars.Length == 1 ? $"{Path.GetFileName(tars[0])}, which is not an image" : $"{tars.Length} tar files",
+            Hint = "is it Talos' imager?",
+        };
     }
 
     /// <summary>
-    /// The names that the image shall have, as docker's manifest.json says them (<c>RepoTags</c>). Empty for an OCI layout and for an
-    /// image without a name; null for what is no image.
+    /// Reads the image's names from Docker's manifest.json (<c>RepoTags</c>). Empty for an OCI layout and for an
+    /// image without a name; null if the file is not an image.
     /// </summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static IReadOnlyList<string>? Names(string path)
@@ -48,7 +51,7 @@ public static class ImageArchive
             while (reader.GetNextEntry() is { } entry)
             {
                 var name = entry.Name.TrimStart('.', '/');
-                if (name == Manifest && entry is { Length: < LargestManifest, DataStream: { } content })
+                if (name == Manifest && entry is { Length: < MaxManifestBytes, DataStream: { } content })
                 {
                     var images = JsonSerializer.Deserialize(content, DockerJson.Default.ListDockerImage) ?? [];
                     return images.Exists(image => image is null)
@@ -64,7 +67,7 @@ public static class ImageArchive
         }
         catch (Exception error) when (error is InvalidDataException or EndOfStreamException or JsonException)
         {
-            // Not even a tar, or a manifest that nobody could load.
+            // The file is not a tar, or its manifest is invalid.
             return null;
         }
 

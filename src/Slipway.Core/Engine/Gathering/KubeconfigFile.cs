@@ -8,22 +8,22 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Access.Effects;
 
-/// <summary>The kubeconfig that a run leaves for the operator. Slipway itself never goes by what stands in it.</summary>
+/// <summary>The kubeconfig that a run leaves for the operator. Slipway itself never connects with it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class KubeconfigFile
 {
-    /// <summary>Certificates are renewed when this is left: an operator who runs Slipway once a month never meets an expired one.</summary>
+    /// <summary>Certificates are renewed this long before they expire, so that one run a month keeps them valid.</summary>
     public static TimeSpan RenewBefore { get; } = CertificateLife.Notice;
 
-    /// <summary>Why the file has to be replaced; null when it leads to the cluster for some time to come.</summary>
-    /// <param name="path">Path of a file that is there.</param>
+    /// <summary>Why the file has to be replaced; null if it is valid for this cluster and does not expire soon.</summary>
+    /// <param name="path">Path of an existing file.</param>
     /// <param name="fresh">The content that would replace it.</param>
     public static string? Problem(string path, KubernetesAccess fresh, DateTimeOffset now)
     {
         try
         {
-            // kubectl writes the file anew when a context is chosen, so its fields count and not its text. A key that is not known here
-            // could be a program to run, whatever it is disguised as.
+            // kubectl rewrites the file when a context is selected, so compare fields instead of text. Reject every unknown key, because
+            // it could make kubectl run a program.
             var lines = RegularFile
                 .ReadText(path, 1024 * 1024)
                 .Split('\n')
@@ -33,32 +33,32 @@ public static partial class KubeconfigFile
             var fields = lines.ToLookup(line => line.Groups["key"].Value, line => line.Groups["value"].Value);
             if (
                 !lines.TrueForAll(line => line.Success)
-                || Only("server") is not { } server
-                || Only("certificate-authority-data") is not { } ca
-                || Only("client-certificate-data") is not { } certificate
-                || Only("client-key-data") is not { } key
+                || SingleValue("server") is not { } server
+                || SingleValue("certificate-authority-data") is not { } ca
+                || SingleValue("client-certificate-data") is not { } certificate
+                || SingleValue("client-key-data") is not { } key
             )
             {
                 return "it was edited or is incomplete";
             }
 
-            string? Only(string field) => fields[field].ToList() is [{ Length: > 0 } value] ? value : null;
+            string? SingleValue(string field) => fields[field].ToList() is [{ Length: > 0 } value] ? value : null;
 
             return server != fresh.Server ? $"its server is {server}, not {fresh.Server}"
-                : Text(ca) != fresh.Ca ? "it belongs to another cluster"
-                : CertificateProblem(Text(certificate), Text(key), fresh, now);
+                : DecodeBase64(ca) != fresh.Ca ? "it belongs to another cluster"
+                : CertificateProblem(DecodeBase64(certificate), DecodeBase64(key), fresh, now);
         }
         catch (Exception error)
             when (error is IOException or UnauthorizedAccessException or FormatException or CryptographicException or ArgumentException)
         {
-            // Errors of the parsers can quote the private key: only the kind is told.
+            // Errors of the parsers can quote the private key: report only the type.
             return $"it cannot be read ({error.GetType().Name})";
         }
     }
 
     private static string? CertificateProblem(string certificate, string key, KubernetesAccess fresh, DateTimeOffset now)
     {
-        // Throws when the two do not belong together.
+        // Throws if the key does not match the certificate.
         using var seen = X509Certificate2.CreateFromPem(certificate, key);
         using var authority = X509Certificate2.CreateFromPem(fresh.Ca);
         using var chain = new X509Chain
@@ -80,16 +80,19 @@ public static partial class KubeconfigFile
         return ExpiryProblem(seen, next, now);
     }
 
-    /// <summary>A certificate ends with its CA at the latest, and a new one would last no longer then.</summary>
-    internal static string? ExpiryProblem(X509Certificate2 seen, X509Certificate2 next, DateTimeOffset now) =>
-        now + RenewBefore < seen.NotAfter || next.NotAfter <= seen.NotAfter
-            ? null
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"its certificate {(now < seen.NotAfter ? "expires" : "expired")} on {seen.NotAfter.ToUniversalTime():yyyy-MM-dd}"
-            );
+    /// <summary>Reports a certificate that is due for renewal, unless the CA's expiry keeps a new one from lasting longer.</summary>
+    internal static string? ExpiryProblem(X509Certificate2 seen, X509Certificate2 next, DateTimeOffset now)
+    {
+        if (now + RenewBefore < seen.NotAfter || next.NotAfter <= seen.NotAfter)
+        {
+            return null;
+        }
 
-    private static string Text(string base64) => Encoding.UTF8.GetString(Convert.FromBase64String(base64));
+        var verb = now < seen.NotAfter ? "expires" : "expired";
+        return string.Create(CultureInfo.InvariantCulture, $"its certificate {verb} on {seen.NotAfter.ToUniversalTime():yyyy-MM-dd}");
+    }
+
+    private static string DecodeBase64(string base64) => Encoding.UTF8.GetString(Convert.FromBase64String(base64));
 
     [GeneratedRegex(
         """

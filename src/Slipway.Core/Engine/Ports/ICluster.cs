@@ -104,7 +104,12 @@ public sealed record Workload(string Kind, string Name, int Desired, int Ready, 
     {
         List<ClusterPod> own = Current ? [] : [.. pods];
         var counted = own.GroupBy(pod => pod.TemplateHash).Where(same => same.Count() == Updated).ToList();
-        var hash = own.Find(IsNew)?.TemplateHash ?? (counted is [var only] && TemplateGeneration is not null ? only.Key : null);
+        var hash = own.Find(IsNew)?.TemplateHash;
+        if (hash is null && TemplateGeneration is not null && counted is [var only])
+        {
+            hash = only.Key;
+        }
+
         return own.FindAll(pod => !IsNew(pod) && (hash is null || pod.TemplateHash != hash));
 
         bool IsNew(ClusterPod pod) => TemplateGeneration is not null && pod.TemplateGeneration == TemplateGeneration;

@@ -6,24 +6,19 @@ namespace Slipway.Core.Etcd;
 public static class BootstrapPlanner
 {
     /// <summary>
-    /// Bootstrap, unless etcd has a member or surely had one: a cluster that was bootstrapped and lists no member now is
-    /// waited for, never started anew.
+    /// Plans the bootstrap, unless etcd has or had a member. If a bootstrapped cluster lists no member, the run waits for it, and never
+    /// starts a new one.
     /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
-        // Control planes that install are silent. The run asks them all again before it bootstraps.
+        // Control planes are unreachable while they install. The run queries them all again before it bootstraps.
         var hasHappened = EtcdBootstrap.HasHappened(desired.Spec, observed);
         if (hasHappened == true || (hasHappened is null && !observed.Local.IsDayZero))
         {
             return [];
         }
 
-        var node = observed.Local.Bootstrap?.Node
-            ?? (
-                hasHappened is null
-                    ? "one control plane, if none has a member when all answer"
-                    : EtcdBootstrap.Choose(desired.ActiveControlPlanes, observed.Nodes).Name
-            );
+        var node = observed.Local.Bootstrap?.Node ?? DescribeNode(desired, observed, hasHappened);
         return
         [
             PlannedAction.Execute("etcd", $"bootstrap etcd on {node} (only once per cluster)") with
@@ -41,7 +36,7 @@ public static class BootstrapPlanner
             yield return $"{problem}; 'slipway up' renames it to bootstrap.json.damaged and writes a new one";
         }
 
-        // While control planes are silent, they are what is missing: no flag would help.
+        // The flag would not help while a control plane is unreachable.
         if (
             EtcdBootstrap.HasHappened(desired.Spec, observed) is null
             && !observed.Cluster.IsEtcdLate
@@ -52,4 +47,9 @@ public static class BootstrapPlanner
                 + "will bootstrap etcd only with --bootstrap-etcd";
         }
     }
+
+    private static string DescribeNode(DesiredState desired, ObservedState observed, bool? hasHappened) =>
+        hasHappened is null
+            ? "one control plane, if none has a member when all answer"
+            : EtcdBootstrap.Choose(desired.ActiveControlPlanes, observed.Nodes).Name;
 }

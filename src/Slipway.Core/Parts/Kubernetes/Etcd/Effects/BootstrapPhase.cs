@@ -31,11 +31,11 @@ internal sealed class BootstrapPhase(
             run.Clock
         );
 
-    /// <summary>Finds out whether etcd was ever bootstrapped, and writes it down.</summary>
+    /// <summary>Finds out whether etcd was ever bootstrapped, and records that.</summary>
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         local.Observe();
-        // All of them must answer: one that is silent may be a member, and all who ask must choose the same.
+        // Every control plane must respond: an unreachable one may be a member, and concurrent runs must choose the same node.
         await connector.ReachAsync(desired.ActiveControlPlanes, cancellationToken);
         await nodeFacts.ObserveEtcdAsync(cancellationToken);
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) is null)
@@ -43,7 +43,7 @@ internal sealed class BootstrapPhase(
             await AwaitMemberAsync(cancellationToken);
         }
 
-        Remember();
+        RecordExistingCluster();
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -55,8 +55,8 @@ internal sealed class BootstrapPhase(
         }
     }
 
-    /// <summary>Writes down that etcd lives, wherever the record of it went.</summary>
-    private void Remember()
+    /// <summary>Records that etcd was bootstrapped, if the record is missing or unconfirmed.</summary>
+    private void RecordExistingCluster()
     {
         if (latest.Local.Bootstrap is not { Confirmed: true } && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true)
         {
@@ -72,7 +72,7 @@ internal sealed class BootstrapPhase(
         }
     }
 
-    /// <exception cref="SlipwayException">Unsafe: none comes, and nobody here knows that there never was one.</exception>
+    /// <exception cref="SlipwayException">Unsafe: no member appears, and nothing proves that the cluster is new.</exception>
     private Task AwaitMemberAsync(CancellationToken cancellationToken) =>
         clock.WaitUntilAsync(
             "etcd has a member",
@@ -85,27 +85,29 @@ internal sealed class BootstrapPhase(
                     ? null
                     : "no control plane reports an etcd member";
             },
-            reason =>
-                latest.Cluster.IsEtcdLate
-                    ? new SlipwayException(FailureReason.TimedOut, "the state of etcd is unknown: a control plane gave no answer in time")
-                    {
-                        Expected = "a control plane that lists the members of etcd",
-                        Found = latest.Cluster.Gaps.Etcd ?? "no answer in time",
-                        Hint = LateAnswer.Hint,
-                    }
-                    : new SlipwayException(
-                        FailureReason.Unsafe,
-                        "refusing to bootstrap etcd: the machines were configured before, "
-                            + "and bootstrapping again would create an empty cluster"
-                    )
-                    {
-                        Expected = "an etcd member, or a state folder from the run that installed these machines",
-                        Found = $"{reason}, and {latest.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
-                        Step = new NextStep(
-                            "start the control planes again; only if their data is lost for good, run",
-                            AdvisedCommand.RestoreEtcd("SNAPSHOT", [], blank: null)
-                        ).Or(NextStep.Do(new ManualStep.Retry("--bootstrap-etcd"), "if this cluster never ran, add --bootstrap-etcd")),
-                    },
+            reason => latest.Cluster.IsEtcdLate ? EtcdTimedOut() : RefuseBootstrap(reason),
             cancellationToken
         );
+
+    private SlipwayException EtcdTimedOut() =>
+        new(FailureReason.TimedOut, "the state of etcd is unknown: a control plane gave no answer in time")
+        {
+            Expected = "a control plane that lists the members of etcd",
+            Found = latest.Cluster.Gaps.Etcd ?? "no answer in time",
+            Hint = LateAnswer.Hint,
+        };
+
+    private SlipwayException RefuseBootstrap(string reason) =>
+        new(
+            FailureReason.Unsafe,
+            "refusing to bootstrap etcd: the machines were configured before, and bootstrapping again would create an empty cluster"
+        )
+        {
+            Expected = "an etcd member, or a state folder from the run that installed these machines",
+            Found = $"{reason}, and {latest.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
+            Step = new NextStep(
+                "start the control planes again; only if their data is lost for good, run",
+                AdvisedCommand.RestoreEtcd("SNAPSHOT", [], blank: null)
+            ).Or(NextStep.Do(new ManualStep.Retry("--bootstrap-etcd"), "if this cluster never ran, add --bootstrap-etcd")),
+        };
 }

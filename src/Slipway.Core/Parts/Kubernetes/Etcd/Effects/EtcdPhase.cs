@@ -1,6 +1,6 @@
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>Every control plane is a voting member of one etcd cluster.</summary>
+/// <summary>Verifies that every control plane is a voting member of one etcd cluster.</summary>
 internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts latest, RunOptions options) : Phase
 {
     public static EtcdPhase For(RunContext run) => new(NodeFacts.For(run), run.Wanted, run.Facts, run.Options);
@@ -27,8 +27,8 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         var missing = desired.ActiveControlPlanes.Where(node => !voting.Exists(member => member.IsOn(node))).ToList();
         if (missing.Count == 0)
         {
-            // Members that the spec does not have any more are told at the end of the run. It ends here only when they carry the quorum:
-            // an operator who switches them off would then take etcd away.
+            // Members outside the spec are reported at the end of the run. They fail this check only if the quorum depends on them,
+            // because an operator who switched them off would then stop etcd.
             var inSpec = voting.Count(member => desired.Spec.ControlPlanes.Any(member.IsOn));
             return inSpec > voting.Count / 2
                 ? Verdict.Met
@@ -44,12 +44,12 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
             return Verdict.Failed(advice.Cause, stale.Name, FailureReason.Unsafe) with { Step = advice.Step };
         }
 
-        // Only those are looked at that are waited for: one that is away is why, and one that was silent may know the members next time.
+        // Observe the missing nodes again. An unreachable node explains the wait, and a node that is back can be queried next time.
         await nodes.ObserveAsync(missing, ObservationDepth.Full, cancellationToken);
-        return Missing([.. voting.Select(member => member.Hostname).Order(StringComparer.Ordinal)]);
+        return ExplainMissingMembers([.. voting.Select(member => member.Hostname).Order(StringComparer.Ordinal)]);
     }
 
-    private Verdict Missing(List<string> voting)
+    private Verdict ExplainMissingMembers(List<string> voting)
     {
         if (latest.Cluster.IsEtcdLate)
         {
@@ -60,7 +60,7 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
             return Verdict.Waiting($"the members are unknown: {reason}", late?.Name, FailureReason.TimedOut);
         }
 
-        var found = voting.Count == 0 ? NoMember() : $"so far {string.Join(", ", voting)}";
+        var found = voting.Count == 0 ? ExplainEmptyMemberList() : $"so far {string.Join(", ", voting)}";
         var away = desired.ActiveControlPlanes.FirstOrDefault(node =>
             latest.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured }
         );
@@ -94,7 +94,7 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         return null;
     }
 
-    private string NoMember()
+    private string ExplainEmptyMemberList()
     {
         if (latest.Cluster.IsEtcdSplit)
         {
@@ -107,8 +107,12 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         }
 
         // etcd may be healthy behind a network fault, and a restore would lose all that is newer than the snapshot.
-        return desired.ActiveControlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable })
-            ? "the members are unknown, and etcd may still be running: check power and network of the unreachable control planes"
-            : $"no control plane lists a member, although etcd was bootstrapped{(record.Node is null ? "" : $" on {record.Node}")}";
+        if (desired.ActiveControlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable }))
+        {
+            return "the members are unknown, and etcd may still be running: check power and network of the unreachable control planes";
+        }
+
+        var place = record.Node is null ? "" : $" on {record.Node}";
+        return $"no control plane lists a member, although etcd was bootstrapped{place}";
     }
 }

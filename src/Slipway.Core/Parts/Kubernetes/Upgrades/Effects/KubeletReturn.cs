@@ -17,7 +17,7 @@ internal sealed class KubeletReturn(
     public static KubeletReturn For(RunContext run) =>
         new(KubernetesFacts.For(run), run.Services, run.Wanted, run.Facts, run.Log, run.Clock);
 
-    /// <returns>The node before its kubelet is replaced; null where no cluster stands yet.</returns>
+    /// <returns>The node before its kubelet is replaced; null before etcd is bootstrapped.</returns>
     public async Task<KubernetesNode?> ObserveAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
@@ -30,46 +30,65 @@ internal sealed class KubeletReturn(
     }
 
     /// <param name="image">The kubelet's new image.</param>
-    public Task WaitAsync(NodeSpec node, KubernetesNode? before, string image, CancellationToken cancellationToken) =>
-        before is null
-            ? Task.CompletedTask
-            : clock.RetryUntilAsync(
-                clock.Options.ReadyTimeout,
-                async token =>
-                {
-                    await facts.AwaitAsync(_ => Task.CompletedTask, token);
-                    var reason = Problem(node, before, image);
-                    if (reason is not null)
-                    {
-                        log.ReportWait(node, "waiting for the new kubelet", clock.Options.ReadyTimeout, reason);
-                        await services.ReportAsync(node.Name, token);
-                    }
+    public Task WaitAsync(NodeSpec node, KubernetesNode? before, string image, CancellationToken cancellationToken)
+    {
+        if (before is null)
+        {
+            return Task.CompletedTask;
+        }
 
-                    return reason;
-                },
-                reason => new SlipwayException(
-                    FailureReason.TimedOut,
-                    $"{node.Name} ({node.Address}): not ready after its kubelet was upgraded: {reason}"
-                )
+        return clock.RetryUntilAsync(
+            clock.Options.ReadyTimeout,
+            async token =>
+            {
+                await facts.AwaitAsync(_ => Task.CompletedTask, token);
+                var reason = FindProblem(node, before, image);
+                if (reason is not null)
                 {
-                    Node = node.Name,
-                    Expected = $"a ready node whose kubelet runs from {image}",
-                    Found = reason,
-                    Hint =
-                        $"no other kubelet was changed; look at 'talosctl -n {node.Address} logs kubelet', then run the same command to "
-                        + "continue",
-                },
-                cancellationToken
-            );
+                    log.ReportWait(node, "waiting for the new kubelet", clock.Options.ReadyTimeout, reason);
+                    await services.ReportAsync(node.Name, token);
+                }
 
-    private string? Problem(NodeSpec node, KubernetesNode before, string image) =>
-        latest.Cluster.NodeFor(node) is not { } now ? "Kubernetes does not list the node"
-        : !IsFrom(image, now.KubeletVersion) ? $"its kubelet still reports {now.KubeletVersion}"
-        : !now.Ready && before.Ready ? now.NotReadyReason ?? "the node is not ready"
-        : null;
+                return reason;
+            },
+            reason => new SlipwayException(
+                FailureReason.TimedOut,
+                $"{node.Name} ({node.Address}): not ready after its kubelet was upgraded: {reason}"
+            )
+            {
+                Node = node.Name,
+                Expected = $"a ready node whose kubelet runs from {image}",
+                Found = reason,
+                Hint =
+                    $"no other kubelet was changed; look at 'talosctl -n {node.Address} logs kubelet', then run the same command to "
+                    + "continue",
+            },
+            cancellationToken
+        );
+    }
+
+    private string? FindProblem(NodeSpec node, KubernetesNode before, string image)
+    {
+        if (latest.Cluster.NodeFor(node) is not { } now)
+        {
+            return "Kubernetes does not list the node";
+        }
+
+        if (!MatchesImageVersion(image, now.KubeletVersion))
+        {
+            return $"its kubelet still reports {now.KubeletVersion}";
+        }
+
+        if (before.Ready && !now.Ready)
+        {
+            return now.NotReadyReason ?? "the node is not ready";
+        }
+
+        return null;
+    }
 
     /// <summary>Images of a kubelet may carry a suffix such as -fat, which the kubelet does not report.</summary>
-    private static bool IsFrom(string image, string reported) =>
+    private static bool MatchesImageVersion(string image, string reported) =>
         Images.VersionOf(image) is not { } wanted
         || (
             ReleaseVersion.TryParse(reported, out var version)
