@@ -26,11 +26,12 @@ internal sealed record DraftChoices
         var tuned = Validator is null
             ? [.. draft.Nodes.Where(node => node.Role == NodeRole.Worker)]
             : DraftValidator.ChooseNodes(draft.Nodes);
+        var defaultFilter = Validator is null ? FilterMode.Off : FilterMode.Guard;
         return draft with
         {
             Cilium = Cilium ?? draft.Cilium,
             Masquerade = Masquerade ?? draft.Masquerade,
-            Filter = Filter ?? (Validator is null ? FilterMode.Off : FilterMode.Guard),
+            Filter = Filter ?? defaultFilter,
             Validator = Validator,
             OperatorCidrs = OperatorCidrs ?? draft.OperatorCidrs,
             Nodes = [.. draft.Nodes.Select(node => node with { Client = tuned.Contains(node) ? Client : null, WantedMtu = Mtu })],

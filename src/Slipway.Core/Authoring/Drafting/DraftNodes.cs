@@ -161,16 +161,14 @@ internal static class DraftNodes
         }
     }
 
-    private static string Describe(DiskObservation disk) =>
-        Excerpt.Clean(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{disk.Device}, {disk.Size / 1e9:0.#} GB, {DescribeModel(disk)}{(disk.IsUsb ? " on USB" : "")}, "
-                    + $"serial {disk.Serial ?? "unknown"}, wwid {disk.Wwid ?? "unknown"}"
-                    + $"{(disk.Content is { Length: > 0 } content ? $", holds {content}" : "")}"
-            ),
-            300
-        );
+    private static string Describe(DiskObservation disk)
+    {
+        var size = string.Create(CultureInfo.InvariantCulture, $"{disk.Size / 1e9:0.#} GB");
+        var bus = disk.IsUsb ? " on USB" : "";
+        var identifiers = $"serial {disk.Serial ?? "unknown"}, wwid {disk.Wwid ?? "unknown"}";
+        var content = string.IsNullOrEmpty(disk.Content) ? "" : $", holds {disk.Content}";
+        return Excerpt.Clean($"{disk.Device}, {size}, {DescribeModel(disk)}{bus}, {identifiers}{content}", 300);
+    }
 
     private static string DescribeModel(DiskObservation disk) =>
         disk.Members.Count > 0 ? $"an array on {string.Join(" and ", disk.Members)}" : disk.Model ?? "model unknown";

@@ -8,7 +8,7 @@ internal static class DraftRouting
     public static void WriteTunnel(DraftLines lines, IReadOnlyList<DraftNode> nodes)
     {
         lines.Explain(2, "network", "tunnel");
-        if (FindApart(DraftNetwork.Choose(nodes, []).Select(machine => machine.Cluster)) is var (first, other))
+        if (FindRoutedPair(DraftNetwork.Choose(nodes, []).Select(machine => machine.Cluster)) is var (first, other))
         {
             lines.Comment(2, $"{first} and {other} are not on one L2 network, so their pods need a tunnel.");
             lines.Append(2, "tunnel: vxlan");
@@ -22,24 +22,30 @@ internal static class DraftRouting
     public static void WriteCilium(DraftLines lines, IReadOnlyList<DraftNode> nodes, MasqueradeProfile masquerade)
     {
         var machines = DraftNetwork.Choose(nodes, []);
-        var hasTunnel = FindApart(machines.Select(machine => machine.Cluster)) is not null;
+        var hasTunnel = FindRoutedPair(machines.Select(machine => machine.Cluster)) is not null;
         lines.Explain(2, "cilium", "masquerade");
         lines.Append(2, $"masquerade: {masquerade.ToString().ToLowerInvariant()}");
         lines.Explain(2, "cilium", "hostRouting");
         lines.Append(2, "hostRouting: auto");
-        if (!hasTunnel && FindApart(machines.Select(machine => machine.Main)) is not null)
+        if (!hasTunnel && FindRoutedPair(machines.Select(machine => machine.Main)) is not null)
         {
             lines.Comment(2, "The private network needs no tunnel, but the routers of the public links would drop the replies of DSR.");
             lines.Append(2, "values: {loadBalancer: {mode: snat}}");
         }
     }
 
-    /// <summary>The addresses of two links with a router between them; null when there are none, or the machines do not tell.</summary>
-    private static (Cidr First, Cidr Other)? FindApart(IEnumerable<NetworkLink?> links) =>
-        links.OfType<NetworkLink>().Where(link => Address(link) is not null).ToList() is [var first, .. var others]
-        && others.Find(other => !first.IsNeighbor(Address(other)!.Address) || !other.IsNeighbor(Address(first)!.Address)) is { } apart
-            ? (Address(first)!, Address(apart)!)
-            : null;
+    /// <summary>Finds the addresses of two links with a router between them. Links without a known address are ignored.</summary>
+    private static (Cidr First, Cidr Other)? FindRoutedPair(IEnumerable<NetworkLink?> links)
+    {
+        var addressed = links.OfType<NetworkLink>().Where(link => Address(link) is not null).ToList();
+        if (addressed is not [var first, .. var others])
+        {
+            return null;
+        }
+
+        var routed = others.Find(other => !first.IsNeighbor(Address(other)!.Address) || !other.IsNeighbor(Address(first)!.Address));
+        return routed is null ? null : (Address(first)!, Address(routed)!);
+    }
 
     private static Cidr? Address(NetworkLink? link) => DraftNetwork.Ipv4(link) is { IsGlobal: true } own ? own : null;
 }

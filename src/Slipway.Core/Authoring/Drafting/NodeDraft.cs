@@ -20,7 +20,7 @@ public static class NodeDraft
         return lines.ToString();
     }
 
-    /// <summary>Names as the spec's nodes have them: after w1 and w2 comes w3.</summary>
+    /// <summary>Returns unused names in the style of the spec's nodes: after w1 and w2 comes w3.</summary>
     public static IReadOnlyList<string> NextNames(ClusterSpec spec, NodeRole role, int count)
     {
         var last = spec.Nodes.LastOrDefault(node => node.Role == role)?.Name ?? (role == NodeRole.ControlPlane ? "cp0" : "worker0");
@@ -36,7 +36,7 @@ public static class NodeDraft
         ];
     }
 
-    /// <summary>The keys of a node that another machine changes, with their values in one line each.</summary>
+    /// <summary>Returns the keys that change when a node's machine is replaced, with their values as one-line YAML.</summary>
     public static IReadOnlyList<(string Key, string Value)> ForMachine(
         ClusterSpec spec,
         NodeSpec node,
@@ -47,10 +47,7 @@ public static class NodeDraft
         var link = MainLink.Choose(seen.Links, address);
         var marks = new MachineMarks([seen], [.. spec.Nodes.Where(other => other.Name != node.Name)]);
         List<(string, string)> values = [("address", YamlScalars.Write(address)), ("identity", Flow(marks.Identify(seen, address)))];
-        if (
-            InstallDiskGuess.Choose(seen.Disks) is { } disk
-            && (marks.Find(disk) ?? (MiscFormats.Device.IsValid(disk.Device) ? ("disk", disk.Device) : null)) is { } mark
-        )
+        if (InstallDiskGuess.Choose(seen.Disks) is { } disk && (marks.Find(disk) ?? SelectByDevice(disk)) is { } mark)
         {
             values.Add(("install", Flow([mark])));
         }
@@ -77,6 +74,9 @@ public static class NodeDraft
 
         return values;
     }
+
+    private static (string Key, string Value)? SelectByDevice(DiskObservation disk) =>
+        MiscFormats.Device.IsValid(disk.Device) ? ("disk", disk.Device) : null;
 
     private static string Flow(IEnumerable<(string Key, string Value)> pairs) =>
         $"{{{string.Join(", ", pairs.Select(pair => $"{pair.Key}: {YamlScalars.Write(pair.Value)}"))}}}";

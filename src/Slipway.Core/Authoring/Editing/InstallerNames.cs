@@ -36,30 +36,51 @@ public static class InstallerNames
 
         string? Edit(bool inProfiles)
         {
-            var edited = spec
-                .Nodes.Index()
-                .Where(node => installers.ContainsKey(node.Item.Name))
-                .Select(node =>
-                    (
-                        Place: inProfiles && FitsProfile(spec, node.Item, installers) ? (node.Item.Profile, -1) : (null, node.Index),
-                        Name: installers[node.Item.Name]
-                    )
-                )
-                .Distinct()
-                .Aggregate((string?)text, (so, edit) => so is null ? null : Write(file, so, edit.Place, edit.Name));
-            // Anchors and aliases can carry a change to other nodes, so the result decides.
-            return
-                edited is not null
-                && SpecReader.ReadForInstallers(file, edited).Spec is { } after
-                && spec.Nodes.Zip(after.Nodes)
-                    .All(node => Chosen(after, node.Second) == (installers.GetValueOrDefault(node.First.Name) ?? Chosen(spec, node.First)))
-                ? edited
-                : null;
+            var edited = text;
+            foreach (var (place, name) in ListEdits(spec, installers, inProfiles).Distinct())
+            {
+                edited = Write(file, edited, place, name);
+                if (edited is null)
+                {
+                    return null;
+                }
+            }
+
+            // Anchors and aliases can carry a change to other nodes, so check the result.
+            var after = SpecReader.ReadForInstallers(file, edited).Spec;
+            return after is not null && HasExpectedInstallers(spec, after, installers) ? edited : null;
         }
     }
 
-    private static InstallerName Chosen(ClusterSpec spec, NodeSpec node) =>
-        NodeImage.Select(spec, node) is var image && image.Archive is { } archive ? new(archive, true) : new(image.Reference, false);
+    private static IEnumerable<(Place Place, InstallerName Name)> ListEdits(
+        ClusterSpec spec,
+        IReadOnlyDictionary<string, InstallerName> installers,
+        bool inProfiles
+    )
+    {
+        foreach (var (index, node) in spec.Nodes.Index())
+        {
+            if (installers.TryGetValue(node.Name, out var name))
+            {
+                var usesProfile = inProfiles && FitsProfile(spec, node, installers);
+                var place = usesProfile ? new Place(node.Profile, Node: -1) : new Place(Profile: null, index);
+                yield return (place, name);
+            }
+        }
+    }
+
+    /// <summary>True if the named nodes have their new installers, and all other nodes have kept theirs.</summary>
+    private static bool HasExpectedInstallers(ClusterSpec before, ClusterSpec after, IReadOnlyDictionary<string, InstallerName> installers)
+    {
+        var expected = before.Nodes.Select(node => installers.GetValueOrDefault(node.Name) ?? SelectInstaller(before, node));
+        return expected.Zip(after.Nodes).All(pair => pair.First == SelectInstaller(after, pair.Second));
+    }
+
+    private static InstallerName SelectInstaller(ClusterSpec spec, NodeSpec node)
+    {
+        var image = NodeImage.Select(spec, node);
+        return image.Archive is { } archive ? new(archive, IsArchive: true) : new(image.Reference, IsArchive: false);
+    }
 
     private static bool FitsProfile(ClusterSpec spec, NodeSpec node, IReadOnlyDictionary<string, InstallerName> installers) =>
         node.Profile is not null
@@ -78,8 +99,7 @@ public static class InstallerNames
                 InstallerArchive: null
             };
 
-    /// <param name="place">A profile, or else the index of a node.</param>
-    private static string? Write(string file, string text, (string? Profile, int Node) place, InstallerName name)
+    private static string? Write(string file, string text, Place place, InstallerName name)
     {
         if (YamlText.Load(file, text, new List<Diagnostic>()) is not [YamlMappingNode root])
         {
@@ -97,9 +117,9 @@ public static class InstallerNames
             return text + lines.ReplaceLineEndings(SpecText.LineEnding(text));
         }
 
-        var start = place.Profile is null ? (root.Find("nodes") as YamlSequenceNode)?[place.Node] : root;
+        var current = place.Profile is null ? (root.Find("nodes") as YamlSequenceNode)?[place.Node] : root;
         string[] path = place.Profile is null ? ["talos"] : ["profiles", place.Profile];
-        for (var depth = 0; start is YamlMappingNode map; start = map.Find(path[depth++]))
+        for (var depth = 0; current is YamlMappingNode map; depth++)
         {
             if (depth == path.Length)
             {
@@ -108,18 +128,17 @@ public static class InstallerNames
 
             if (map.Find(path[depth]) is null && !MergeKeys.Inherits(map, path[depth]))
             {
-                return SpecText.AddEntry(
-                    text,
-                    map,
-                    path[depth..].Reverse().Aggregate(name.ToString(), (inner, key) => $"{key}: {{{inner}}}")
-                );
+                var nested = path[depth..].Reverse().Aggregate(name.ToString(), (inner, key) => $"{key}: {{{inner}}}");
+                return SpecText.AddEntry(text, map, nested);
             }
+
+            current = map.Find(path[depth]);
         }
 
         return null;
     }
 
-    private static string? Replace(string file, string text, YamlMappingNode map, (string?, int) place, InstallerName name)
+    private static string? Replace(string file, string text, YamlMappingNode map, Place place, InstallerName name)
     {
         var places = new YamlPlaces(text);
         var entries = map
@@ -129,7 +148,7 @@ public static class InstallerNames
         var archive = entries.FindIndex(entry => entry.Key == ArchiveKey);
         if (same >= 0 && archive >= 0 && same != archive)
         {
-            // An archive beside an image goes before it.
+            // An archive takes precedence over an image, so remove its entry first.
             var (start, end) =
                 archive + 1 < entries.Count
                     ? (entries[archive].Start, entries[archive + 1].Start)
@@ -137,8 +156,16 @@ public static class InstallerNames
             return start < end ? Write(file, text[..start] + text[end..], place, name) : null;
         }
 
-        return (same >= 0 ? same : archive) is not (>= 0 and var index) ? SpecText.AddEntry(text, map, name.ToString())
-            : entries[index].Start < entries[index].End ? text[..entries[index].Start] + name + text[entries[index].End..]
-            : null;
+        var index = same >= 0 ? same : archive;
+        if (index < 0)
+        {
+            return SpecText.AddEntry(text, map, name.ToString());
+        }
+
+        var replaced = entries[index];
+        return replaced.Start < replaced.End ? text[..replaced.Start] + name + text[replaced.End..] : null;
     }
+
+    /// <summary>Where an installer is written: in a profile or, if that is null, in the node with this index.</summary>
+    private sealed record Place(string? Profile, int Node);
 }

@@ -179,10 +179,18 @@ internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
         );
     }
 
-    private YamlMappingNode Member(string name) =>
-        Alias().Match(node.Read.Named("LinkAliasConfig", name).FindPath("selector.match").TextOrNothing()) is { Success: true } match
-            ? Tree.Map((match.Groups["mac"].Success ? "mac" : "pci", Tree.Text(match.Groups["mark"].Value)))
-            : Tree.Map(("name", Tree.Text(name)));
+    private YamlMappingNode Member(string name)
+    {
+        var selector = node.Read.Named("LinkAliasConfig", name).FindPath("selector.match").TextOrNothing();
+        var match = Alias().Match(selector);
+        if (!match.Success)
+        {
+            return Tree.Map(("name", Tree.Text(name)));
+        }
+
+        var key = match.Groups["mac"].Success ? "mac" : "pci";
+        return Tree.Map((key, Tree.Text(match.Groups["mark"].Value)));
+    }
 
     [GeneratedRegex("""^(?:(?<mac>mac\(link\.permanent_addr\))|link\.bus_path) == "(?<mark>[^"]+)"$""", RegexOptions.CultureInvariant)]
     private static partial Regex Alias();

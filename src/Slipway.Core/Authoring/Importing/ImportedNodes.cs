@@ -7,11 +7,11 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Importing;
 
 /// <summary>The stanza of each node in an imported spec.</summary>
-/// <param name="talos">The cluster's.</param>
-/// <param name="mtu">The cluster's.</param>
+/// <param name="talos">The cluster's Talos version.</param>
+/// <param name="mtu">The cluster's MTU.</param>
 internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, ReleaseVersion talos, int mtu)
 {
-    private const string Old = ConfigDocument.LegacyKind;
+    private const string Legacy = ConfigDocument.LegacyKind;
 
     /// <summary>Talos' own generator gives it to control planes.</summary>
     private const string ExcludeFromLoadBalancers = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -28,25 +28,26 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
 
     /// <summary>Whether the node's config says that it is for a validator.</summary>
     public static bool IsValidator(LiveNode node) =>
-        node.Role == NodeRole.Worker && LabelsOf(node).GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue;
+        node.Role == NodeRole.Worker && ReadLabels(node).GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue;
 
     public YamlNode Write(LiveNode node)
     {
         var profile = choices.Profiles.GetValueOrDefault(node.Name);
+        var patches = choices.Patches.GetValueOrDefault(SpecChoices.NodeKey(node.Name));
         var links = new ImportedLinks(node, choices.HasAllLinks);
         var stanza = Tree.Map(
             ("name", Tree.Text(node.Name)),
             ("address", Tree.Text(node.Address)),
             ("role", Tree.Text(node.Role == NodeRole.Worker ? "worker" : "controlplane")),
-            ("identity", node.Seen.Uuid is { Length: > 0 } uuid && _marks.IsUnique(uuid) ? Tree.Map(("uuid", Tree.Text(uuid))) : null),
+            ("identity", Identity(node)),
             ("install", Install(node)),
             ("talos", Talos(node)),
             ("interface", links.WriteMain(mtu)),
             ("privateInterface", links.WritePrivate(mtu)),
-            ("labels", LivePolicies.NotEmpty(Tree.Map(LabelsOf(node).Where(label => !IsImplied(node, label))))),
+            ("labels", LivePolicies.NotEmpty(Tree.Map(ReadLabels(node).Where(label => !IsImplied(node, label))))),
             ("taints", LivePolicies.NotEmpty(Tree.Map(Texts(node, "taints", "machine.nodeTaints")))),
             ("profile", profile is null ? null : Tree.Text(profile)),
-            ("patches", choices.Patches.GetValueOrDefault(SpecChoices.NodeKey(node.Name)) is { } patches ? Tree.Texts(patches) : null)
+            ("patches", patches is null ? null : Tree.Texts(patches))
         );
         foreach (var key in OptionalKeys.Where(key => choices.WithoutKeys.Contains((node.Name, key))))
         {
@@ -56,36 +57,41 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
         return stanza;
     }
 
+    private YamlMappingNode? Identity(LiveNode node) =>
+        node.Seen.Uuid is { Length: > 0 } uuid && _marks.IsUnique(uuid) ? Tree.Map(("uuid", Tree.Text(uuid))) : null;
+
     /// <summary>Labels that follow from the node's role and profile.</summary>
     private bool IsImplied(LiveNode node, KeyValuePair<string, string> label) =>
         (choices.Profiles.ContainsKey(node.Name) && label is { Key: ValidatorNodes.LabelKey, Value: ValidatorNodes.LabelValue })
         || (node.Role == NodeRole.ControlPlane && label is { Key: ExcludeFromLoadBalancers, Value: "" });
 
-    private static Dictionary<string, string> LabelsOf(LiveNode node) => Texts(node, "labels", "machine.nodeLabels");
+    private static Dictionary<string, string> ReadLabels(LiveNode node) => Texts(node, "labels", "machine.nodeLabels");
 
     private static Dictionary<string, string> Texts(LiveNode node, string field, string oldField) =>
-        (node.Read.Find("KubeNodeConfig", field) ?? node.Read.Find(Old, oldField)) is YamlMappingNode map
+        (node.Read.Find("KubeNodeConfig", field) ?? node.Read.Find(Legacy, oldField)) is YamlMappingNode map
             ? map.Children.ToDictionary(pair => pair.Key.KeyText(), pair => pair.Value.Text() ?? "")
             : [];
 
-    /// <summary>As the node's config chooses the disk, so that nothing changes; else by the disk that it is on.</summary>
+    /// <summary>Selects the install disk as the node's config does, so that nothing changes. Falls back to the system disk.</summary>
     private YamlMappingNode Install(LiveNode node)
     {
         var wipe =
-            (node.Read.Text("UnattendedInstallConfig", "provisioning.wipe") ?? node.Read.Text(Old, "machine.install.wipe")) == "true";
+            (node.Read.Text("UnattendedInstallConfig", "provisioning.wipe") ?? node.Read.Text(Legacy, "machine.install.wipe")) == "true";
         var system = node.Seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk);
         (string Key, string? Value)[] places =
         [
             DiskExpression.Read(node.Read.Text("UnattendedInstallConfig", "provisioning.diskSelector.match")),
-            ("serial", Exact(node.Read.Text(Old, "machine.install.diskSelector.serial"))),
-            ("wwid", Exact(node.Read.Text(Old, "machine.install.diskSelector.wwid"))),
+            ("serial", Exact(node.Read.Text(Legacy, "machine.install.diskSelector.serial"))),
+            ("wwid", Exact(node.Read.Text(Legacy, "machine.install.diskSelector.wwid"))),
             // Talos ignores the device where there is a selector.
             (
                 "disk",
-                node.Read.Find(Old, "machine.install.diskSelector") is null ? Filled(node.Read.Text(Old, "machine.install.disk")) : null
+                node.Read.Find(Legacy, "machine.install.diskSelector") is null
+                    ? NullIfEmpty(node.Read.Text(Legacy, "machine.install.disk"))
+                    : null
             ),
-            ("serial", Filled(system?.Serial)),
-            ("wwid", Filled(system?.Wwid)),
+            ("serial", NullIfEmpty(system?.Serial)),
+            ("wwid", NullIfEmpty(system?.Wwid)),
             ("disk", system?.Device ?? "/dev/sda"),
         ];
         var (key, value) = places.First(place => place.Value is { } mark && _disks.IsUnique(mark));
@@ -128,15 +134,22 @@ internal sealed class ImportedNodes(LiveCluster cluster, SpecChoices choices, Re
     {
         var image = InstallImages.In(node.Config);
         var retagged = image is null ? null : Images.Retag(image, node.Talos);
+        if (node.Seen.Boot?.SchematicId is not { } runningId)
+        {
+            return retagged;
+        }
+
+        if (retagged is not null && NodeImage.IdIn(retagged) is { } configuredId)
+        {
+            return retagged.Replace(configuredId, runningId, StringComparison.Ordinal);
+        }
+
         var isStock = retagged is null || retagged == TalosRelease.DefaultInstaller(node.Talos);
-        return node.Seen.Boot?.SchematicId is not { } id ? retagged
-            : retagged is not null && NodeImage.IdIn(retagged) is { } named ? retagged.Replace(named, id, StringComparison.Ordinal)
-            : isStock && id != Schematic.Empty.Id ? FactoryInstaller(node, id)
-            : retagged;
+        return isStock && runningId != Schematic.Empty.Id ? FactoryInstaller(node, runningId) : retagged;
     }
 
-    private static string? Filled(string? text) => string.IsNullOrEmpty(text) ? null : text;
+    private static string? NullIfEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;
 
-    /// <summary>A pattern is not the mark of one disk.</summary>
-    internal static string? Exact(string? text) => text?.Contains('*', StringComparison.Ordinal) == true ? null : Filled(text);
+    /// <summary>Returns null for a wildcard pattern, which does not identify one disk.</summary>
+    internal static string? Exact(string? text) => text?.Contains('*', StringComparison.Ordinal) == true ? null : NullIfEmpty(text);
 }

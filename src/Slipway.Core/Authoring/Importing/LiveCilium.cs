@@ -19,10 +19,19 @@ internal sealed class LiveCilium(JsonObject values)
 
     public string Acceleration => ChartDefaults.InForce(values, "loadBalancer/acceleration");
 
-    public string Masquerade =>
-        !ChartDefaults.IsOn(values, ChartDefaults.IsOn(values, "ipv4/enabled") ? "enableIPv4Masquerade" : "enableIPv6Masquerade") ? "none"
-        : ChartDefaults.IsOn(values, "bpf/masquerade") ? "ebpf"
-        : "iptables";
+    public string Masquerade
+    {
+        get
+        {
+            var setting = ChartDefaults.IsOn(values, "ipv4/enabled") ? "enableIPv4Masquerade" : "enableIPv6Masquerade";
+            if (!ChartDefaults.IsOn(values, setting))
+            {
+                return "none";
+            }
+
+            return ChartDefaults.IsOn(values, "bpf/masquerade") ? "ebpf" : "iptables";
+        }
+    }
 
     /// <summary>Null when the agents detect it.</summary>
     public int? Mtu => int.TryParse(ChartDefaults.InForce(values, "MTU"), out var mtu) && mtu > 0 ? mtu : null;

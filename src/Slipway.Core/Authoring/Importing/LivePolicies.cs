@@ -4,10 +4,15 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>Reads the spec's words out of the policies that Slipway once made of them.</summary>
+/// <summary>Recovers the spec's settings from the network policies that Slipway generated from them.</summary>
 internal sealed class LivePolicies
 {
     private const string RpcOperators = "operators";
+    private const int DhcpClientPort = 68;
+    private const int EtcdPort = 2379;
+    private const int TalosApiPort = 50000;
+
+    private static readonly PolicySpec s_defaults = new();
 
     private readonly Dictionary<string, JsonObject> _specs;
 
@@ -20,93 +25,94 @@ internal sealed class LivePolicies
 
     public bool AllowsDaemon => Rules("slipway-validators", "ingress").Any(IsForDaemon);
 
-    public bool AllowsDhcp => Rules("slipway-validators", "ingress").Any(rule => Ports(rule).Contains(68));
+    public bool AllowsDhcp => Rules("slipway-validators", "ingress").Any(rule => Ports(rule).Contains(DhcpClientPort));
 
     /// <summary>Networks that reach the Talos API and the Kubernetes API, but not etcd.</summary>
     public IReadOnlyList<string> OperatorCidrs =>
-        Rules("slipway-validators", "ingress")
-            .Where(rule => rule.ContainsKey("fromCIDR") && Ports(rule) is var ports && ports.Contains(50000) && !ports.Contains(2379))
-            .Select(rule => Texts(rule["fromCIDR"]))
-            .FirstOrDefault()
-        ?? [];
+        Rules("slipway-validators", "ingress").Where(IsForOperators).Select(rule => Texts(rule["fromCIDR"])).FirstOrDefault() ?? [];
 
-    /// <summary>Empty when there is nothing to say beyond the defaults.</summary>
+    /// <summary>Writes the spec's 'policies' section. Settings that have their default value are omitted.</summary>
     public YamlMappingNode Section(bool audit, bool hostFirewall)
     {
+        var auditSetting = audit ? null : Tree.False;
         if (!Any)
         {
-            return Tree.Map(("enabled", Tree.False), ("audit", audit ? null : Tree.False));
+            return Tree.Map(("enabled", Tree.False), ("audit", auditSetting));
         }
 
-        var plain = new PolicySpec();
-        var traffic = Rules("slipway-validators", "ingress").Concat(Rules("slipway-validator-pods", "ingress"));
-        var gossip = traffic
+        // The rule that admits Jupiter's pods has both their labels and the RPC ports.
+        var jupiterRule = ValidatorIngress().FirstOrDefault(rule => rule.ContainsKey("fromEndpoints") && !IsForDaemon(rule));
+        var rpcPorts = jupiterRule is null ? null : Ranges(jupiterRule).FirstOrDefault().Ports;
+        var domains = Domains();
+        return Tree.Map(
+            ("audit", auditSetting),
+            ("hostFirewall", hostFirewall ? Tree.True : null),
+            ("gossip", WriteUnlessDefault(FindGossipPorts(), s_defaults.Gossip)),
+            ("rpc", WriteUnlessDefault(rpcPorts, s_defaults.Rpc)),
+            ("rpcClients", WriteUnlessEmpty(ListRpcClients(rpcPorts))),
+            ("open", NotEmpty(Tree.Map(Openings()))),
+            ("validatorPods", WriteUnlessDefault(ValidatorPodLabels(), s_defaults.ValidatorPods)),
+            ("jupiter", WriteJupiter(jupiterRule)),
+            ("allowedDomains", domains.SequenceEqual(s_defaults.AllowedDomains) ? null : Tree.Texts(domains)),
+            ("denyCIDRs", WriteUnlessEmpty(DeniedCidrs()))
+        );
+    }
+
+    private IEnumerable<JsonObject> ValidatorIngress() =>
+        Rules("slipway-validators", "ingress").Concat(Rules("slipway-validator-pods", "ingress"));
+
+    private PortRange? FindGossipPorts() =>
+        ValidatorIngress()
             .Where(rule => Texts(rule["fromEntities"]) is ["all"])
             .SelectMany(Ranges)
             .FirstOrDefault(range => range.Protocol == "UDP" && range.Ports.First > 1024)
             .Ports;
-        var (pods, rpc) = traffic
-            .Where(rule => rule.ContainsKey("fromEndpoints") && !IsForDaemon(rule))
-            .Select(rule => (Labels(rule["fromEndpoints"]?[0]), Ranges(rule).Select(range => range.Ports).FirstOrDefault()))
-            .FirstOrDefault();
-        var space = pods?.GetValueOrDefault(PolicyJson.NamespaceLabel) ?? plain.JupiterNamespace;
-        var clients = Rules("slipway-jupiter", "ingress")
-            .SelectMany(rule =>
-                Items(rule["fromEndpoints"])
-                    .Select(peer => Labels(peer).GetValueOrDefault(PolicyJson.NamespaceLabel))
-                    .OfType<string>()
-                    .Concat(Texts(rule["fromCIDR"]))
-            )
-            .Where(client => client != space)
-            .ToList();
-        var rpcClients = traffic
-            .Where(rule => rpc is not null && Ranges(rule).Any(range => range.Ports == rpc) && !rule.ContainsKey("fromEndpoints"))
+
+    private IEnumerable<string> ListRpcClients(PortRange? rpcPorts) =>
+        ValidatorIngress()
+            .Where(rule => rpcPorts is not null && Ranges(rule).Any(range => range.Ports == rpcPorts) && !rule.ContainsKey("fromEndpoints"))
             .Select(rule => rule.ContainsKey("fromCIDR") ? RpcOperators : "nodes")
-            .Distinct()
-            .ToList();
-        var labels = pods?.Where(label => label.Key != PolicyJson.NamespaceLabel).Select(Plain).ToDictionary() ?? plain.JupiterLabels;
-        var validatorPods = _specs.TryGetValue("slipway-validator-pods", out var policy)
-            ? Labels(policy["endpointSelector"]).Select(Plain).ToDictionary()
+            .Distinct();
+
+    private Dictionary<string, string> ValidatorPodLabels() =>
+        _specs.TryGetValue("slipway-validator-pods", out var policy)
+            ? Labels(policy["endpointSelector"]).Select(TrimSource).ToDictionary()
             : [];
-        return Tree.Map(
-            ("audit", audit ? null : Tree.False),
-            ("hostFirewall", hostFirewall ? Tree.True : null),
-            ("gossip", gossip is null || gossip == plain.Gossip ? null : Range(gossip)),
-            ("rpc", rpc is null || rpc == plain.Rpc ? null : Range(rpc)),
-            ("rpcClients", rpcClients.Count == 0 ? null : Tree.Texts(rpcClients)),
-            ("open", NotEmpty(Tree.Map(Openings()))),
-            ("validatorPods", Same(validatorPods, plain.ValidatorPods) ? null : Tree.Map(validatorPods)),
-            (
-                "jupiter",
-                Tree.Section(
-                    ("namespace", space == plain.JupiterNamespace ? null : Tree.Text(space)),
-                    ("labels", Same(labels, plain.JupiterLabels) ? null : Tree.Map(labels)),
-                    ("clients", clients.Count == 0 ? null : Tree.Texts(clients))
-                )
-            ),
-            ("allowedDomains", Domains() is var domains && domains.SequenceEqual(plain.AllowedDomains) ? null : Tree.Texts(domains)),
-            ("denyCIDRs", Denied() is { Count: > 0 } denied ? Tree.Texts(denied) : null)
+
+    private YamlMappingNode? WriteJupiter(JsonObject? jupiterRule)
+    {
+        var selector = jupiterRule is null ? null : Labels(jupiterRule["fromEndpoints"]?[0]);
+        var ns = selector?.GetValueOrDefault(PolicyJson.NamespaceLabel) ?? s_defaults.JupiterNamespace;
+        var labels = selector?.Where(label => label.Key != PolicyJson.NamespaceLabel).Select(TrimSource).ToDictionary();
+        var clients = Rules("slipway-jupiter", "ingress").SelectMany(ListNamespacesAndCidrs).Where(client => client != ns);
+        return Tree.Section(
+            ("namespace", ns == s_defaults.JupiterNamespace ? null : Tree.Text(ns)),
+            ("labels", WriteUnlessDefault(labels, s_defaults.JupiterLabels)),
+            ("clients", WriteUnlessEmpty(clients))
         );
     }
+
+    private static IEnumerable<string> ListNamespacesAndCidrs(JsonObject rule) =>
+        Items(rule["fromEndpoints"])
+            .Select(peer => Labels(peer).GetValueOrDefault(PolicyJson.NamespaceLabel))
+            .OfType<string>()
+            .Concat(Texts(rule["fromCIDR"]));
 
     /// <summary>The entry's sources are those of the policy's first ports; a preset may add ports with other sources.</summary>
     private IEnumerable<(string Name, YamlNode? Entry)> Openings()
     {
-        foreach (
-            var policy in _specs
-                .Keys.Where(name => name.StartsWith(OpeningPolicies.Prefix, StringComparison.Ordinal))
-                .Order(StringComparer.Ordinal)
-        )
+        var policies = _specs.Keys.Where(name => name.StartsWith(OpeningPolicies.Prefix, StringComparison.Ordinal));
+        foreach (var policy in policies.Order(StringComparer.Ordinal))
         {
             var name = policy[OpeningPolicies.Prefix.Length..];
-            var rules = Rules(policy, "ingress").Select(rule => (Rule: rule, Ports: Ranges(rule).Select(Written).ToList())).ToList();
+            var rules = Rules(policy, "ingress").Select(rule => (Rule: rule, Ports: Ranges(rule).Select(Format).ToList())).ToList();
             var ports = rules.SelectMany(rule => rule.Ports).Distinct().ToList();
             var sources = rules.Where(rule => rule.Ports.Intersect(ports.Take(1)).Any()).SelectMany(rule => Sources(rule.Rule));
             var isPreset = ports.ToHashSet().SetEquals(Opening.Resolve(name, new OpeningSpec()).Select(opening => opening.Text));
             yield return (name, Tree.Map(("ports", isPreset ? null : Tree.Texts(ports)), ("from", Tree.Texts(sources))));
         }
 
-        static string Written((string Protocol, PortRange Ports) range) =>
+        static string Format((string Protocol, PortRange Ports) range) =>
             range.Protocol == "GRE" ? Opening.Gre : $"{range.Ports.Text}/{range.Protocol.ToLowerInvariant()}";
 
         static IEnumerable<string> Sources(JsonObject rule) =>
@@ -118,7 +124,7 @@ internal sealed class LivePolicies
                 );
     }
 
-    /// <summary>Without the patterns for names below, which the policy adds.</summary>
+    /// <summary>Lists the allowed domains, without the patterns for deeper subdomains that the policy adds.</summary>
     private List<string> Domains()
     {
         var all = Rules("slipway-jupiter", "egress")
@@ -128,13 +134,16 @@ internal sealed class LivePolicies
         return [.. all.Where(name => !name.StartsWith("*.*.", StringComparison.Ordinal) || !all.Contains(name[2..]))];
     }
 
-    private List<string> Denied() =>
+    private List<string> DeniedCidrs() =>
         [.. Rules("slipway-deny-nodes", "ingressDeny").SelectMany(rule => Items(rule["fromCIDRSet"])).Select(set => $"{set?["cidr"]}")];
 
     private IEnumerable<JsonObject> Rules(string policy, string section) =>
         _specs.TryGetValue(policy, out var spec) ? Items(spec[section]).OfType<JsonObject>() : [];
 
-    private static bool IsForDaemon(JsonObject rule) => rule.ContainsKey("fromEndpoints") && Ports(rule).Contains(50000);
+    private static bool IsForDaemon(JsonObject rule) => rule.ContainsKey("fromEndpoints") && Ports(rule).Contains(TalosApiPort);
+
+    private static bool IsForOperators(JsonObject rule) =>
+        rule.ContainsKey("fromCIDR") && Ports(rule).Contains(TalosApiPort) && !Ports(rule).Contains(EtcdPort);
 
     private static IEnumerable<JsonNode?> Items(JsonNode? list) => list as JsonArray ?? [];
 
@@ -152,12 +161,19 @@ internal sealed class LivePolicies
         selector?["matchLabels"] is JsonObject labels ? labels.ToDictionary(label => label.Key, label => $"{label.Value}") : [];
 
     /// <summary>Cilium writes the source of a label before its name.</summary>
-    private static KeyValuePair<string, string> Plain(KeyValuePair<string, string> label) =>
+    private static KeyValuePair<string, string> TrimSource(KeyValuePair<string, string> label) =>
         new(label.Key.StartsWith("k8s:", StringComparison.Ordinal) ? label.Key[4..] : label.Key, label.Value);
 
-    private static YamlScalarNode Range(PortRange ports) => Tree.Text($"{ports.First}-{ports.Last}");
+    private static YamlScalarNode? WriteUnlessDefault(PortRange? ports, PortRange? defaults) =>
+        ports is null || ports == defaults ? null : Tree.Text($"{ports.First}-{ports.Last}");
 
-    private static bool Same(IReadOnlyDictionary<string, string> left, IReadOnlyDictionary<string, string> right) =>
+    private static YamlMappingNode? WriteUnlessDefault(Dictionary<string, string>? labels, IReadOnlyDictionary<string, string> defaults) =>
+        labels is null || AreEqual(labels, defaults) ? null : Tree.Map(labels);
+
+    private static YamlSequenceNode? WriteUnlessEmpty(IEnumerable<string> items) =>
+        items.ToList() is { Count: > 0 } list ? Tree.Texts(list) : null;
+
+    private static bool AreEqual(Dictionary<string, string> left, IReadOnlyDictionary<string, string> right) =>
         left.Count == right.Count && left.All(pair => right.GetValueOrDefault(pair.Key) == pair.Value);
 
     internal static YamlMappingNode? NotEmpty(YamlMappingNode map) => map.Children.Count == 0 ? null : map;

@@ -31,19 +31,20 @@ internal static class SharedPatches
         }
 
         var headerKeys = document.IsLegacy ? 0 : 2;
-        return patches
-            .SelectMany(patch => patch)
-            .Where(other => other.Identity == document.Identity)
-            .Select(other =>
-                other.Root.Equals(document.Root) ? document
-                : string.IsNullOrEmpty(document.Name) && Common(document.Root, other.Root) is { } root && root.Children.Count > headerKeys
-                    ? document with
-                    {
-                        Root = root,
-                    }
-                : null
-            )
-            .FirstOrDefault(common => common is not null);
+        foreach (var other in patches.SelectMany(patch => patch).Where(other => other.Identity == document.Identity))
+        {
+            if (other.Root.Equals(document.Root))
+            {
+                return document;
+            }
+
+            if (string.IsNullOrEmpty(document.Name) && Common(document.Root, other.Root) is { } root && root.Children.Count > headerKeys)
+            {
+                return document with { Root = root };
+            }
+        }
+
+        return null;
     }
 
     private static YamlMappingNode? Common(YamlMappingNode first, YamlMappingNode second)

@@ -10,10 +10,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>Writes the cluster.yaml of a living cluster from its facts and the choices that were made.</summary>
+/// <summary>Writes the cluster.yaml of a running cluster from its facts and the choices that were made.</summary>
 internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
 {
-    /// <summary>A list of stake that travels in the machine config.</summary>
+    /// <summary>The file for a stake list that is embedded in the machine config.</summary>
     public const string StakeFile = "stake.json";
 
     private const int LongestName = 32;
@@ -29,7 +29,7 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
     /// <summary>The spec that 'init' would write; null when the cluster has a Cilium to keep.</summary>
     private YamlNode? Drafted => cluster.NeedsNewCilium ? draft.Root : null;
 
-    /// <summary>The only address that every control plane raises; null when there is none.</summary>
+    /// <summary>The single virtual IP that all control planes share; null if there is none.</summary>
     private IPAddress? VirtualIp =>
         _lead.Network.VirtualIps.ToList() is [var only]
         && cluster.Nodes.All(node => node.Role == NodeRole.Worker || node.Network.VirtualIps.Contains(only))
@@ -46,7 +46,7 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
             ? Tree.Texts(subnets)
             : null;
 
-    /// <summary>The nearest DNS label that Cilium takes as a cluster's name. A patch keeps the name that Talos has.</summary>
+    /// <summary>The nearest DNS label that Cilium accepts as a cluster's name. A patch keeps the name that Talos has.</summary>
     public static string ClusterName(string? name)
     {
         if (name is not null && NameFormats.DnsLabel.IsValid(name) && name.Length <= LongestName)
@@ -58,7 +58,7 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
         return label.Length == 0 ? "kubernetes" : label[..Math.Min(label.Length, LongestName)].TrimEnd('-');
     }
 
-    /// <summary>With its port and without a final slash, as the spec wants it. Talos takes both forms.</summary>
+    /// <summary>With its port and without a final slash, as the spec wants it. Talos accepts both forms.</summary>
     public static string Endpoint(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "https", AbsolutePath: "/" }
             ? $"https://{url.Host}:{url.Port}"
@@ -77,11 +77,9 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
 
     private YamlMappingNode Build(SpecChoices choices)
     {
-        var network = new NetworkSpec();
         var settings = _lead.Settings;
         var talos = cluster.Nodes.CountBy(node => node.Talos).MaxBy(pair => pair.Value).Key;
         var mtu = Mtu(choices);
-        var operators = cluster.NeedsNewCilium && !_policies.Any ? cluster.OperatorCidrs : _policies.OperatorCidrs;
         var stanzas = new ImportedNodes(cluster, choices, talos, mtu);
         var spec = Tree.Map(
             ("name", Tree.Text(ClusterName(settings.ClusterName))),
@@ -89,29 +87,10 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
             ("talos", Tree.Map(("version", Tree.Text(talos.ToString())))),
             ("kubernetes", Tree.Map(("version", Tree.Text(cluster.Kubernetes.ToString())))),
             (UsedVersion.AllowKey, Drafted.FindPath(UsedVersion.AllowKey)?.Copy()),
-            (
-                "network",
-                Tree.Map(
-                    ("podCIDRs", Tree.Texts(settings.PodRanges)),
-                    ("serviceCIDRs", Tree.Texts(settings.ServiceRanges)),
-                    ("operatorCIDRs", operators.Count > 0 ? Tree.Texts(operators) : null),
-                    ("privateCIDRs", choices.HasAllLinks ? PrivateCidrs : null),
-                    ("virtualIP", choices.HasVirtualIp && VirtualIp is { } address ? Tree.Text($"{address}") : null),
-                    ("dnsDomain", settings.DnsDomain == network.DnsDomain ? null : Tree.Text(settings.DnsDomain)),
-                    ("mtu", Tree.Number(mtu)),
-                    ("tunnel", Drafted.FindPath("network.tunnel")?.Copy() ?? (_cilium.IsNative ? null : Tree.Text(_cilium.Tunnel)))
-                )
-            ),
+            ("network", Network(choices, mtu)),
             ("secrets", Tree.Text("secrets.yaml")),
             ("configs", HasClassicConfigs ? Tree.Map(("contract", Tree.Text("v1.13"))) : null),
-            (
-                "patches",
-                Tree.Section(
-                    s_groups.Select(key =>
-                        (key, (YamlNode?)(choices.Patches.GetValueOrDefault(key) is { } patches ? Tree.Texts(patches) : null))
-                    )
-                )
-            ),
+            ("patches", Patches(choices)),
             ("cilium", Drafted.FindPath("cilium")?.Copy() ?? Cilium(choices)),
             ("policies", Policies()),
             ("xdp", Xdp()),
@@ -120,6 +99,40 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
             ("profiles", Drafted.FindPath("profiles")?.Copy())
         );
         return ImportedImage.ShareInstaller(spec);
+    }
+
+    private YamlMappingNode Network(SpecChoices choices, int mtu)
+    {
+        var settings = _lead.Settings;
+        var operators = cluster.NeedsNewCilium && !_policies.Any ? cluster.OperatorCidrs : _policies.OperatorCidrs;
+        var virtualIp = choices.HasVirtualIp ? VirtualIp : null;
+        var hasDefaultDomain = settings.DnsDomain == new NetworkSpec().DnsDomain;
+        return Tree.Map(
+            ("podCIDRs", Tree.Texts(settings.PodRanges)),
+            ("serviceCIDRs", Tree.Texts(settings.ServiceRanges)),
+            ("operatorCIDRs", operators.Count > 0 ? Tree.Texts(operators) : null),
+            ("privateCIDRs", choices.HasAllLinks ? PrivateCidrs : null),
+            ("virtualIP", virtualIp is null ? null : Tree.Text($"{virtualIp}")),
+            ("dnsDomain", hasDefaultDomain ? null : Tree.Text(settings.DnsDomain)),
+            ("mtu", Tree.Number(mtu)),
+            ("tunnel", Drafted.FindPath("network.tunnel")?.Copy() ?? LiveTunnel())
+        );
+    }
+
+    private YamlScalarNode? LiveTunnel() => _cilium.IsNative ? null : Tree.Text(_cilium.Tunnel);
+
+    private static YamlMappingNode? Patches(SpecChoices choices)
+    {
+        var groups = new List<(string Key, YamlNode? Value)>();
+        foreach (var group in s_groups)
+        {
+            if (choices.Patches.GetValueOrDefault(group) is { } patches)
+            {
+                groups.Add((group, Tree.Texts(patches)));
+            }
+        }
+
+        return Tree.Section(groups);
     }
 
     /// <summary>The content of <see cref="StakeFile"/>; null where the config has none.</summary>
@@ -134,7 +147,7 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
     private bool HasClassicConfigs =>
         cluster.Nodes.All(node => node.Read.Find(ConfigDocument.LegacyKind, "cluster.controlPlane") is not null);
 
-    /// <summary>On all nodes. Without the key, validators alone get it.</summary>
+    /// <summary>True if all nodes have the host firewall. By default only validators have it.</summary>
     private bool HasFirewall => cluster.Nodes.All(node => node.Read.Named("NetworkRuleConfig", "slipway-talos") is not null);
 
     /// <summary>The smallest MTU of the links for the cluster's own traffic.</summary>
@@ -147,7 +160,7 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
         return Math.Clamp(smallest ?? _cilium.Mtu ?? 1500, NetworkSpec.MinMtu, NetworkSpec.MaxMtu);
     }
 
-    /// <summary>Policies outlive their Cilium. A new one starts in audit mode.</summary>
+    /// <summary>Network policies remain after Cilium is uninstalled. A new Cilium starts in audit mode.</summary>
     private YamlNode? Policies() =>
         Drafted is not null && !_policies.Any
             ? Drafted.FindPath("policies")?.Copy()
@@ -165,26 +178,29 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
             ("masquerade", Tree.Text(_cilium.Masquerade)),
             ("acceleration", _cilium.Acceleration is "native" or "best-effort" ? Tree.Text(_cilium.Acceleration) : null),
             ("autoDirectNodeRoutes", _cilium is { IsNative: true, HasDirectRoutes: false } ? Tree.False : null),
-            ("values", choices.Values.Count == 0 ? null : YamlNodeOf(choices.Values))
+            ("values", choices.Values.Count == 0 ? null : ToYaml(choices.Values))
         );
     }
 
     private YamlMappingNode? Xdp()
     {
         var text = AgentFile("/usr/local/etc/slipway/xdp.json");
-        var config = text is null ? null : JsonNode.Parse(text);
-        var stake = config?["stake"];
-        return config is null
-            ? null
-            : Tree.Map(
-                ("mode", Tree.Text($"{config["mode"]}")),
-                (
-                    "stake",
-                    stake?["rpc"] is { } rpc ? Tree.Map(("rpc", Tree.Text($"{rpc}")))
-                    : stake?["file"] is not null ? Tree.Map(("file", Tree.Text(StakeFile)))
-                    : null
-                )
-            );
+        if (text is null || JsonNode.Parse(text) is not { } config)
+        {
+            return null;
+        }
+
+        return Tree.Map(("mode", Tree.Text($"{config["mode"]}")), ("stake", StakeSource(config["stake"])));
+    }
+
+    private static YamlMappingNode? StakeSource(JsonNode? stake)
+    {
+        if (stake?["rpc"] is { } rpc)
+        {
+            return Tree.Map(("rpc", Tree.Text($"{rpc}")));
+        }
+
+        return stake?["file"] is null ? null : Tree.Map(("file", Tree.Text(StakeFile)));
     }
 
     private string? AgentFile(string path) =>
@@ -197,6 +213,6 @@ internal sealed class SpecTree(LiveCluster cluster, ImportDraft draft)
             ?.Find("content")
             .Text();
 
-    private static YamlNode YamlNodeOf(JsonObject values) =>
+    private static YamlNode ToYaml(JsonObject values) =>
         YamlText.Load("values", ValuesYaml.Write(values), new List<MachineConfig.Diagnostics.Diagnostic>())[0];
 }

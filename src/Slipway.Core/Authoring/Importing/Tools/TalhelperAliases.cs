@@ -64,7 +64,8 @@ internal static class TalhelperAliases
             where value.Length > 0
             select $"glob({ScalarWriter.DoubleQuoted(value)}, {pattern.Property})",
         ];
-        if (selector.Find("physical") is var physical && !physical.IsNil())
+        var physical = selector.Find("physical");
+        if (!physical.IsNil())
         {
             conditions.Add(Scalars.IsTrue(physical) ? "link.type == 1" : "link.type != 1");
         }

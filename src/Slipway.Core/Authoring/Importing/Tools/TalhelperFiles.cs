@@ -25,15 +25,17 @@ internal static class TalhelperFiles
         return copy;
     }
 
-    public static List<string> Patches(IReadOnlyList<string> patches, string name, ToolDraft draft) =>
-        [
-            .. patches.Select(
-                (patch, index) =>
-                    NamesFile(patch)
-                        ? PatchFile(patch.TrimStart('@').Trim(), draft)
-                        : Keep(patches.Count == 1 ? name : $"{name}-{index + 1}", patch, draft)
-            ),
-        ];
+    public static List<string> Patches(IReadOnlyList<string> patches, string name, ToolDraft draft)
+    {
+        var paths = new List<string>();
+        foreach (var (index, patch) in patches.Index())
+        {
+            var numberedName = patches.Count == 1 ? name : $"{name}-{index + 1}";
+            paths.Add(NamesFile(patch) ? PatchFile(patch.TrimStart('@').Trim(), draft) : Keep(numberedName, patch, draft));
+        }
+
+        return paths;
+    }
 
     /// <summary>A file stays where it is, unless it has variables or templates: these are talhelper's alone.</summary>
     public static string PatchFile(string path, ToolDraft draft)
@@ -44,7 +46,8 @@ internal static class TalhelperFiles
             return draft.KeepEncrypted(path);
         }
 
-        var expanded = IsTemplate(text) ? text : draft.Expand(text, text == stored ? null : path);
+        var encryptedSource = text == stored ? null : path;
+        var expanded = IsTemplate(text) ? text : draft.Expand(text, encryptedSource);
         if (expanded == text && !IsTemplate(text) && draft.MissingVariables(text).Count == 0)
         {
             return path;
@@ -93,7 +96,8 @@ internal static class TalhelperFiles
             $"{path} is copied into a patch: make later changes there"
                 + (expands ? "; talhelper reformatted it and removed comments, so 'slipway plan' may show a difference" : "")
         );
-        var content = expands ? draft.Expand(text, text == stored ? null : path) : text;
+        var encryptedSource = text == stored ? null : path;
+        var content = expands ? draft.Expand(text, encryptedSource) : text;
         return text == stored ? content : draft.Variables!.InsertEncrypted(name, content, path);
     }
 }

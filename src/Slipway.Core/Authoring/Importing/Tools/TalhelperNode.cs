@@ -176,8 +176,9 @@ internal sealed class TalhelperNode
             return new(Installer: null);
         }
 
+        var installer = SecureBoot ? "installer-secureboot" : "installer";
         return _draft.ReadSchematic(_name, given) is { } made
-            ? new($"{factory}/{_platform}-installer{(SecureBoot ? "-secureboot" : "")}/{made.Id}:{talos}", made)
+            ? new($"{factory}/{_platform}-{installer}/{made.Id}:{talos}", made)
             : new(Installer: null);
     }
 }

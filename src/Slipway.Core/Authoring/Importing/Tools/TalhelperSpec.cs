@@ -19,9 +19,9 @@ internal static class TalhelperSpec
         var secureBoot = entries.Count > 0 && entries.All(entry => entry.SecureBoot);
         var (patches, patchesOf) = PlacePatches(root, groups, entries, talos, draft);
         var nodes = entries.SelectMany(entry => entry.ToNodes(talos, factory, secureBoot, patches, patchesOf(entry))).ToList();
-        // They say how talhelper talks to the factory and prints links to images.
+        // These keys only control how talhelper calls the factory and prints links to images.
         imageFactory.Ignore("protocol", "schematicEndpoint", "ISOURLTmpl");
-        // The settings of a role without nodes are on no machine.
+        // The settings of a role without nodes apply to no machine.
         draft.LeaveOutRest([
             .. groups.Where(group => entries.Exists(entry => entry.IsControlPlane == group.Key)).Select(group => group.Value),
             imageFactory,
@@ -31,31 +31,31 @@ internal static class TalhelperSpec
         return Tree.Map(
             ("name", Tree.Text(name is not null && draft.MissingVariables(name).Count > 0 ? name : SpecTree.ClusterName(name))),
             ("endpoint", draft.Required("endpoint", root.Text("endpoint"))),
-            (
-                "talos",
-                Tree.Map(
-                    ("version", Tree.Text(talos)),
-                    ("factory", factory == ClusterSpec.PublicFactory ? null : Tree.Text(factory)),
-                    ("secureBoot", secureBoot ? Tree.True : null)
-                )
-            ),
+            ("talos", WriteTalos(talos, factory, secureBoot)),
             (
                 "kubernetes",
                 Tree.Section(("version", draft.Required("kubernetes.version", ToolDraft.Version(root.Text("kubernetesVersion")))))
             ),
-            (
-                "network",
-                Tree.Section(
-                    ("podCIDRs", root.TakeOver("clusterPodNets")),
-                    ("serviceCIDRs", root.TakeOver("clusterSvcNets")),
-                    ("dnsDomain", root.Text("domain") is { } domain ? Tree.Text(domain) : null)
-                )
-            ),
+            ("network", ReadNetwork(root)),
             ("secrets", Tree.Text(secrets)),
             ("patches", patches),
             ("nodes", Tree.List(nodes))
         );
     }
+
+    private static YamlMappingNode WriteTalos(string talos, string factory, bool secureBoot) =>
+        Tree.Map(
+            ("version", Tree.Text(talos)),
+            ("factory", factory == ClusterSpec.PublicFactory ? null : Tree.Text(factory)),
+            ("secureBoot", secureBoot ? Tree.True : null)
+        );
+
+    private static YamlMappingNode? ReadNetwork(ForeignMap root) =>
+        Tree.Section(
+            ("podCIDRs", root.TakeOver("clusterPodNets")),
+            ("serviceCIDRs", root.TakeOver("clusterSvcNets")),
+            ("dnsDomain", root.Text("domain") is { } domain ? Tree.Text(domain) : null)
+        );
 
     /// <summary>
     /// Keeps talhelper's order: settings, then the patches of the group, of the node, and the global ones last. A spec applies all, role,

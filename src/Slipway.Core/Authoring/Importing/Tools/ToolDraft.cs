@@ -183,12 +183,9 @@ internal sealed class ToolDraft
             return [];
         }
 
+        var endpointValue = endpoint is null ? null : Tree.Text(endpoint);
         var patch = IsAtLeast(talos, 14)
-            ? Tree.Document(
-                "KubeClusterConfig",
-                ("clusterName", Tree.Text(name)),
-                ("endpoint", endpoint is null ? null : Tree.Text(endpoint))
-            )
+            ? Tree.Document("KubeClusterConfig", ("clusterName", Tree.Text(name)), ("endpoint", endpointValue))
             : Tree.Map(("cluster", Tree.Map(("clusterName", Tree.Text(name)))));
         return [Keep("cluster-name", [patch])];
     }

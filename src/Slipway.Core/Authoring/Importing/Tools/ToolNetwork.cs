@@ -61,7 +61,8 @@ internal static class ToolNetwork
         var configs = nodes.Maps().Select(node => ToolDraft.PatchesOf(spec, node).SelectMany(draft.Documents).ToList()).ToList();
         foreach (var (key, field, ipv6) in new[] { ("podCIDRs", "podSubnets", Ipv6Pods), ("serviceCIDRs", "serviceSubnets", Ipv6Services) })
         {
-            network.Put(key, Patched(configs, field) ?? network.Find(key) ?? (isIpv6 ? Tree.Texts([ipv6]) : null));
+            var fallback = isIpv6 ? Tree.Texts([ipv6]) : null;
+            network.Put(key, Patched(configs, field) ?? network.Find(key) ?? fallback);
         }
 
         network.Put("dnsDomain", Patched(configs, "dnsDomain") ?? network.Find("dnsDomain"));

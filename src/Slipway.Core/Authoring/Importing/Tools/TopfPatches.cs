@@ -63,13 +63,19 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
             ["ClusterEndpoint"] => root.TakeOver("clusterEndpoint"),
             ["KubernetesVersion"] => root.TakeOver("kubernetesVersion"),
             ["TalosVersion"] => node.TakeOver("talosVersion") ?? root.TakeOver("talosVersion"),
-            ["SchematicID"] when (node.TakeOver("schematicId") ?? root.TakeOver("schematicId")) is var id && id.Text() is not ['@', ..] =>
-                id,
+            ["SchematicID"] => FindLiteralSchematicId(node),
             ["Data", _, ..] => root.TakeOver("data").FindPath(path["Data.".Length..]),
             ["Node", "Data", _, ..] => node.TakeOver("data").FindPath(path["Node.Data.".Length..]),
             ["Node", "Host" or "IP" or "Role"] => node.TakeOver(path["Node.".Length..].ToLowerInvariant()),
             _ => null,
         };
+
+    private YamlNode? FindLiteralSchematicId(ForeignMap node)
+    {
+        var id = node.TakeOver("schematicId") ?? root.TakeOver("schematicId");
+        var namesFile = id.Text() is ['@', ..];
+        return namesFile ? null : id;
+    }
 
     [GeneratedRegex(@"\{\{\s*\.(?<path>[\w.]+)\s*(?<quote>\|\s*quote\s*)?\}\}", RegexOptions.CultureInvariant)]
     private static partial Regex Field();
