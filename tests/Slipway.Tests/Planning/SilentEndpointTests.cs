@@ -4,6 +4,7 @@ using Slipway.Core.Doctor;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Proxies;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -37,6 +38,14 @@ public sealed class SilentEndpointTests
             said,
             string.Concat(Planner.Plan(desired, observed).Warnings.Where(text => text.Contains("endpoint", StringComparison.Ordinal)))
         );
+    }
+
+    [Fact]
+    public void A_proxy_that_refuses_connections_says_nothing_about_the_endpoint()
+    {
+        var error = new ProxyException(ProxyFailure.Proxy, "the proxy does not work: Connection refused");
+
+        Assert.Equal(SilenceKind.NoReply, EndpointSilence.From(Sample.Desired().Spec.Endpoint, error).Kind);
     }
 
     [Fact]

@@ -136,4 +136,7 @@ public enum ProxyFailure
 public sealed class ProxyException(ProxyFailure failure, string message) : IOException(message)
 {
     public ProxyFailure Failure { get; } = failure;
+
+    /// <summary>True if the proxy reports that the target refused its connection.</summary>
+    internal bool IsRefusedByTarget { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Slipway.Core.Proxies;
 
 namespace Slipway.Core.Observing;
 
@@ -18,7 +19,7 @@ internal enum SilenceKind
 /// <summary>How the cluster's endpoint failed to answer. The control planes may answer at their own addresses all the same.</summary>
 internal sealed record EndpointSilence(SilenceKind Kind, string Reason)
 {
-    /// <param name="error">Of a connection or a request, with the socket's error among its causes.</param>
+    /// <param name="error">The failure of a connection or a request, with the socket's error among its causes.</param>
     public static EndpointSilence From(Uri endpoint, Exception error) =>
         new(
             error.GetBaseException() switch
@@ -29,9 +30,8 @@ internal sealed record EndpointSilence(SilenceKind Kind, string Reason)
                     ? SilenceKind.Vacant
                     : SilenceKind.Refused,
                 SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown } => SilenceKind.Refused,
-                Proxies.ProxyException proxy => proxy.Message.Contains("refused", StringComparison.OrdinalIgnoreCase)
-                    ? SilenceKind.Refused
-                    : SilenceKind.NoReply,
+                ProxyException { IsRefusedByTarget: true } => SilenceKind.Refused,
+                ProxyException => SilenceKind.NoReply,
                 _ when error is SlipwayException { Reason: FailureReason.TimedOut } => SilenceKind.NoReply,
                 SocketException or OperationCanceledException => SilenceKind.NoReply,
                 _ => SilenceKind.Refused,

@@ -205,5 +205,9 @@ public static class TcpDialer
         );
 
     private static ProxyException NotConnected(ProxyServer proxy, string reason) =>
-        new(ProxyFailure.Target, $"{proxy} did not connect: {reason}");
+        new(ProxyFailure.Target, $"{proxy} did not connect: {reason}")
+        {
+            // HTTP has no status code for a refused connection, so only the reason that the proxy gives can show it.
+            IsRefusedByTarget = reason.Contains("refused", StringComparison.OrdinalIgnoreCase),
+        };
 }
