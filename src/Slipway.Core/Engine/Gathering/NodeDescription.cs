@@ -8,12 +8,10 @@ public static class NodeDescription
 {
     internal const string StaleMember = "not in etcd";
 
-    internal const string Silent = "not answering";
-
     public static string Describe(NodeObservation seen) =>
         seen.Mode switch
         {
-            _ when seen.IsNotAnswering => Silent,
+            _ when seen.IsNotAnswering => "not answering",
             NodeMode.Unreachable when seen.Fingerprint is not null => "in maintenance mode, with another fingerprint than in the spec",
             NodeMode.Unreachable => $"unreachable: {seen.Failure!.Message}",
             _ when MemoryBoot.FindSign(seen) is not null => MemoryBoot.State,
