@@ -62,6 +62,16 @@ public sealed class KernelChecksTests
     }
 
     [Fact]
+    public void An_argument_that_should_be_gone_is_masked()
+    {
+        var subject = Subjects.Worker() with { Intent = NodeIntent.Nothing with { KernelArguments = ["-own.token"] } };
+
+        var line = subject.WithFile("/proc/cmdline", FileContent.FromText("own.token=Hunter2")).Line("kernel.cmdline", "own.token");
+
+        Assert.Equal("own.token=***", line.Got);
+    }
+
+    [Fact]
     public void An_XPS_mask_of_a_patch_that_the_driver_replaced_is_a_warning_without_advice_to_reboot()
     {
         var line = Subjects

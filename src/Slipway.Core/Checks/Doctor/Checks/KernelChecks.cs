@@ -161,7 +161,7 @@ internal static class KernelChecks
     private static Verdict CheckArgumentAbsent(string argument, HashSet<string> active, string fix)
     {
         var isPresent = active.Any(other => other == argument || ArgumentName(other) == argument);
-        return PassIf(!isPresent, $"no {argument}", DescribeActiveValue(argument, active), fix, argument);
+        return PassIf(!isPresent, $"no {argument}", KernelArgumentText.Mask(DescribeActiveValue(argument, active)), fix, argument);
     }
 
     private static Verdict CheckArgumentPresent(string argument, HashSet<string> active, string fix)
