@@ -34,13 +34,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };
         if (args is ["help", ..])
         {
-            // An unknown command is left as it is, so that it gets its usual error and suggestion.
-            args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-'))];
-            var isUnknown = Root.Parse(args, configuration) is { UnmatchedTokens.Count: > 0, CommandResult.Command: not SlipwayCommand };
-            if (!isUnknown)
-            {
-                args = [.. args, "--help"];
-            }
+            args = RewriteHelpCommand(args, configuration);
         }
 
         var parsed = Root.Parse(args, configuration);
@@ -60,14 +54,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
             rehearsal.TryStart(args);
         }
 
-        if (
-            parsed.Action is ParseErrorAction
-            || (
-                parsed is { Action: HelpPage, UnmatchedTokens: [var word, ..] }
-                && CommandNames.SuggestForHabit(MeantCommand(parsed), word) is not null
-            )
-            || (parsed.Action == parsed.CommandResult.Command.Action && MistypedOption.Find(parsed) is not null)
-        )
+        if (IsUsageError(parsed))
         {
             using var output = new CliOutput(environment, GlobalSettings.FromBroken(args, environment), new Redactor());
             var report = FailureReport.OfUsage(parsed);
@@ -93,6 +80,35 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
             using var output = new CliOutput(environment, GlobalSettings.FromBroken(args, environment), new Redactor());
             return FailureReport.FromFullDisk(error).Write(output);
         }
+    }
+
+    /// <summary>Turns 'help COMMAND' into 'COMMAND --help'.</summary>
+    private string[] RewriteHelpCommand(IReadOnlyList<string> args, ParserConfiguration configuration)
+    {
+        string[] command = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-'))];
+        var isUnknown = Root.Parse(command, configuration) is { UnmatchedTokens.Count: > 0, CommandResult.Command: not SlipwayCommand };
+        // An unknown command is left as it is, so that it gets its usual error and suggestion.
+        return isUnknown ? command : [.. command, "--help"];
+    }
+
+    private static bool IsUsageError(ParseResult parsed)
+    {
+        if (parsed.Action is ParseErrorAction)
+        {
+            return true;
+        }
+
+        // Help was requested for a command of another tool.
+        if (
+            parsed is { Action: HelpPage, UnmatchedTokens: [var word, ..] }
+            && CommandNames.SuggestForHabit(MeantCommand(parsed), word) is not null
+        )
+        {
+            return true;
+        }
+
+        var runsCommand = parsed.Action == parsed.CommandResult.Command.Action;
+        return runsCommand && MistypedOption.Find(parsed) is not null;
     }
 
     /// <summary>The command that is called, or whose line is being completed.</summary>

@@ -34,29 +34,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         var states = await GitFiles.FindStatesAsync(files.Select(file => file.Path), cancellationToken);
         foreach (var file in files)
         {
-            // The cluster's folder may become a repository later. Other folders get a .gitignore only when git would take the key.
-            var isOurs = file.Folder == Folder || (file.Use != FileUse.None && UserPaths.IsBelow(Folder, file.Path));
-            var isExposed = states[file.Path] == GitState.Untracked || (isOurs && states[file.Path] != GitState.Ignored);
-            if (file.HasSecret && !IsKnownKeyFile(file))
-            {
-                // In a repository, CheckAsync reports the file.
-                if (isOurs && states[file.Path] == GitState.Unknown && GitIgnore.IsUnlisted(file.Path))
-                {
-                    context.Output.Warn($"{file.Path} seems to have {file.Secret} in plain text; keep it out of version control");
-                }
-            }
-            else if (file.HasSecret && isExposed && GitIgnore.TryAdd(file.Path))
-            {
-                context.Output.Note($"{file.Path} has {file.Secret} in plain text, so it was added to .gitignore");
-            }
-            else if (
-                file is { HasSecret: false, IsEncrypted: true }
-                && (file.Use != FileUse.None || IsKnownKeyFile(file))
-                && GitIgnore.TryRemove(file.Path)
-            )
-            {
-                context.Output.Note($"{file.Path} is encrypted now, so it was taken out of .gitignore");
-            }
+            ProtectFile(context, file, states[file.Path]);
         }
 
         var archives = spec?.Nodes.Select(node => NodeImage.Select(spec, node).Archive).OfType<string>() ?? [];
@@ -67,6 +45,39 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         }
 
         DiagnosticsView.Write(context.Output, await CheckAsync(cancellationToken));
+    }
+
+    private void ProtectFile(CommandContext context, FolderFile file, GitState state)
+    {
+        if (!file.HasSecret)
+        {
+            var belongsInGit = file.IsEncrypted && (file.Use != FileUse.None || IsKnownKeyFile(file));
+            if (belongsInGit && GitIgnore.TryRemove(file.Path))
+            {
+                context.Output.Note($"{file.Path} is encrypted now, so it was taken out of .gitignore");
+            }
+
+            return;
+        }
+
+        var isOurs = file.Folder == Folder || (file.Use != FileUse.None && UserPaths.IsBelow(Folder, file.Path));
+        if (!IsKnownKeyFile(file))
+        {
+            // In a repository, CheckAsync reports the file.
+            if (isOurs && state == GitState.Unknown && GitIgnore.IsUnlisted(file.Path))
+            {
+                context.Output.Warn($"{file.Path} seems to have {file.Secret} in plain text; keep it out of version control");
+            }
+
+            return;
+        }
+
+        // The cluster's folder may become a repository later. Other folders get a .gitignore only when git would add the key.
+        var isExposed = state == GitState.Untracked || (isOurs && state != GitState.Ignored);
+        if (isExposed && GitIgnore.TryAdd(file.Path))
+        {
+            context.Output.Note($"{file.Path} has {file.Secret} in plain text, so it was added to .gitignore");
+        }
     }
 
     /// <summary>Finds the secrets that git has or would take, and the files that a clone would lack. Changes nothing.</summary>

@@ -105,7 +105,8 @@ internal static class ArmingRules
     {
         var all = report.Traffic.First(row => row.Role == drop.Role && row.Group == drop.Group).Packets;
         var isNoise = drop.Packets <= all / Noise;
-        var isLimit = IsOverSourceLimit(drop.Reason) || drop.Reason is Reason.ClassLimit or Reason.QuarantineClass;
+        var isSourceLimit = IsOverSourceLimit(drop.Reason);
+        var isLimit = isSourceLimit || drop.Reason is Reason.ClassLimit or Reason.QuarantineClass;
         var sender = report.Senders.FirstOrDefault(sender =>
             sender.Role == drop.Role && sender.Reason == drop.Reason && Choice.Format(sender.Class) == Choice.Format(drop.Group)
         );
@@ -125,12 +126,12 @@ internal static class ArmingRules
                 $"{packets}{example} broke the rule {Choice.Format(drop.Reason)}",
                 "capture one with 'talosctl pcap' and give it to 'slipway xdp explain'; a newer client may need a newer filter"
             ),
-            PeerGroup.Unknown when IsOverSourceLimit(drop.Reason) && !isNoise && MayCarryFeeds(drop.Role) => new ArmingFinding(
+            PeerGroup.Unknown when isSourceLimit && !isNoise && MayCarryFeeds(drop.Role) => new ArmingFinding(
                 ArmingDecision.Unsafe,
                 $"{packets}{example} were over the limit of one sender, as those of a feed or a new node would be",
                 $"add a sender that you want to xdp.known and any other to policies.denyCIDRs, or {raise}"
             ),
-            PeerGroup.Unknown when isLimit && !isNoise && !IsOverSourceLimit(drop.Reason) => new ArmingFinding(
+            PeerGroup.Unknown when isLimit && !isSourceLimit && !isNoise => new ArmingFinding(
                 ArmingDecision.Safe,
                 $"{packets} were over their common limit, which honest strangers share with floods",
                 $"if there was no flood, {raise}"

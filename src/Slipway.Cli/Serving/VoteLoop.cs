@@ -36,14 +36,14 @@ internal sealed class VoteLoop(
 
     private readonly TimeProvider _time = context.Environment.Time;
     private string _clusterName = "";
-    private FailoverMode? _mode;
+    private FailoverMode? _lastFailoverMode;
     private (int Count, Moment? Last) _errors;
     private bool _wasSpecBroken;
     private (int, bool)? _signs;
     private volatile bool _isActing;
 
-    /// <summary>The present step began in this term. It is null on a standby.</summary>
-    private CancellationToken? _term;
+    /// <summary>The token of the leadership term in which the current step began. It is null on a standby.</summary>
+    private CancellationToken? _leaderToken;
 
     public bool IsActing => _isActing;
 
@@ -54,7 +54,7 @@ internal sealed class VoteLoop(
     private NewsRelay Relay => field ??= new(news => announcer.Send(_clusterName, news), leadership.Pause * PausesToTakeOver, _time);
 
     private DaemonRole Role =>
-        _term switch
+        _leaderToken switch
         {
             _ when !cluster.HasKeys || leadership.State.Problem is not null => DaemonRole.CutOff,
             null => DaemonRole.Standby,
@@ -73,9 +73,10 @@ internal sealed class VoteLoop(
             }
 
             _clusterName = lease.Session.Spec.Name;
-            _term = leadership.Term;
+            _leaderToken = leadership.Term;
             Relay.CatchUp(Role);
-            TellOfSpec(validator);
+            ReportFailoverMode(validator);
+            ReportBrokenSpec(validator.Name);
             var pause = cluster.HasKeys ? await StepAsync(validator, lease, cancellationToken) : s_retry;
             RenewPage();
             await Task.Delay(pause, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -89,17 +90,17 @@ internal sealed class VoteLoop(
     Task ILeader.BeforeEffectAsync(string runFolder)
     {
         _isActing = true;
-        return _term is not null && leadership.Term == _term ? Task.CompletedTask : throw new OperationCanceledException();
+        return _leaderToken is not null && leadership.Term == _leaderToken ? Task.CompletedTask : throw new OperationCanceledException();
     }
 
     private async Task<TimeSpan> StepAsync(ValidatorSpec validator, SessionLease lease, CancellationToken cancellationToken)
     {
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _term ?? CancellationToken.None);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _leaderToken ?? CancellationToken.None);
         try
         {
             var runner = lease.Connected.Operations(context, announcer);
             runner = runner with { Ports = runner.Ports with { Leader = this }, Note = _ => { }, Warn = announcer.Warn };
-            return await Watch.StepAsync(validator, runner, leads: _term is not null, linked.Token);
+            return await Watch.StepAsync(validator, runner, leads: _leaderToken is not null, linked.Token);
         }
 #pragma warning disable CA1031 // Any error may be temporary; the next step tries again.
         catch (Exception error)
@@ -133,19 +134,26 @@ internal sealed class VoteLoop(
         _signs = Watch.Signs;
     }
 
-    private void TellOfSpec(ValidatorSpec validator)
+    /// <summary>Reports the mode at the first step and after each change. A daemon without keys warns once instead.</summary>
+    private void ReportFailoverMode(ValidatorSpec validator)
     {
         var name = validator.Name;
-        if (cluster.HasKeys && _mode != validator.Failover)
+        var isFirstStep = _lastFailoverMode is null;
+        if (cluster.HasKeys && _lastFailoverMode != validator.Failover)
         {
             announcer.NoteWatch(validator);
         }
-        else if (_mode is null)
+        else if (isFirstStep && !cluster.HasKeys)
         {
             var text = $"This daemon has no keys of the cluster, so it cannot see the votes of {name} or fail over. Run one with the keys.";
             Watch.TellAside(new(NewsKind.NeedsPerson, name, text));
         }
 
+        _lastFailoverMode = validator.Failover;
+    }
+
+    private void ReportBrokenSpec(string name)
+    {
         // The certificates of the last good session last a day.
         var isSpecBroken = cluster.HasKeys && cluster.TimeWithoutGoodSpec >= s_longestEdit;
         if (isSpecBroken && !_wasSpecBroken)
@@ -154,7 +162,6 @@ internal sealed class VoteLoop(
             Watch.TellAside(new ValidatorNews(NewsKind.NeedsPerson, name, text).With(new("to see why, run", AdvisedCommand.Validate)));
         }
 
-        _mode = validator.Failover;
         _wasSpecBroken = isSpecBroken;
     }
 

@@ -24,15 +24,7 @@ internal static class ImportWriter
             files[Path.Combine(folder, path)] = new(sops.EncryptLike(model, RegularFile.ReadText(model), imported.Files[path].Reveal()));
         }
 
-        List<string> ignored =
-        [
-            .. from file in imported.Files
-            where
-                file.Key != SpecTree.StakeFile
-                && !imported.EncryptedSources.ContainsKey(file.Key)
-                && PlainSecrets.MayBeIn(file.Value.Reveal())
-            select file.Key,
-        ];
+        var ignored = ListPossibleSecretFiles(imported);
         var forGit = imported.Files.Keys.Except(ignored).Select(path => Path.Combine(folder, path)).ToHashSet();
         if (secrets is not null)
         {
@@ -42,15 +34,7 @@ internal static class ImportWriter
         var spec = Path.Combine(folder, GlobalOptions.DefaultFile);
         List<string> paths = [.. files.Keys.Append(spec).Order(StringComparer.Ordinal)];
         var elsewhere = secrets is null ? "import a copy of the tool's files in another folder" : "choose another folder with --dir";
-        var taken = paths.FindAll(path => path == spec ? LoadedSpec.HasContent(path) : File.Exists(path));
-        if (taken.Count > 0)
-        {
-            throw new SlipwayException(FailureReason.Unsafe, $"{taken[0]} already exists; nothing was written")
-            {
-                Found = ShortList.Names(taken.ConvertAll(path => Path.GetRelativePath(folder, path)), 10),
-                Hint = elsewhere,
-            };
-        }
+        ThrowIfAnyExists(folder, paths, spec, elsewhere);
 
         var written = new List<string>();
         List<Diagnostic> errors;
@@ -93,7 +77,43 @@ internal static class ImportWriter
             context.Output.Warn(note);
         }
 
-        if (secrets is not null)
+        AdviseOnSecrets(context, folder, ignored, hasSecretsFile: secrets is not null);
+        if (result.LeftOut.Count > 0)
+        {
+            context.Output.Hint("the import is incomplete: the top of cluster.yaml lists what to add or correct before 'slipway up'");
+            return ExitCodes.Failure;
+        }
+
+        context.Output.Hint(DescribeNextStep(imported, Path.GetRelativePath(context.Environment.WorkingFolder, spec)));
+        return ExitCodes.Ok;
+    }
+
+    private static List<string> ListPossibleSecretFiles(ImportedSpec imported) =>
+        [
+            .. from file in imported.Files
+            where
+                file.Key != SpecTree.StakeFile
+                && !imported.EncryptedSources.ContainsKey(file.Key)
+                && PlainSecrets.MayBeIn(file.Value.Reveal())
+            select file.Key,
+        ];
+
+    private static void ThrowIfAnyExists(string folder, List<string> paths, string spec, string hint)
+    {
+        var taken = paths.FindAll(path => path == spec ? LoadedSpec.HasContent(path) : File.Exists(path));
+        if (taken.Count > 0)
+        {
+            throw new SlipwayException(FailureReason.Unsafe, $"{taken[0]} already exists; nothing was written")
+            {
+                Found = ShortList.Names(taken.ConvertAll(path => Path.GetRelativePath(folder, path)), 10),
+                Hint = hint,
+            };
+        }
+    }
+
+    private static void AdviseOnSecrets(CommandContext context, string folder, List<string> ignored, bool hasSecretsFile)
+    {
+        if (hasSecretsFile)
         {
             context.Output.Hint($"back up {Path.Combine(folder, "secrets.yaml")}: it holds all keys of the cluster");
         }
@@ -105,15 +125,6 @@ internal static class ImportWriter
                     + "A clone needs them: encrypt those with secrets by sops, then add all with 'git add -f'"
             );
         }
-
-        if (result.LeftOut.Count > 0)
-        {
-            context.Output.Hint("the import is incomplete: the top of cluster.yaml lists what to add or correct before 'slipway up'");
-            return ExitCodes.Failure;
-        }
-
-        context.Output.Hint(DescribeNextStep(imported, Path.GetRelativePath(context.Environment.WorkingFolder, spec)));
-        return ExitCodes.Ok;
     }
 
     private static string DescribeNextStep(ImportedSpec imported, string spec)

@@ -45,20 +45,7 @@ internal sealed class HubbleUiCommand : SlipwayCommand
         using (var cluster = session.Clusters.Connect(session.Desired.Kubernetes))
         {
             var pods = await cluster.FindPodsAsync("kube-system", "k8s-app=hubble-ui", cancellationToken);
-            if (!pods.Any(pod => pod.Ready))
-            {
-                throw new SlipwayException(
-                    FailureReason.NotFound,
-                    pods.Count == 0 ? "Hubble's UI is not installed" : $"Hubble's UI is not ready: pod {pods[0]}"
-                )
-                {
-                    Found = pods.Count == 0 ? null : pods[0].Problem,
-                    Hint =
-                        pods.Count == 0
-                            ? "remove hubble.ui.enabled: false from cilium.values, then run 'slipway up'"
-                            : $"kubectl -n kube-system describe pod {pods[0].Name}",
-                };
-            }
+            ThrowIfNoneIsReady(pods);
         }
 
         const string name = "kubeconfig-ui";
@@ -72,33 +59,19 @@ internal sealed class HubbleUiCommand : SlipwayCommand
                 .. (string[])["--address", "127.0.0.1", "service/hubble-ui", $"{port}:80"],
             ])
             .WithValidation(CommandResultValidation.None);
-        var opened = false;
+        var announcement = new UrlAnnouncement(context, port);
         while (true)
         {
             var errors = new StringBuilder();
-            var result = await RunAsync(
+            var exitCode = await RunAsync(
                 command
-                    .WithStandardOutputPipe(PipeTarget.ToDelegate(line => Announce(context, line, port, ref opened)))
+                    .WithStandardOutputPipe(PipeTarget.ToDelegate(line => announcement.ReadLine(line)))
                     .WithStandardErrorPipe(PipeTarget.ToStringBuilder(errors)),
                 cancellationToken
             );
-            if (!opened && SimulationWatch.IsSimulated)
+            if (!announcement.IsPrinted)
             {
-                throw new SlipwayException(FailureReason.NotSupported, "a simulated cluster has no Hubble UI to open")
-                {
-                    Hint = "'slipway flows' shows its simulated flows",
-                };
-            }
-
-            if (!opened)
-            {
-                throw new SlipwayException(FailureReason.Kubernetes, $"kubectl port-forward failed with exit code {result}")
-                {
-                    Found = errors.ToString().Trim(),
-                    Hint = errors.ToString().Contains("already in use", StringComparison.Ordinal)
-                        ? "choose another port with --port"
-                        : "'kubectl -n kube-system get service,pod -l k8s-app=hubble-ui' shows what is missing",
-                };
+                throw ExplainFailedForward(exitCode, errors.ToString());
             }
 
             // The pod was replaced, or the API server restarted.
@@ -106,14 +79,43 @@ internal sealed class HubbleUiCommand : SlipwayCommand
         }
     }
 
-    private static void Announce(CommandContext context, string line, string port, ref bool opened)
+    private static void ThrowIfNoneIsReady(IReadOnlyList<ClusterPod> pods)
     {
-        if (!opened && line.StartsWith("Forwarding from", StringComparison.Ordinal))
+        if (pods.Count == 0)
         {
-            opened = true;
-            context.Output.Text($"http://127.0.0.1:{port}");
-            context.Output.Note($"press Ctrl-C to stop");
+            throw new SlipwayException(FailureReason.NotFound, "Hubble's UI is not installed")
+            {
+                Hint = "remove hubble.ui.enabled: false from cilium.values, then run 'slipway up'",
+            };
         }
+
+        if (!pods.Any(pod => pod.Ready))
+        {
+            throw new SlipwayException(FailureReason.NotFound, $"Hubble's UI is not ready: pod {pods[0]}")
+            {
+                Found = pods[0].Problem,
+                Hint = $"kubectl -n kube-system describe pod {pods[0].Name}",
+            };
+        }
+    }
+
+    private static SlipwayException ExplainFailedForward(int exitCode, string errors)
+    {
+        if (SimulationWatch.IsSimulated)
+        {
+            return new SlipwayException(FailureReason.NotSupported, "a simulated cluster has no Hubble UI to open")
+            {
+                Hint = "'slipway flows' shows its simulated flows",
+            };
+        }
+
+        return new SlipwayException(FailureReason.Kubernetes, $"kubectl port-forward failed with exit code {exitCode}")
+        {
+            Found = errors.Trim(),
+            Hint = errors.Contains("already in use", StringComparison.Ordinal)
+                ? "choose another port with --port"
+                : "'kubectl -n kube-system get service,pod -l k8s-app=hubble-ui' shows what is missing",
+        };
     }
 
     private static async Task<int> RunAsync(CliWrap.Command command, CancellationToken cancellationToken)
@@ -130,6 +132,22 @@ internal sealed class HubbleUiCommand : SlipwayCommand
         catch (Win32Exception error)
         {
             throw new SlipwayException(FailureReason.NotFound, $"could not start {command.TargetFilePath}: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Prints the URL once, when kubectl first reports that it forwards the port.</summary>
+    private sealed class UrlAnnouncement(CommandContext context, string port)
+    {
+        public bool IsPrinted { get; private set; }
+
+        public void ReadLine(string line)
+        {
+            if (!IsPrinted && line.StartsWith("Forwarding from", StringComparison.Ordinal))
+            {
+                IsPrinted = true;
+                context.Output.Text($"http://127.0.0.1:{port}");
+                context.Output.Note($"press Ctrl-C to stop");
+            }
         }
     }
 }

@@ -68,56 +68,24 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var others = new List<Manifest>();
-        IReadOnlyList<Manifest> networkPolicies = [];
-        // Slipway's policies follow from the spec, and select nodes by all their labels.
-        ClusterSpec spec,
-            nodes;
-        SpecFolder files;
-        ForwardedPorts forwarded;
-        if (context.Get(_live))
-        {
-            var input = await SpecInput.ReadAsync(context, cancellationToken);
-            files = input.OpenFolder();
-            await using var session = ClusterSession.Open(context, input);
-            using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
-            others.AddRange(await LiveAsync(session, cluster, cancellationToken));
-            WarnOfRejected(context, session.Spec, others);
-            networkPolicies = await ReadNetworkPoliciesAsync(session, cluster, cancellationToken);
-            var seen = ClusterObservation.Nothing with { Nodes = await cluster.NodesAsync(cancellationToken) };
-            spec = session.Spec;
-            nodes = LiveLabels.AddTo(session.Spec, seen);
-            forwarded = await ReadForwardedAsync(spec, cluster, seen, cancellationToken);
-            if (spec.Nodes.Where(node => seen.NodeFor(node) is null).Select(node => node.Name).ToList() is { Count: > 0 } unknown)
-            {
-                context.Output.Warn($"not in Kubernetes, so only the labels in the spec are known: {string.Join(", ", unknown)}");
-            }
-        }
-        else
-        {
-            var loaded = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
-            spec = loaded.Spec;
-            nodes = loaded.Spec;
-            files = loaded.Files;
-            forwarded = new(spec, new(CiliumValues.For(spec)), live: null, name => name);
-            context.Output.Hint(
-                "labels that nodes have in Kubernetes alone are unknown here, and so are Services and hostPorts, which bypass host "
-                    + "policies and Talos' firewall; --live includes them"
-            );
-        }
-
-        others.AddRange(await AddedAsync(context, spec, cancellationToken));
+        var isLive = context.Get(_live);
+        var inputs = isLive
+            ? await ReadLiveInputsAsync(context, cancellationToken)
+            : await ReadOfflineInputsAsync(context, cancellationToken);
+        var (spec, nodes, files, forwarded) = inputs;
+        var networkPolicies = inputs.NetworkPolicies;
+        var added = await AddedAsync(context, spec, cancellationToken);
         var mode = PolicyMode.Read(spec, CiliumValues.For(spec));
         var findings = VlanBypass.Check(spec, files.File).ToList();
         var firewalls = FinalFirewalls.Read(spec, files, findings);
         var bySeverity = findings.Distinct().ToLookup(finding => finding.Severity);
         // A session has printed them already.
-        if (!context.Get(_live))
+        if (!isLive)
         {
             DiagnosticsView.Write(context.Output, [.. bySeverity[Severity.Warning]]);
         }
 
-        Manifest[] policies = [.. PolicySet.For(spec), .. others];
+        Manifest[] policies = [.. PolicySet.For(spec), .. inputs.OtherPolicies, .. added];
         var simulation = new PolicySimulation([.. policies, .. networkPolicies], mode: mode)
         {
             Firewalls = firewalls,
@@ -147,6 +115,40 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 
         IReadOnlyList<NetworkEnd> Ends(Option<string[]> option, string name) =>
             [.. (context.Get(option) ?? []).Select(text => EndArgument.Parse(nodes, name, text))];
+    }
+
+    private static async Task<Inputs> ReadLiveInputsAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        var files = input.OpenFolder();
+        await using var session = ClusterSession.Open(context, input);
+        using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
+        var spec = session.Spec;
+        var others = await LiveAsync(session, cluster, cancellationToken);
+        WarnOfRejected(context, spec, others);
+        var networkPolicies = await ReadNetworkPoliciesAsync(session, cluster, cancellationToken);
+        var seen = ClusterObservation.Nothing with { Nodes = await cluster.NodesAsync(cancellationToken) };
+        var nodes = LiveLabels.AddTo(spec, seen);
+        var forwarded = await ReadForwardedAsync(spec, cluster, seen, cancellationToken);
+        var unknown = spec.Nodes.Where(node => seen.NodeFor(node) is null).Select(node => node.Name).ToList();
+        if (unknown.Count > 0)
+        {
+            context.Output.Warn($"not in Kubernetes, so only the labels in the spec are known: {string.Join(", ", unknown)}");
+        }
+
+        return new Inputs(spec, nodes, files, forwarded) { OtherPolicies = others, NetworkPolicies = networkPolicies };
+    }
+
+    private static async Task<Inputs> ReadOfflineInputsAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var loaded = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
+        var spec = loaded.Spec;
+        var forwarded = new ForwardedPorts(spec, new(CiliumValues.For(spec)), live: null, name => name);
+        context.Output.Hint(
+            "labels that nodes have in Kubernetes alone are unknown here, and so are Services and hostPorts, which bypass host "
+                + "policies and Talos' firewall; --live includes them"
+        );
+        return new Inputs(spec, Nodes: spec, loaded.Files, forwarded);
     }
 
     /// <summary>Returns the Kubernetes NetworkPolicies that Cilium enforces, as Cilium policies.</summary>
@@ -262,6 +264,16 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         }
 
         return new TrafficPort("", new PortRange(port, port), transport);
+    }
+
+    /// <param name="Spec">The source of Slipway's own policies.</param>
+    /// <param name="Nodes">The spec with all known labels of the nodes, by which policies select them.</param>
+    private sealed record Inputs(ClusterSpec Spec, ClusterSpec Nodes, SpecFolder Files, ForwardedPorts Forwarded)
+    {
+        /// <summary>The cluster's Cilium policies that Slipway does not own.</summary>
+        public IReadOnlyList<Manifest> OtherPolicies { get; init; } = [];
+
+        public IReadOnlyList<Manifest> NetworkPolicies { get; init; } = [];
     }
 
     /// <param name="Audit">True while the spec has Cilium only report what it would drop.</param>

@@ -52,13 +52,16 @@ internal static class ValidatorsView
             );
         }
 
-        var conditions = validators
-            .Select(report => report.Condition)
-            .OfType<ValidatorCondition>()
-            .Where(_ => isExplained is null)
-            .Distinct()
-            .ToList();
-        isExplained ??= report => report.Condition?.Explained.Contains(report.Node) == true;
+        WriteNotes(console, validators, isExplained);
+    }
+
+    private static void WriteNotes(
+        IAnsiConsole console,
+        IReadOnlyList<ValidatorReport> validators,
+        Func<ValidatorReport, bool>? verdictExplains
+    )
+    {
+        var isExplained = verdictExplains ?? (report => report.Condition?.Explained.Contains(report.Node) == true);
         foreach (var report in validators)
         {
             foreach (var note in isExplained(report) ? ListUpkeep(report) : Notes(report))
@@ -67,6 +70,13 @@ internal static class ValidatorsView
             }
         }
 
+        // A caller that has a verdict prints the faults with it.
+        if (verdictExplains is not null)
+        {
+            return;
+        }
+
+        var conditions = validators.Select(report => report.Condition).OfType<ValidatorCondition>().Distinct();
         foreach (var condition in conditions.Where(condition => condition.Fault is not null))
         {
             console.EndLine(0, $"{condition.Title}: {condition.Fault}");

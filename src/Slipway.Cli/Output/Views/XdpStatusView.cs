@@ -32,44 +32,47 @@ internal static class XdpStatusView
         );
         foreach (var report in reports)
         {
-            if (report.Status?.DescribeGuard() is { } guard)
-            {
-                console.Paragraph("", $"{report.Node} ({report.Address}): guard {guard}");
-            }
+            WriteNotes(console, report);
+        }
+    }
 
-            var verb = report.Status?.Mode == Xdp.FilterMode.Observe ? "would be" : "is";
-            foreach (var flood in report.Status?.Floods ?? [])
-            {
-                console.Paragraph(
-                    "",
-                    $"{report.Node} ({report.Address}): flood from {XdpReportView.FormatGroup(flood.Group)} senders "
-                        + $"to {Choice.Format(flood.Role)} ports; their pool {verb} at {flood.PoolPercent} % of its limit"
-                );
-            }
+    private static void WriteNotes(IAnsiConsole console, NodeFilterReport report)
+    {
+        var node = $"{report.Node} ({report.Address})";
+        if (report.Status?.DescribeGuard() is { } guard)
+        {
+            console.Paragraph("", $"{node}: guard {guard}");
+        }
 
-            // Agents before 0.6.0 list no floods.
-            if (report.Status is { Floods.Count: 0, PoolPercent: { } percent })
-            {
-                console.Paragraph(
-                    "",
-                    $"{report.Node} ({report.Address}): after losses, the pools of peers have {percent} % of their limits"
-                );
-            }
+        var verb = report.Status?.Mode == Xdp.FilterMode.Observe ? "would be" : "is";
+        foreach (var flood in report.Status?.Floods ?? [])
+        {
+            console.Paragraph(
+                "",
+                $"{node}: flood from {XdpReportView.FormatGroup(flood.Group)} senders "
+                    + $"to {Choice.Format(flood.Role)} ports; their pool {verb} at {flood.PoolPercent} % of its limit"
+            );
+        }
 
-            if (report.Status is { Counters.Count: > 0, Observation: null, Problems.Count: 0 })
-            {
-                console.EndLine(0, $"{report.Node} ({report.Address}): an older agent, with other limits than 'slipway xdp limits' prints");
-            }
+        // Agents before 0.6.0 list no floods.
+        if (report.Status is { Floods.Count: 0, PoolPercent: { } percent })
+        {
+            console.Paragraph("", $"{node}: after losses, the pools of peers have {percent} % of their limits");
+        }
 
-            if (report.Status?.Stake?.Warning() is { } warning)
-            {
-                console.Paragraph("", $"{report.Node} ({report.Address}): {warning}");
-            }
+        if (report.Status is { Counters.Count: > 0, Observation: null, Problems.Count: 0 })
+        {
+            console.EndLine(0, $"{node}: an older agent, with other limits than 'slipway xdp limits' prints");
+        }
 
-            foreach (var problem in report.Problems)
-            {
-                console.Line($"[yellow]{report.Node} ({report.Address}): {problem}[/]");
-            }
+        if (report.Status?.Stake?.Warning() is { } warning)
+        {
+            console.Paragraph("", $"{node}: {warning}");
+        }
+
+        foreach (var problem in report.Problems)
+        {
+            console.Line($"[yellow]{report.Node} ({report.Address}): {problem}[/]");
         }
     }
 
