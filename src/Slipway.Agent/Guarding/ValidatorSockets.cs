@@ -42,28 +42,44 @@ internal sealed class ValidatorSockets(TimeProvider time)
 
     /// <param name="sockets">All UDP sockets of the node.</param>
     /// <returns>The datagrams that the validator's read sockets dropped since the last call, by the role of the socket.</returns>
+    /// <remarks>
+    /// A socket seen for the first time reports all drops since it was opened. The first call therefore includes drops from before the
+    /// agent started. <see cref="LossMeter"/> caps the total by the growth of the node's counter, but passes these counts on unchanged.
+    /// </remarks>
     public Dictionary<PortRole, ulong> CountDrops(IEnumerable<UdpSocket> sockets)
     {
         var drops = new Dictionary<PortRole, ulong>();
         var next = new Dictionary<ulong, Watched>();
         foreach (var socket in sockets.Where(IsBehindFilter))
         {
-            var known = _byInode.TryGetValue(socket.Inode, out var before);
-            var watched = new Watched(
-                socket,
-                HasShrunk: before.HasShrunk || socket.QueuedBytes < before.Socket.QueuedBytes,
-                EmptyAt: known && socket.QueuedBytes > 0 ? before.EmptyAt : time.GetTimestamp()
-            );
+            Watched? before = _byInode.TryGetValue(socket.Inode, out var known) ? known : null;
+            var watched = Update(before, socket);
             next[socket.Inode] = watched;
             if (IsRead(watched))
             {
                 var role = _roles[socket.Port];
-                drops[role] = drops.GetValueOrDefault(role) + unchecked(socket.Drops - before.Socket.Drops);
+                var countedDrops = before?.Socket.Drops ?? 0U;
+                drops[role] = drops.GetValueOrDefault(role) + unchecked(socket.Drops - countedDrops);
             }
         }
 
         _byInode = next;
         return drops;
+    }
+
+    /// <param name="before">Null for a socket that is seen for the first time.</param>
+    private Watched Update(Watched? before, UdpSocket socket)
+    {
+        if (before is not { } last)
+        {
+            return new Watched(socket, HasShrunk: false, EmptyAt: time.GetTimestamp());
+        }
+
+        return new Watched(
+            socket,
+            HasShrunk: last.HasShrunk || socket.QueuedBytes < last.Socket.QueuedBytes,
+            EmptyAt: socket.QueuedBytes > 0 ? last.EmptyAt : time.GetTimestamp()
+        );
     }
 
     private bool IsBehindFilter(UdpSocket socket) =>

@@ -44,7 +44,7 @@ internal sealed partial class AgentLoop
 
     private void UpdateGuard(LossStatus lost, IReadOnlyDictionary<PortRole, ulong> socketDrops)
     {
-        if (!_planned)
+        if (!_isPlanInKernel)
         {
             _guard.Reset("the filter's tables could not be written");
         }
@@ -102,7 +102,7 @@ internal sealed partial class AgentLoop
     /// <param name="counters">Null when they could not be read.</param>
     private ObservationStatus? Observe(IReadOnlyList<CounterStatus>? counters)
     {
-        if (counters is null || !_planned)
+        if (counters is null || !_isPlanInKernel)
         {
             return null;
         }

@@ -8,7 +8,7 @@ namespace Slipway.Agent.Running;
 internal sealed partial class AgentLoop
 {
     private FilterPlan? _plan;
-    private bool _planned;
+    private bool _isPlanInKernel;
     private DateTimeOffset? _beatAt;
     private IReadOnlyList<IPAddress> _addresses = [];
 
@@ -17,25 +17,29 @@ internal sealed partial class AgentLoop
     {
         // If the addresses cannot be listed now, the last known ones stay: without addresses the filter would match nothing.
         Try(() => _addresses = ownAddresses());
-        var next =
-            changed || _plan is null || !_plan.OwnAddresses.SequenceEqual(FilterPlan.OwnAddressesOf(_watch.Config, _addresses))
-                ? FilterPlan.Create(_watch.Config, _stake?.Table ?? StakeTable.Empty, _addresses)
-                : _plan;
-        if (ReferenceEquals(next, _plan) && _planned)
+        if (changed || _plan is null || HaveAddressesChanged(_plan))
+        {
+            _plan = FilterPlan.Create(_watch.Config, _stake?.Table ?? StakeTable.Empty, _addresses);
+        }
+        else if (_isPlanInKernel)
         {
             return false;
         }
 
-        _plan = next;
-        _planned = false;
+        // The plan is new, or the last attempt to write it failed.
+        var plan = _plan;
+        _isPlanInKernel = false;
         Try(() =>
         {
-            dataplane.Configure(next, _watch.Config);
+            dataplane.Configure(plan, _watch.Config);
             _beatAt = time.GetUtcNow();
-            _planned = true;
+            _isPlanInKernel = true;
         });
-        return _planned;
+        return _isPlanInKernel;
     }
+
+    private bool HaveAddressesChanged(FilterPlan plan) =>
+        !plan.OwnAddresses.SequenceEqual(FilterPlan.OwnAddressesOf(_watch.Config, _addresses));
 
     /// <summary>Runs after the kernel got new tables.</summary>
     private void Settle()
@@ -51,7 +55,7 @@ internal sealed partial class AgentLoop
 
     private void Beat()
     {
-        if (_planned)
+        if (_isPlanInKernel)
         {
             dataplane.Beat();
             _beatAt = time.GetUtcNow();

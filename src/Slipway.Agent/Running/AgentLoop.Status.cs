@@ -26,7 +26,7 @@ internal sealed partial class AgentLoop
 
         changed |= !_loggedProblems.SetEquals(_problems);
         _loggedProblems = [.. _problems];
-        var guard = _planned && IsGuarding ? _guard.Status : null;
+        var guard = _isPlanInKernel && IsGuarding ? _guard.Status : null;
         changed |= guard != _status?.Guard;
 
         // The guard's reading is not reused: clients compute rates from the counters and WrittenAt, so both must be from the same moment.
@@ -37,7 +37,7 @@ internal sealed partial class AgentLoop
             WrittenAt = now,
             StartedAt = _startedAt,
             EverySeconds = (int)_watch.Config.Status.Every.TotalSeconds,
-            Mode = _planned ? _plan!.Mode : Slipway.Xdp.FilterMode.Off,
+            Mode = _isPlanInKernel ? _plan!.Mode : Slipway.Xdp.FilterMode.Off,
             Guard = guard,
             Floods = ListFloods(),
             PoolPercent = _plan?.Mode == Slipway.Xdp.FilterMode.Observe ? null : FindPeerPoolPercent(),

@@ -63,6 +63,7 @@ public sealed class Buckets
             return ChargeStranger(index, tables.Hash.Near(source), lane, limits, packets * Limit.UnitsPerPacket, tick);
         }
 
+        // Credit from an earlier batch is spent first: from this CPU's slot, then from the sender's bucket.
         var key = tables.Hash.Key(source, service);
         var place = key % Credits;
         var owner = key / Credits % Owners;
@@ -92,6 +93,7 @@ public sealed class Buckets
             return Reason.SourceLimit;
         }
 
+        // A whole batch is charged at once; what this packet does not use becomes credit.
         var batch = Math.Max(LargestBatch(limits, debt, tables.CreditShift), cost);
         if (!TryCharge((lane, group), limits.Total, batch, tick))
         {
@@ -118,12 +120,18 @@ public sealed class Buckets
         _credits[place] = (owner, credit.Owner == owner ? credit.Packets + rest : rest);
         if (credit.Owner != owner)
         {
-            var others = ((credit.Owner * Credits + place) & tables.Hash.SourceMask) + tables.Hash.SourceMask + 1;
-            bucket = _sources.GetValueOrDefault(others);
-            _sources[others] = bucket with { Credit = Math.Min(bucket.Credit + credit.Packets, Batch - 1) };
+            ReturnEvictedCredit(tables, place, credit);
         }
 
         return null;
+    }
+
+    /// <summary>Moves the credit of a slot's previous owner to that owner's bucket, up to the amount that a bucket can store.</summary>
+    private void ReturnEvictedCredit(FilterTables tables, ulong place, (ulong Owner, ulong Packets) credit)
+    {
+        var index = ((credit.Owner * Credits + place) & tables.Hash.SourceMask) + tables.Hash.SourceMask + 1;
+        var bucket = _sources.GetValueOrDefault(index);
+        _sources[index] = bucket with { Credit = Math.Min(bucket.Credit + credit.Packets, Batch - 1) };
     }
 
     /// <summary>Takes room for a packet from the quarantine's cap; false when there is none.</summary>
