@@ -25,23 +25,13 @@ internal sealed class TarScanner(Stream stream)
         long? size = null;
         while (true)
         {
-            Pass(_left + _padding);
-            _left = 0;
-            _padding = 0;
-            var header = new byte[Block];
-            var got = stream.ReadAtLeast(header, Block, throwOnEndOfStream: false);
-            if (got == 0 || (got == Block && !header.AsSpan().ContainsAnyExcept((byte)0)))
+            if (ReadNextHeader() is not { } header)
             {
                 return null;
             }
 
-            if (got < Block)
-            {
-                throw new InvalidDataException("the archive is truncated");
-            }
-
-            Verify(header);
             var type = (char)header[156];
+            // Links, devices, folders and pipes have no content, whatever their size field says.
             Enter(type is '1' or '2' or '3' or '4' or '5' or '6' ? 0 : Number(header.AsSpan(124, 12)));
             switch (type)
             {
@@ -76,6 +66,28 @@ internal sealed class TarScanner(Stream stream)
                     return kind == TarEntryKind.File && item.Name.EndsWith('/') ? item with { Kind = TarEntryKind.Folder } : item;
             }
         }
+    }
+
+    /// <summary>Skips the rest of the current entry and reads a verified header. Returns null at the end of the archive.</summary>
+    private byte[]? ReadNextHeader()
+    {
+        Pass(_left + _padding);
+        _left = 0;
+        _padding = 0;
+        var header = new byte[Block];
+        var got = stream.ReadAtLeast(header, Block, throwOnEndOfStream: false);
+        if (got == 0 || (got == Block && !header.AsSpan().ContainsAnyExcept((byte)0)))
+        {
+            return null;
+        }
+
+        if (got < Block)
+        {
+            throw new InvalidDataException("the archive is truncated");
+        }
+
+        Verify(header);
+        return header;
     }
 
     /// <summary>The content of the entry that <see cref="Next"/> returned last.</summary>

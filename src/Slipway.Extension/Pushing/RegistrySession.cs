@@ -80,13 +80,7 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
 
     private async Task<AuthenticationHeaderValue> TokenAsync(RegistryChallenge challenge, CancellationToken cancellationToken)
     {
-        if (
-            !Uri.TryCreate(challenge.Realm, UriKind.Absolute, out var realm)
-            || (
-                realm.Scheme != Uri.UriSchemeHttps
-                && !(realm.Scheme == Uri.UriSchemeHttp && Root.Scheme == Uri.UriSchemeHttp && IsThisMachine(realm.Host))
-            )
-        )
+        if (!Uri.TryCreate(challenge.Realm, UriKind.Absolute, out var realm) || !IsSafeForCredentials(realm))
         {
             throw new SlipwayException(FailureReason.UntrustedPeer, $"{registry} uses a token service without TLS")
             {
@@ -94,25 +88,7 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
             };
         }
 
-        using var request = credential?.IdentityToken is { } identity
-            ? new HttpRequestMessage(HttpMethod.Post, realm)
-            {
-                Content = new FormUrlEncodedContent([
-                    new("grant_type", "refresh_token"),
-                    new("service", challenge.Service),
-                    new("scope", challenge.Scope),
-                    new("client_id", "slipway"),
-                    new("refresh_token", identity.Reveal()),
-                ]),
-            }
-            : new HttpRequestMessage(
-                HttpMethod.Get,
-                new UriBuilder(realm)
-                {
-                    Query = $"service={Uri.EscapeDataString(challenge.Service)}&scope={Uri.EscapeDataString(challenge.Scope)}",
-                }.Uri
-            );
-        request.Headers.Authorization = credential?.IdentityToken is null ? Basic() : null;
+        using var request = CreateTokenRequest(realm, challenge);
         using var response = await CallAsync(request, cancellationToken);
         if (!response.IsSuccessStatusCode)
         {
@@ -126,6 +102,32 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
         }
 
         return new AuthenticationHeaderValue("Bearer", (await TokenOfAsync(response, cancellationToken)).Reveal());
+    }
+
+    /// <summary>Plain HTTP is allowed only to a token service on this machine, and only when the registry uses plain HTTP too.</summary>
+    private bool IsSafeForCredentials(Uri realm) =>
+        realm.Scheme == Uri.UriSchemeHttps
+        || (realm.Scheme == Uri.UriSchemeHttp && Root.Scheme == Uri.UriSchemeHttp && IsThisMachine(realm.Host));
+
+    private HttpRequestMessage CreateTokenRequest(Uri realm, RegistryChallenge challenge)
+    {
+        if (credential?.IdentityToken is { } identity)
+        {
+            return new HttpRequestMessage(HttpMethod.Post, realm)
+            {
+                Content = new FormUrlEncodedContent([
+                    new("grant_type", "refresh_token"),
+                    new("service", challenge.Service),
+                    new("scope", challenge.Scope),
+                    new("client_id", "slipway"),
+                    new("refresh_token", identity.Reveal()),
+                ]),
+            };
+        }
+
+        var query = $"service={Uri.EscapeDataString(challenge.Service)}&scope={Uri.EscapeDataString(challenge.Scope)}";
+        var url = new UriBuilder(realm) { Query = query }.Uri;
+        return new HttpRequestMessage(HttpMethod.Get, url) { Headers = { Authorization = Basic() } };
     }
 
     private async Task<Sensitive> TokenOfAsync(HttpResponseMessage response, CancellationToken cancellationToken)

@@ -19,26 +19,8 @@ public static partial class ServiceDefinitionReader
 
     private static ServiceDefinition? Read(MappingReader root)
     {
-        var name = root.Text("name", required: true) ?? "";
-        if (name.Length > 0 && !NamePattern().IsMatch(name))
-        {
-            root.Error("name", $"'{name}' is not a valid service name", "lower-case letters, digits, - and _");
-        }
-
-        var restart = root.Text("restart", required: true) ?? "";
-        if (restart.Length > 0 && !s_restarts.Contains(restart, StringComparer.Ordinal))
-        {
-            root.Error("restart", $"'{restart}' is not a restart policy", string.Join(", ", s_restarts));
-        }
-        else if (restart is "never")
-        {
-            root.Warning(
-                "restart",
-                "if the service fails, the boot never completes, and Talos reboots the node after 70 minutes",
-                "always"
-            );
-        }
-
+        var name = ReadName(root);
+        var restart = ReadRestartPolicy(root);
         var (services, paths) = Dependencies(root);
         _ = root.Flag("logToConsole");
         var container = root.Mapping("container", required: true);
@@ -49,17 +31,15 @@ public static partial class ServiceDefinitionReader
         }
 
         var mounts = Mounts(container);
-        var early = mounts.FirstOrDefault(mount => mount.Source is "/var" || mount.Source.StartsWith("/var/", StringComparison.Ordinal));
-        if (
-            early is not null
-            && !services.Contains("cri", StringComparer.Ordinal)
-            && !services.Contains("kubelet", StringComparer.Ordinal)
-            && !paths.Any(path => path.StartsWith("/var/", StringComparison.Ordinal))
-        )
+        var varMount = mounts.FirstOrDefault(mount => mount.Source is "/var" || mount.Source.StartsWith("/var/", StringComparison.Ordinal));
+        var waitsForVar =
+            services.Any(dependency => dependency is "cri" or "kubelet")
+            || paths.Any(path => path.StartsWith("/var/", StringComparison.Ordinal));
+        if (varMount is not null && !waitsForVar)
         {
             container.Warning(
                 "mounts",
-                $"{early.Source} is used before /var is mounted, because extension services already start in maintenance mode",
+                $"{varMount.Source} is used before /var is mounted, because extension services already start in maintenance mode",
                 "depends: [{service: cri}]"
             );
         }
@@ -88,12 +68,43 @@ public static partial class ServiceDefinitionReader
             );
         }
 
+        // Reading a key checks its type and marks it as known.
         _ = security?.Texts("maskedPaths");
         _ = security?.Texts("readonlyPaths");
         _ = security?.Text("rootfsPropagation");
         security?.WarnOfUnknownKeys();
         container.WarnOfUnknownKeys();
         return service;
+    }
+
+    private static string ReadName(MappingReader root)
+    {
+        var name = root.Text("name", required: true) ?? "";
+        if (name.Length > 0 && !NamePattern().IsMatch(name))
+        {
+            root.Error("name", $"'{name}' is not a valid service name", "lower-case letters, digits, - and _");
+        }
+
+        return name;
+    }
+
+    private static string ReadRestartPolicy(MappingReader root)
+    {
+        var restart = root.Text("restart", required: true) ?? "";
+        if (restart.Length > 0 && !s_restarts.Contains(restart, StringComparer.Ordinal))
+        {
+            root.Error("restart", $"'{restart}' is not a restart policy", string.Join(", ", s_restarts));
+        }
+        else if (restart is "never")
+        {
+            root.Warning(
+                "restart",
+                "if the service fails, the boot never completes, and Talos reboots the node after 70 minutes",
+                "always"
+            );
+        }
+
+        return restart;
     }
 
     private static (IReadOnlyList<string> Services, IReadOnlyList<string> Paths) Dependencies(MappingReader root)

@@ -24,7 +24,7 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
     /// <summary>Time after SIGINT for helm to mark its release as failed.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_memoryCheckInterval = TimeSpan.FromMilliseconds(250);
 
     public Task<HelmResult> RunAsync(
         IReadOnlyList<string> arguments,
@@ -48,9 +48,8 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
     {
         var output = new StringBuilder();
         var errors = new StringBuilder();
-        var tooMuch = false;
-        var tooLarge = false;
         using var forceful = new CancellationTokenSource();
+        var watchdog = new Watchdog(forceful, memory);
         var command = Cli.Wrap(program)
             .WithArguments(arguments)
             // After 'sudo -u' the user's folder may be closed to us, and helm would prefer a folder "cilium" there to the repository.
@@ -63,16 +62,21 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
         using var timeout = new CancellationTokenSource(limit, time);
         using var graceful = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         // SIGINT first: helm then marks the release as failed, and the next run can continue.
-        using var escalation = graceful.Token.Register(() => KillLater(forceful));
+        using var escalation = graceful.Token.Register(watchdog.KillAfterGrace);
         try
         {
             var running = command.ExecuteAsync(forceful.Token, graceful.Token);
             // Uses the system clock, because memory fills up in real time, also in a rehearsal.
-            await using var watch = TimeProvider.System.CreateTimer(_ => EndIfTooLarge(running.ProcessId), null, s_look, s_look);
+            await using var watch = TimeProvider.System.CreateTimer(
+                _ => watchdog.CheckMemory(running.ProcessId),
+                null,
+                s_memoryCheckInterval,
+                s_memoryCheckInterval
+            );
             var result = await running;
             return new HelmResult(result.ExitCode, output.ToString(), secrets.Redact(errors.ToString()).TrimEnd());
         }
-        catch (OperationCanceledException) when (tooMuch)
+        catch (OperationCanceledException) when (watchdog.HasExceededOutput)
         {
             throw new SlipwayException(
                 FailureReason.Helm,
@@ -82,7 +86,7 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
                 Hint = "check the release's Secrets in the cluster for damaged or foreign data",
             };
         }
-        catch (OperationCanceledException) when (tooLarge)
+        catch (OperationCanceledException) when (watchdog.HasExceededMemory)
         {
             throw new SlipwayException(
                 FailureReason.Helm,
@@ -123,33 +127,8 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
                     all.AppendLine(text);
                     line?.Invoke(secrets.Redact(text));
                 },
-                () =>
-                {
-                    tooMuch = true;
-                    forceful.Cancel();
-                }
+                watchdog.KillForOutput
             );
-
-        void EndIfTooLarge(int process)
-        {
-            if (!tooLarge && MemoryOf(process) > memory)
-            {
-                tooLarge = true;
-                forceful.Cancel();
-            }
-        }
-
-        void KillLater(CancellationTokenSource kill)
-        {
-            try
-            {
-                kill.CancelAfter(s_grace);
-            }
-            catch (ObjectDisposedException)
-            {
-                // helm has just exited.
-            }
-        }
     }
 
     private static long MemoryOf(int process)
@@ -187,5 +166,40 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
         variables["HELM_PLUGINS"] = Path.Combine(workFolder, "helm", "plugins");
         variables["NO_COLOR"] = "1";
         return variables;
+    }
+
+    /// <summary>Kills helm when it exceeds a limit or ignores SIGINT, and records which limit it exceeded.</summary>
+    private sealed class Watchdog(CancellationTokenSource kill, long maxMemory)
+    {
+        public bool HasExceededOutput { get; private set; }
+
+        public bool HasExceededMemory { get; private set; }
+
+        public void KillForOutput()
+        {
+            HasExceededOutput = true;
+            kill.Cancel();
+        }
+
+        public void CheckMemory(int process)
+        {
+            if (!HasExceededMemory && MemoryOf(process) > maxMemory)
+            {
+                HasExceededMemory = true;
+                kill.Cancel();
+            }
+        }
+
+        public void KillAfterGrace()
+        {
+            try
+            {
+                kill.CancelAfter(s_grace);
+            }
+            catch (ObjectDisposedException)
+            {
+                // helm has just exited.
+            }
+        }
     }
 }

@@ -213,31 +213,7 @@ internal sealed partial class TalosNode
                     .Where(mac => mac.Length > 0)
                     .Distinct(),
             ],
-            Links =
-            [
-                .. (await links)
-                    .Where(link => link.Name != "lo")
-                    .Select(link => new LinkObservation(
-                        link.Name,
-                        link.Mac,
-                        link.Mtu,
-                        link.Up,
-                        link.Driver,
-                        link.SpeedMbit,
-                        [.. addresses.Result.Where(address => address.Link == link.Name).Select(address => address.Address)]
-                    )
-                    {
-                        IsPhysical = link.IsPhysical,
-                        PermanentMac = link.PermanentMac,
-                        BusPath = link.BusPath,
-                        Kind = link.Kind,
-                        Index = link.Index,
-                        ParentIndex = link.ParentIndex,
-                        MasterIndex = link.MasterIndex,
-                        VlanId = link.VlanId,
-                        Bond = link.Bond,
-                    }),
-            ],
+            Links = [.. (await links).Where(link => link.Name != "lo").Select(link => ToObservation(link, addresses.Result))],
             // Talos lists its own root file system and its extensions, which are mounted from files.
             Disks =
             [
@@ -254,6 +230,17 @@ internal sealed partial class TalosNode
             return seen.Disks.Any(disk => disk.IsSystemDisk) ? seen with { Boot = running } : seen with { BootMedium = running };
         }
 
+        return await AddConfiguredFactsAsync(seen, connection, facts, cancellationToken);
+    }
+
+    /// <summary>Adds the facts that a node in maintenance mode does not have.</summary>
+    private async Task<NodeObservation> AddConfiguredFactsAsync(
+        NodeObservation seen,
+        TalosConnection connection,
+        NodeResources facts,
+        CancellationToken cancellationToken
+    )
+    {
         var type = facts.MachineTypeAsync(cancellationToken);
         var hostname = facts.HostnameAsync(cancellationToken);
         var config = facts.ConfigAsync(cancellationToken);
@@ -278,6 +265,28 @@ internal sealed partial class TalosNode
         };
         return seen.HasFilterExtension ? await WithFilterAsync(seen, connection, cancellationToken) : seen;
     }
+
+    private static LinkObservation ToObservation(LinkStatusView link, IReadOnlyList<AddressStatusView> addresses) =>
+        new(
+            link.Name,
+            link.Mac,
+            link.Mtu,
+            link.Up,
+            link.Driver,
+            link.SpeedMbit,
+            [.. addresses.Where(address => address.Link == link.Name).Select(address => address.Address)]
+        )
+        {
+            IsPhysical = link.IsPhysical,
+            PermanentMac = link.PermanentMac,
+            BusPath = link.BusPath,
+            Kind = link.Kind,
+            Index = link.Index,
+            ParentIndex = link.ParentIndex,
+            MasterIndex = link.MasterIndex,
+            VlanId = link.VlanId,
+            Bond = link.Bond,
+        };
 
     /// <summary>Reads the status first, so that a stopped service never comes with the status of the agent that started after it.</summary>
     private static async Task<NodeObservation> WithFilterAsync(

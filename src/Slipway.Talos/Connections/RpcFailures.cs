@@ -146,110 +146,123 @@ internal static partial class RpcFailures
     )
     {
         var detail = string.IsNullOrWhiteSpace(error.Status.Detail) ? error.StatusCode.ToString() : Flatten(error.Status.Detail);
-        var told = $"{error.StatusCode}: {detail}";
-        return error.StatusCode switch
+        var found = $"{error.StatusCode}: {detail}";
+        if (error.StatusCode == StatusCode.DeadlineExceeded)
         {
             // gRPC gives no details for timeouts.
-            StatusCode.DeadlineExceeded => (
-                FailureReason.TimedOut,
-                $"no answer within {(deadline ?? RpcDeadlines.ForMethod(method)).TotalSeconds:0} s",
-                LateAnswer.Hint
-            ),
+            var limit = deadline ?? RpcDeadlines.ForMethod(method);
+            return (FailureReason.TimedOut, $"no answer within {limit.TotalSeconds:0} s", LateAnswer.Hint);
+        }
 
-            // A member that joins is a learner until it has caught up.
-            _ when detail.EndsWith("etcdserver: rpc not supported for learner", StringComparison.Ordinal) => (
-                FailureReason.NotYet,
-                told,
-                null
-            ),
+        // A member that joins is a learner until it has caught up.
+        if (detail.EndsWith("etcdserver: rpc not supported for learner", StringComparison.Ordinal))
+        {
+            return (FailureReason.NotYet, found, null);
+        }
 
-            // Talos hands the deadline on to etcd, and passes its timeouts back under other codes.
-            _ when call is "EtcdStatus" or "EtcdMemberList" && IsTimeout(detail) => (
-                FailureReason.TimedOut,
-                $"no answer in time: {detail}",
-                LateAnswer.Hint
-            ),
-            _ when causes.OfType<TimeoutException>().FirstOrDefault() is { } timeout => (
-                FailureReason.Unreachable,
-                timeout.Message,
-                SilenceHint
-            ),
-            // The alert with the reason can be lost when the peer closes the connection at once.
-            _ when causes.Any(cause =>
-                    cause
-                        is HttpIOException { HttpRequestError: HttpRequestError.InvalidResponse }
-                            or HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse }
-                ) => (
-                FailureReason.Unreachable,
-                "the connection ended right after the TLS handshake",
-                "the node may be rebooting, or it rejected the client certificate"
-            ),
-            _ when causes.Any(IsTransport) => (
-                FailureReason.Unreachable,
-                ConnectionText.Describe(causes.Last(IsTransport)),
-                "the node may be rebooting; try again"
-            ),
+        // Talos passes the deadline on to etcd, and returns etcd's timeouts under other codes.
+        if (call is "EtcdStatus" or "EtcdMemberList" && IsTimeout(detail))
+        {
+            return (FailureReason.TimedOut, $"no answer in time: {detail}", LateAnswer.Hint);
+        }
+
+        if (FromTransport(causes) is { } broken)
+        {
+            return broken;
+        }
+
+        return error.StatusCode switch
+        {
             StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.Aborted => (
                 FailureReason.Unreachable,
-                told,
+                found,
                 "the node may be rebooting; try again"
             ),
-            StatusCode.Unimplemented when maintenance => (FailureReason.MaintenanceMode, told, "the node is not configured yet"),
+            StatusCode.Unimplemented when maintenance => (FailureReason.MaintenanceMode, found, "the node is not configured yet"),
             StatusCode.Unimplemented when s_controlPlaneOnly.Contains(call) => (
                 FailureReason.NotSupported,
-                told,
+                found,
                 "only available on configured control planes"
             ),
-            StatusCode.Unimplemented => (FailureReason.NotSupported, told, "not supported by the node's Talos version or mode"),
+            StatusCode.Unimplemented => (FailureReason.NotSupported, found, "not supported by the node's Talos version or mode"),
             // COSI's response for unknown resource types.
             StatusCode.PermissionDenied when method.StartsWith("/cosi.", StringComparison.Ordinal) && IsUnknownType(detail) => (
                 FailureReason.NotSupported,
-                told,
+                found,
                 null
             ),
             StatusCode.PermissionDenied when maintenance => (
                 FailureReason.MaintenanceMode,
-                told,
+                found,
                 "in maintenance mode everybody is a reader: the node is not configured yet"
             ),
             StatusCode.PermissionDenied when detail.Contains("no request forwarding", StringComparison.OrdinalIgnoreCase) => (
                 FailureReason.NotSupported,
-                told,
+                found,
                 "workers do not forward calls: use a control plane as endpoint"
             ),
             StatusCode.PermissionDenied or StatusCode.Unauthenticated => (
                 FailureReason.PermissionDenied,
-                told,
+                found,
                 "the client certificate's role does not allow this call"
             ),
-            StatusCode.FailedPrecondition => (FailureReason.NotYet, told, "try again later"),
-            StatusCode.AlreadyExists => (FailureReason.AlreadyDone, told, null),
-            StatusCode.NotFound => (FailureReason.NotFound, told, null),
-            StatusCode.InvalidArgument or StatusCode.OutOfRange => (FailureReason.Rejected, told, null),
-            // Talos passes etcd's errors on without their codes. These two also come for some seconds after an election.
-            StatusCode.Unknown when detail.EndsWith("etcdserver: no leader", StringComparison.Ordinal) => (
-                FailureReason.Unreachable,
-                told,
-                EtcdHint
-            ),
-            StatusCode.Unknown when detail.EndsWith("etcdserver: unhealthy cluster", StringComparison.Ordinal) => (
-                FailureReason.NotYet,
-                told,
-                EtcdHint
-            ),
-            // Talos reports parse errors with the code Unknown.
-            StatusCode.Unknown when call == "ApplyConfiguration" => (FailureReason.Rejected, told, null),
-            // These calls pass Go's error on without a code.
-            StatusCode.Unknown
-                when (call is "List" or "Copy" && detail.EndsWith("no such file or directory", StringComparison.Ordinal))
-                    || (call == "Logs" && detail.EndsWith("was not registered", StringComparison.Ordinal)) => (
-                FailureReason.NotFound,
-                told,
-                null
-            ),
-            _ => (FailureReason.Unknown, told, null),
+            StatusCode.FailedPrecondition => (FailureReason.NotYet, found, "try again later"),
+            StatusCode.AlreadyExists => (FailureReason.AlreadyDone, found, null),
+            StatusCode.NotFound => (FailureReason.NotFound, found, null),
+            StatusCode.InvalidArgument or StatusCode.OutOfRange => (FailureReason.Rejected, found, null),
+            StatusCode.Unknown => FromUnknownCode(call, detail, found),
+            _ => (FailureReason.Unknown, found, null),
         };
     }
+
+    /// <summary>Returns null when the connection did not cause the failure.</summary>
+    private static (FailureReason, string, string?)? FromTransport(Exception[] causes)
+    {
+        if (causes.OfType<TimeoutException>().FirstOrDefault() is { } timeout)
+        {
+            return (FailureReason.Unreachable, timeout.Message, SilenceHint);
+        }
+
+        // The alert with the reason can be lost when the peer closes the connection at once.
+        if (causes.Any(IsInvalidResponse))
+        {
+            return (
+                FailureReason.Unreachable,
+                "the connection ended right after the TLS handshake",
+                "the node may be rebooting, or it rejected the client certificate"
+            );
+        }
+
+        if (causes.LastOrDefault(IsTransport) is { } innermost)
+        {
+            return (FailureReason.Unreachable, ConnectionText.Describe(innermost), "the node may be rebooting; try again");
+        }
+
+        return null;
+    }
+
+    /// <summary>Talos returns the errors of etcd and of Go without a code, so only the call and the text identify them.</summary>
+    private static (FailureReason, string, string?) FromUnknownCode(string call, string detail, string found) =>
+        call switch
+        {
+            // These two also occur for some seconds after an election.
+            _ when detail.EndsWith("etcdserver: no leader", StringComparison.Ordinal) => (FailureReason.Unreachable, found, EtcdHint),
+            _ when detail.EndsWith("etcdserver: unhealthy cluster", StringComparison.Ordinal) => (FailureReason.NotYet, found, EtcdHint),
+            // Talos could not parse the config.
+            "ApplyConfiguration" => (FailureReason.Rejected, found, null),
+            "List" or "Copy" when detail.EndsWith("no such file or directory", StringComparison.Ordinal) => (
+                FailureReason.NotFound,
+                found,
+                null
+            ),
+            "Logs" when detail.EndsWith("was not registered", StringComparison.Ordinal) => (FailureReason.NotFound, found, null),
+            _ => (FailureReason.Unknown, found, null),
+        };
+
+    private static bool IsInvalidResponse(Exception cause) =>
+        cause
+            is HttpIOException { HttpRequestError: HttpRequestError.InvalidResponse }
+                or HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse };
 
     /// <summary>Makes one line of Go's nested lists of errors (hashicorp/go-multierror).</summary>
     private static string Flatten(string detail) => NextError().Replace(ErrorCount().Replace(detail, ""), "; ").TrimEnd();
