@@ -25,31 +25,17 @@ internal sealed class NodeNetwork
 
         IEnumerable<Cidr> all = [.. links.SelectMany(link => link.Addresses), .. leased is null ? [] : new[] { Cidr.Host(leased) }];
         _candidates = [.. settings.Sort(all).Except(VirtualIps)];
+
         var kubelet = Filter(settings.KubeletFilter).DistinctBy(chosen => chosen.AddressFamily).ToList();
         var kubeletLeases = LeaseRanges(settings.KubeletSubnets, kubelet);
         var lacksFirstFamily = kubeletLeases.Exists(range => $"{range}" == settings.KubeletSubnets[0]);
         KubeletAddresses = lacksFirstFamily ? [] : kubelet;
         EtcdAddresses = settings.EtcdSubnets.Count > 0 ? Filter(settings.EtcdSubnets) : [.. _candidates.Take(1)];
+
         var kubeletLink = KubeletAddresses is [var first, ..] ? LinkWith(first) : null;
         var onlyDhcpLink = dhcpLinks is [var only] ? only : null;
         ClusterLink = kubeletLink ?? onlyDhcpLink;
-
-        IEnumerable<IPAddress> sources =
-        [
-            .. reached is null ? [] : new[] { reached },
-            .. links.Where(link => link.Kind != LinkKind.Inner).SelectMany(link => link.Addresses).Select(own => own.Address),
-            .. kubelet,
-            .. settings.EtcdSubnets.Count > 0 || settings.IsControlPlane ? EtcdAddresses : [],
-        ];
-        Sources =
-        [
-            .. sources
-                .Select(Cidr.Host)
-                .Concat(kubeletLeases)
-                .Concat(LeaseRanges(settings.EtcdSubnets, EtcdAddresses))
-                .Select(range => $"{range}")
-                .Distinct(StringComparer.Ordinal),
-        ];
+        Sources = FindSources(reached, kubelet, kubeletLeases);
     }
 
     public IReadOnlyList<NetworkLink> Links { get; }
@@ -134,6 +120,20 @@ internal sealed class NodeNetwork
         }
 
         return chosen;
+    }
+
+    private List<string> FindSources(IPAddress? reached, List<IPAddress> kubelet, List<Cidr> kubeletLeases)
+    {
+        List<IPAddress> addresses = reached is null ? [] : [reached];
+        addresses.AddRange(Links.Where(link => link.Kind != LinkKind.Inner).SelectMany(link => link.Addresses).Select(own => own.Address));
+        addresses.AddRange(kubelet);
+        if (Settings.EtcdSubnets.Count > 0 || Settings.IsControlPlane)
+        {
+            addresses.AddRange(EtcdAddresses);
+        }
+
+        var ranges = addresses.Select(Cidr.Host).Concat(kubeletLeases).Concat(LeaseRanges(Settings.EtcdSubnets, EtcdAddresses));
+        return [.. ranges.Select(range => $"{range}").Distinct(StringComparer.Ordinal)];
     }
 
     /// <summary>Lists the subnets in which a service has only a DHCP address. Wide public subnets would admit unknown senders.</summary>

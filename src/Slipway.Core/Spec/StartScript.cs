@@ -53,12 +53,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             }
             else
             {
-                _words.Add(
-                    new([.. ItemTokens().Matches(text.Value!).Select(token => ToPart(token, false))], Locate(text, 0), false)
-                    {
-                        IsQuoted = text.Style != ScalarStyle.Plain,
-                    }
-                );
+                ReadListItem(text);
             }
         }
 
@@ -67,22 +62,13 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             return RefuseSize(texts[0]);
         }
 
-        // It names the folders of another machine.
+        // The script's PATH lists the folders of another machine.
         _assigned.Remove("PATH");
         var exports = ReadExports();
         _problems.AddRange(_doubts.Where(doubt => doubt.Matters()).Select(doubt => doubt.Problem));
         if (texts is [var only] && SystemdUnit.IsOne(only.Value!))
         {
-            _problems.AddRange(
-                from word in _words.Concat(_assigned.Values)
-                let placeholder = SystemdUnit.FindPlaceholder(word)
-                where placeholder is not null
-                select new ScriptProblem(
-                    word.Place,
-                    $"only systemd fills in '{placeholder}' here",
-                    "write the value; a variable that has this text belongs under variables"
-                )
-            );
+            _problems.AddRange(FindSystemdPlaceholders());
         }
 
         return new()
@@ -100,6 +86,22 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         };
     }
 
+    private void ReadListItem(YamlScalarNode text)
+    {
+        List<WordPart> parts = [.. ItemTokens().Matches(text.Value!).Select(token => ToPart(token, splits: false))];
+        _words.Add(new(parts, Locate(text, 0), IsOfScript: false) { IsQuoted = text.Style != ScalarStyle.Plain });
+    }
+
+    private IEnumerable<ScriptProblem> FindSystemdPlaceholders() =>
+        from word in _words.Concat(_assigned.Values)
+        let placeholder = SystemdUnit.FindPlaceholder(word)
+        where placeholder is not null
+        select new ScriptProblem(
+            word.Place,
+            $"only systemd fills in '{placeholder}' here",
+            "write the value; a variable that has this text belongs under variables"
+        );
+
     private static WrittenArguments RefuseSize(YamlScalarNode text)
     {
         var message = $"with its variables, this has more than {MaxCharacters / 1024} KiB or {MaxWords} words";
@@ -111,7 +113,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         List<ArgumentWord> line = [];
         List<WordPart> parts = [];
         var lineBreaks = 0;
-        var start = 0;
+        var wordStartLine = 0;
         var depth = 0;
         var isQuoted = false;
         var isUnit = SystemdUnit.IsOne(text.Value!);
@@ -121,7 +123,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         {
             if (parts.Count == 0)
             {
-                start = lineBreaks;
+                wordStartLine = lineBreaks;
                 isQuoted = token.Value is ['"' or '\'', ..];
             }
 
@@ -131,22 +133,11 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             }
             else if (parts.Count > 0)
             {
-                line.Add(new([.. parts], Locate(text, start), true) { IsQuoted = isQuoted });
+                line.Add(new([.. parts], Locate(text, wordStartLine), true) { IsQuoted = isQuoted });
                 parts.Clear();
             }
 
-            var isComment = token.Groups["comment"].Success;
-            if (isComment && text.Style != ScalarStyle.Literal)
-            {
-                _problems.Add(new(Locate(text, 0), "YAML joins these lines, so a comment would hide options", "begin the text with '|'"));
-            }
-            else if (isUnit && !isComment && SystemdUnit.ReadsDifferently(token.Value))
-            {
-                _problems.Add(
-                    new(Locate(text, lineBreaks), "systemd has its own rules for '\\' and ';'", "write the plain value in quotes")
-                );
-            }
-
+            CheckToken(text, token, lineBreaks, isUnit);
             depth = token.Value switch
             {
                 _ when token.Index > lastClosing => 0,
@@ -163,6 +154,20 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             }
 
             lineBreaks += token.ValueSpan.Count('\n');
+        }
+    }
+
+    /// <summary>Reports a token that YAML or systemd would read differently from a shell.</summary>
+    private void CheckToken(YamlScalarNode text, Match token, int lineBreaks, bool isUnit)
+    {
+        var isComment = token.Groups["comment"].Success;
+        if (isComment && text.Style != ScalarStyle.Literal)
+        {
+            _problems.Add(new(Locate(text, 0), "YAML joins these lines, so a comment would hide options", "begin the text with '|'"));
+        }
+        else if (isUnit && !isComment && SystemdUnit.ReadsDifferently(token.Value))
+        {
+            _problems.Add(new(Locate(text, lineBreaks), "systemd has its own rules for '\\' and ';'", "write the plain value in quotes"));
         }
     }
 
@@ -217,31 +222,43 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             return;
         }
 
-        if (line[0].Text is ['-' or '$', ..] && !Program().IsMatch(line[0].Text))
+        var isOptionLine = line[0].Text is ['-' or '$', ..] && !Program().IsMatch(line[0].Text);
+        if (isOptionLine)
         {
             _words.AddRange(line);
             _hasBegun = true;
             return;
         }
 
+        // TryAssign records each assignment before the command as it is skipped.
         var rest = line.SkipWhile(word => word.Text is "export" or "exec" or "env" || TryAssign(word)).ToList();
-        var resets = isUnit && line is [{ Text: "export" }] && _exported.Count > 0;
-        if (line[0].Text == "export" && !_hasBegun && !resets && rest.TrueForAll(word => TryAssign(word) || BareName().IsMatch(word.Text)))
+        var isExport = line[0].Text == "export";
+        var resetsExports = isUnit && isExport && line.Count == 1 && _exported.Count > 0;
+        var mayExport = isExport && !_hasBegun && !resetsExports;
+        if (mayExport && rest.TrueForAll(word => TryAssign(word) || BareName().IsMatch(word.Text)))
         {
-            _exported.UnionWith(line.Skip(1).Select(word => word.Text.Split('=')[0]));
+            Export(line.Skip(1));
+            return;
         }
-        else if (rest is [var program, ..] && Program().IsMatch(program.Text) && !_hasBegun && line[0].Text != "export")
+
+        var startsClient = !isExport && !_hasBegun && rest is [var program, ..] && Program().IsMatch(program.Text);
+        if (startsClient)
         {
-            _exported.UnionWith(line.SkipLast(rest.Count).Select(word => word.Text.Split('=')[0]));
+            Export(line.SkipLast(rest.Count));
             _words.AddRange(rest.Skip(1));
-            _hasBegun = _namesClient = true;
+            _hasBegun = true;
+            _namesClient = true;
+            return;
         }
-        else if (rest.Count > 0 || _hasBegun || resets)
+
+        if (rest.Count > 0 || _hasBegun || resetsExports)
         {
             var (message, hint) = ExplainCommand(line);
             _doubts.Add((new(line[0].Place, message, hint), () => Matters(words)));
         }
     }
+
+    private void Export(IEnumerable<ArgumentWord> words) => _exported.UnionWith(words.Select(word => word.Text.Split('=')[0]));
 
     /// <summary>To export all variables changes nothing when all are exported, nor does it to unset one that nothing sets.</summary>
     private bool Matters(string command) =>

@@ -28,88 +28,97 @@ public static class StakeList
     private const string Expected = "an object with the stake in lamports by address, such as {\"192.0.2.1\": 5000000000}";
 
     /// <summary>
-    /// One address a line, sorted, so that an unchanged cluster is an unchanged config. Null, and findings, when the file is bad.
+    /// Returns the list sorted, one address per line, so that the same stakes give the same config. Null if the file has errors.
     /// </summary>
     public static string? Read(PatchSource file, FilterMode mode, ICollection<Diagnostic> findings)
     {
         var stakes = new SortedDictionary<string, ulong>(StringComparer.Ordinal);
-        var wrong = new List<Diagnostic>();
+        var errors = ReadEntries(file, stakes);
+        if (errors.Count > 0)
+        {
+            errors.ForEach(findings.Add);
+            return null;
+        }
+
+        if (stakes.Count > MaxEntries)
+        {
+            findings.Add(Finding(file, $"{stakes.Count} addresses; the maximum is {MaxEntries}"));
+            return null;
+        }
+
+        var staked = stakes.Values.Count(stake => stake > 0);
+        if (staked == 0)
+        {
+            findings.Add(Finding(file, "no address has stake"));
+            return null;
+        }
+
+        if (staked < FewStakes && mode is FilterMode.Enforce or FilterMode.Guard)
+        {
+            findings.Add(FewStakesWarning(file, staked));
+        }
+
+        return Write(stakes);
+    }
+
+    /// <summary>Adds the file's valid entries to <paramref name="stakes"/>, and returns the first errors.</summary>
+    private static List<Diagnostic> ReadEntries(PatchSource file, SortedDictionary<string, ulong> stakes)
+    {
         try
         {
             using var document = JsonDocument.Parse(file.Text);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
-                wrong.Add(Finding(file, "not a stake list"));
+                return [Finding(file, "not a stake list")];
             }
-            else
+
+            var errors = new List<Diagnostic>();
+            foreach (var entry in document.RootElement.EnumerateObject().TakeWhile(_ => errors.Count < MaxFindings))
             {
-                foreach (var entry in document.RootElement.EnumerateObject().TakeWhile(_ => wrong.Count < MaxFindings))
+                if (ParseAddress(entry.Name) is not { } address || !IsSource(address))
                 {
-                    Add(entry);
+                    errors.Add(FindingAt(file, entry, $"{Excerpt.Quote(entry.Name)} is not a node address"));
+                }
+                else if (entry.Value.ValueKind != JsonValueKind.Number || !entry.Value.TryGetUInt64(out var lamports))
+                {
+                    errors.Add(FindingAt(file, entry, $"the stake of {entry.Name} is not a whole number of lamports"));
+                }
+                else if (!stakes.TryAdd(address.ToString(), lamports))
+                {
+                    errors.Add(FindingAt(file, entry, $"duplicate address {entry.Name}"));
                 }
             }
+
+            return errors;
         }
         catch (JsonException error)
         {
-            wrong.Add(
-                Finding(file, $"not valid JSON{FindCause(file.Text, error)}") with
-                {
-                    Line = (int)(error.LineNumber ?? 0) + 1,
-                    Column = (int)(error.BytePositionInLine ?? 0) + 1,
-                }
-            );
+            return [SyntaxError(file, error)];
         }
+    }
 
-        if (wrong.Count == 0 && (stakes.Count > MaxEntries || stakes.Values.All(stake => stake == 0)))
+    private static Diagnostic SyntaxError(PatchSource file, JsonException error) =>
+        Finding(file, $"not valid JSON{FindCause(file.Text, error)}") with
         {
-            wrong.Add(
-                Finding(file, stakes.Count > MaxEntries ? $"{stakes.Count} addresses; the maximum is {MaxEntries}" : "no address has stake")
-            );
-        }
+            Line = (int)(error.LineNumber ?? 0) + 1,
+            Column = (int)(error.BytePositionInLine ?? 0) + 1,
+        };
 
-        if (
-            wrong.Count == 0
-            && mode is FilterMode.Enforce or FilterMode.Guard
-            && stakes.Values.Count(stake => stake > 0) is < FewStakes and var few
-        )
+    private static Diagnostic FewStakesWarning(PatchSource file, int staked) =>
+        Finding(
+            file,
+            $"only {staked} {(staked == 1 ? "address has" : "addresses have")} stake: the filter would limit all other validators"
+        ) with
         {
-            findings.Add(
-                Finding(
-                    file,
-                    $"only {few} {(few == 1 ? "address has" : "addresses have")} stake: the filter would limit all other validators"
-                ) with
-                {
-                    Severity = Severity.Warning,
-                    Expected = "every validator of the cluster, some hundreds on public ones",
-                }
-            );
-        }
+            Severity = Severity.Warning,
+            Expected = "every validator of the cluster, some hundreds on public ones",
+        };
 
-        wrong.ForEach(findings.Add);
-        return wrong.Count == 0 ? Write(stakes) : null;
-
-        // JsonDocument keeps no places.
-        Diagnostic At(JsonProperty entry, string message)
-        {
-            var before = file.Text.AsSpan(0, Math.Max(file.Text.LastIndexOf($"\"{entry.Name}\"", StringComparison.Ordinal), 0));
-            return Finding(file, message) with { Line = before.Count('\n') + 1, Column = before.Length - before.LastIndexOf('\n') };
-        }
-
-        void Add(JsonProperty entry)
-        {
-            if (ParseAddress(entry.Name) is not { } address || !IsSource(address))
-            {
-                wrong.Add(At(entry, $"{Excerpt.Quote(entry.Name)} is not a node address"));
-            }
-            else if (entry.Value.ValueKind != JsonValueKind.Number || !entry.Value.TryGetUInt64(out var lamports))
-            {
-                wrong.Add(At(entry, $"the stake of {entry.Name} is not a whole number of lamports"));
-            }
-            else if (!stakes.TryAdd(address.ToString(), lamports))
-            {
-                wrong.Add(At(entry, $"duplicate address {entry.Name}"));
-            }
-        }
+    private static Diagnostic FindingAt(PatchSource file, JsonProperty entry, string message)
+    {
+        // JsonDocument does not record positions.
+        var before = file.Text.AsSpan(0, Math.Max(file.Text.LastIndexOf($"\"{entry.Name}\"", StringComparison.Ordinal), 0));
+        return Finding(file, message) with { Line = before.Count('\n') + 1, Column = before.Length - before.LastIndexOf('\n') };
     }
 
     private static string FindCause(string text, JsonException error) =>

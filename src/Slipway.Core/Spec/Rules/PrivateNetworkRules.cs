@@ -65,6 +65,12 @@ internal static class PrivateNetworkRules
             return;
         }
 
+        CheckVlanOnMainLink(root, link, name, main, findings);
+    }
+
+    /// <summary>A privateInterface with the same name as the node's interface must be another VLAN on that link.</summary>
+    private static void CheckVlanOnMainLink(SpecValue root, SpecValue link, SpecValue name, SpecValue main, SpecFindings findings)
+    {
         var fallback = root.IntegerOf("network", "mtu") ?? new NetworkSpec().Mtu;
         var mtu = link.IntegerOf("mtu") ?? fallback;
         var parentMtu = main.IntegerOf("mtu") ?? fallback;
