@@ -36,6 +36,7 @@ internal sealed record DraftImage
         var names = boot.Extensions.Select(extension => extension.Name).Where(name => name != FilterExtension.Name).ToList();
         var official = boot.Schematic?.Extensions ?? (boot.SchematicId is null ? [] : names.ConvertAll(name => $"siderolabs/{name}"));
         var foreign = boot.SchematicId is null ? names.FindAll(name => !firmware.Contains($"siderolabs/{name}")) : [];
+
         // A boot loader's line can look like the firmware's arguments, and repeating one of those does no harm.
         var added = ImageLosses.FindAddedArguments(boot with { FirmwareArguments = [] }).ToList();
         // The spec names the NICs as they are called now, also when a boot loader's line chose those names.
@@ -45,6 +46,22 @@ internal sealed record DraftImage
         var arguments = ofImage.Union(naming).Where(IsForInstalledSystem).ToLookup(CanBeWritten);
         var platform = boot.Platform ?? TalosPlatforms.Metal;
         var isKnown = TalosPlatforms.All.Contains(platform);
+
+        List<string> lost =
+        [
+            .. foreign.Select(name => $"the extension {name}"),
+            .. arguments[false].Select(word => $"the kernel argument {word.Split('=')[0]}"),
+        ];
+        if (hasUnreadSchematic)
+        {
+            lost.Add($"any other settings of schematic {boot.SchematicId}");
+        }
+
+        if (!isKnown)
+        {
+            lost.Add($"the platform {platform}");
+        }
+
         return new()
         {
             Version = node.Talos,
@@ -52,13 +69,7 @@ internal sealed record DraftImage
             Extensions = [.. firmware.Union(official).Where(LayoutFormats.Extension.IsValid)],
             KernelArguments = [.. arguments[true]],
             SecureBoot = node.Observation.SecureBoot == true,
-            Lost =
-            [
-                .. foreign.Select(name => $"the extension {name}"),
-                .. arguments[false].Select(word => $"the kernel argument {word.Split('=')[0]}"),
-                .. hasUnreadSchematic ? new[] { $"any other settings of schematic {boot.SchematicId}" } : [],
-                .. isKnown ? [] : new[] { $"the platform {platform}" },
-            ],
+            Lost = [.. lost],
         };
     }
 

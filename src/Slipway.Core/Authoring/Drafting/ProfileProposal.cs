@@ -21,21 +21,24 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
 
     private int ValidatorThreads => ValidatorCpus.Count(Workload, wholeCores: false);
 
-    /// <summary>Null for a machine that does not tell its CPUs, or has too few.</summary>
+    /// <summary>Null for a machine that does not report its CPUs, or has too few.</summary>
     public static ProfileProposal? Suggest(DraftNode node, DraftNic nic)
     {
-        if (
-            node.Observation.Threads is not { } threads
-            || node.Observation.Cores is not { } cores
-            || (threads != cores && threads != 2 * cores)
-        )
+        if (node.Observation.Threads is not { } threads || node.Observation.Cores is not { } cores)
+        {
+            return null;
+        }
+
+        var hasSiblings = threads != cores;
+        if (cores < MinCores || (hasSiblings && threads != 2 * cores))
         {
             return null;
         }
 
         List<int> all = [.. Enumerable.Range(0, cores)];
         var firstNode = node.NumaNodes.Count > 0 ? all.FindAll(node.NumaNodes[0].Contains) : all;
-        if (cores < MinCores || (node.NumaNodes.Count > 0 && node.NumaNodes[0].Count != Whole(firstNode).Count))
+        var isNumberedAsExpected = node.NumaNodes.Count == 0 || node.NumaNodes[0].Count == CpusOf(firstNode).Count;
+        if (!isNumberedAsExpected)
         {
             return null;
         }
@@ -46,27 +49,30 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
             return socket with { NumaNode = 0 };
         }
 
-        return Divide(all, share: 2) is { ValidatorThreads: >= ValidatorHardware.MinThreads } roomy ? roomy : Divide(all, share: 1);
+        var roomy = Divide(all, share: 2);
+        return roomy.ValidatorThreads >= ValidatorHardware.MinThreads ? roomy : Divide(all, share: 1);
 
+        // Housekeeping and the network each get 'share' cores, and the workload gets the rest.
         ProfileProposal Divide(List<int> usable, int share)
         {
-            var housekeeping = Whole(usable.Take(share));
-            var network = Whole(usable.Skip(share).Take(share));
+            var housekeeping = CpusOf(usable.Take(share));
+            var network = CpusOf(usable.Skip(share).Take(share));
             if (network.Count == 1)
             {
                 // One CPU must not take all packets, so both share both tasks.
-                housekeeping = network = housekeeping.Union(network);
+                network = housekeeping.Union(network);
+                housekeeping = network;
             }
 
             int? queues = nic.MostQueues is { } most ? Math.Min(most, network.Count) : null;
-            return new(housekeeping, network, Whole(usable.Skip(2 * share)), NumaNode: null, queues)
+            return new(housekeeping, network, CpusOf(usable.Skip(2 * share)), NumaNode: null, queues)
             {
                 XdpRefusal = nic.XdpRefusal,
                 NumaNodeCount = Math.Max(1, node.NumaNodes.Count),
             };
         }
 
-        CpuSet Whole(IEnumerable<int> first) => new(first.SelectMany(cpu => threads == cores ? (int[])[cpu] : [cpu, cpu + cores]));
+        CpuSet CpusOf(IEnumerable<int> coreIds) => new(coreIds.SelectMany(core => hasSiblings ? (int[])[core, core + cores] : [core]));
     }
 
     /// <summary>The keys of a profile, each line without its indentation.</summary>

@@ -62,29 +62,19 @@ internal sealed class LiveCilium(JsonObject values)
     public static void Report(ClusterObservation cluster, ImportOutput output)
     {
         var release = Release(cluster);
-        var others = cluster.OtherNetworking;
-        if (release is null && others is [{ Name: OtherNetworking.KubeProxy }] && !cluster.HasReadyAgents)
+        if (release is null)
         {
-            output.Note("Cilium replaces kube-proxy, whose DaemonSet you must delete first: 'slipway up' prints the steps");
+            ReportMissingRelease(cluster, output);
         }
-        else if (release is null && others.Count > 0)
+        else
         {
-            output.LeaveOut(
-                $"the spec cannot keep {OtherNetworking.Describe(others)}: Slipway needs Cilium as the helm release cilium in kube-system, "
-                    + "and 'slipway up' prints the steps that replace the current CNI"
-            );
-        }
-        else if (release is null && cluster.HasReadyAgents)
-        {
-            output.LeaveOut("Cilium runs, but helm has no record of its values: run 'helm upgrade --install' with them, and import again");
-        }
-        else if (release is not null)
-        {
-            var isReplaced = ChartDefaults.IsOn(release.Values, "kubeProxyReplacement");
-            var beside = others.Where(id =>
-                id is not { Namespace: CiliumPlanner.ReleaseNamespace, Name: CiliumPlanner.Release } || release.Owner is null
-            );
-            foreach (var other in beside.Where(id => isReplaced || id.Name != OtherNetworking.KubeProxy))
+            var replacesKubeProxy = ChartDefaults.IsOn(release.Values, "kubeProxyReplacement");
+            var conflicting = cluster
+                .OtherNetworking.Where(id =>
+                    id is not { Namespace: CiliumPlanner.ReleaseNamespace, Name: CiliumPlanner.Release } || release.Owner is null
+                )
+                .Where(id => replacesKubeProxy || id.Name != OtherNetworking.KubeProxy);
+            foreach (var other in conflicting)
             {
                 output.Note($"{OtherNetworking.Describe([other])} runs beside Cilium, and handles the same packets: delete that DaemonSet");
             }
@@ -92,13 +82,12 @@ internal sealed class LiveCilium(JsonObject values)
 
         if (release is { Owner: { } owner })
         {
+            var advice =
+                release.Revision > 0
+                    ? ""
+                    : $"; to build a new cluster from this spec, first copy the values from {owner.Name} into cilium.values";
             output.Note(
-                $"{owner.Name} manages Cilium, so the spec has cilium.owner: {owner.Key}, and 'slipway up' leaves Cilium alone"
-                    + (
-                        release.Revision > 0
-                            ? ""
-                            : $"; to build a new cluster from this spec, first copy the values from {owner.Name} into cilium.values"
-                    )
+                $"{owner.Name} manages Cilium, so the spec has cilium.owner: {owner.Key}, and 'slipway up' leaves Cilium alone{advice}"
             );
         }
 
@@ -107,6 +96,26 @@ internal sealed class LiveCilium(JsonObject values)
             output.LeaveOut(
                 $"{edit.Document} {edit.Path} was edited outside helm: move the edit into cilium.values, or an upgrade undoes it"
             );
+        }
+    }
+
+    private static void ReportMissingRelease(ClusterObservation cluster, ImportOutput output)
+    {
+        var others = cluster.OtherNetworking;
+        if (others is [{ Name: OtherNetworking.KubeProxy }] && !cluster.HasReadyAgents)
+        {
+            output.Note("Cilium replaces kube-proxy, whose DaemonSet you must delete first: 'slipway up' prints the steps");
+        }
+        else if (others.Count > 0)
+        {
+            output.LeaveOut(
+                $"the spec cannot keep {OtherNetworking.Describe(others)}: Slipway needs Cilium as the helm release cilium in kube-system, "
+                    + "and 'slipway up' prints the steps that replace the current CNI"
+            );
+        }
+        else if (cluster.HasReadyAgents)
+        {
+            output.LeaveOut("Cilium runs, but helm has no record of its values: run 'helm upgrade --install' with them, and import again");
         }
     }
 

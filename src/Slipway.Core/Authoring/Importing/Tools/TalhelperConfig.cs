@@ -60,17 +60,21 @@ internal static class TalhelperConfig
         }
 
         var aliases = hasNetworkDocuments ? TalhelperAliases.Assign([.. config.FindPath("machine.network.interfaces").Maps()]) : [];
-        return
-        [
-            .. config.Children.Count > 0 ? [config] : (YamlMappingNode[])[],
-            .. aliases,
-            .. hasNetworkDocuments ? NetworkDocuments(name, servers, noSearch) : [],
-            .. hasNodeDocument && annotations is not null
-                ? [Tree.Document("KubeNodeConfig", ("annotations", annotations))]
-                : (YamlMappingNode[])[],
-            .. s_documents.SelectMany(kind => setting(kind.Key).Maps().Select(item => Document(kind.Kind, item))),
-            .. Firewall(setting("ingressFirewall") as YamlMappingNode),
-        ];
+        List<YamlMappingNode> documents = config.Children.Count > 0 ? [config] : [];
+        documents.AddRange(aliases);
+        if (hasNetworkDocuments)
+        {
+            documents.AddRange(NetworkDocuments(name, servers, noSearch));
+        }
+
+        if (hasNodeDocument && annotations is not null)
+        {
+            documents.Add(Tree.Document("KubeNodeConfig", ("annotations", annotations)));
+        }
+
+        documents.AddRange(s_documents.SelectMany(kind => setting(kind.Key).Maps().Select(item => Document(kind.Kind, item))));
+        documents.AddRange(Firewall(setting("ingressFirewall") as YamlMappingNode));
+        return documents;
     }
 
     private static IEnumerable<YamlMappingNode> NetworkDocuments(YamlNode? hostname, YamlNode? servers, YamlNode? noSearch)

@@ -100,26 +100,27 @@ internal sealed class TalhelperNode
         return nodes;
     }
 
-    /// <summary>A node's value overrides its group's, unless Go cannot tell it from an absent one.</summary>
+    /// <summary>A node's value overrides its group's, unless it is a zero value, which Go treats as absent.</summary>
     private YamlNode? Setting(string key)
     {
         var own = _node.TakeOver(key);
         var shared = _group.TakeOver(key);
         return key switch
         {
-            "certSANs" when !_node.IsTrue("overrideMachineCertSANs") && Both() is { } both => both,
-            "extraManifests" when !_node.IsTrue("overrideExtraManifests") && Both() is { } both => both,
+            "certSANs" when !_node.IsTrue("overrideMachineCertSANs") && ConcatLists(own, shared) is { } both => both,
+            "extraManifests" when !_node.IsTrue("overrideExtraManifests") && ConcatLists(own, shared) is { } both => both,
             "nodeLabels" or "nodeAnnotations" => WithoutTemplates(key, (own ?? shared) as YamlMappingNode),
             "machineFiles" => TalhelperFiles.WithContents(own ?? shared, "content", _draft),
             "machineSpec" when own is YamlMappingNode map && map.Children.Values.All(IsZero) => shared,
             _ => IsZero(own) ? shared : own,
         };
-
-        YamlSequenceNode? Both() =>
-            own is YamlSequenceNode first && shared is YamlSequenceNode more ? Tree.List([.. first, .. more]) : null;
-
-        static bool IsZero(YamlNode? value) => value.IsNil() || value.Text() is "" or "false" or "False" or "FALSE";
     }
+
+    /// <summary>Null unless both values are lists.</summary>
+    private static YamlSequenceNode? ConcatLists(YamlNode? own, YamlNode? shared) =>
+        own is YamlSequenceNode first && shared is YamlSequenceNode more ? Tree.List([.. first, .. more]) : null;
+
+    private static bool IsZero(YamlNode? value) => value.IsNil() || value.Text() is "" or "false" or "False" or "FALSE";
 
     /// <summary>Numbers and booleans become text, as they do for talhelper.</summary>
     private YamlMappingNode? WithoutTemplates(string key, YamlMappingNode? map)
