@@ -102,7 +102,8 @@ public static class ConfigPatchWriter
         {
             var left = DecodedValue.OrNull(type, before);
             var right = DecodedValue.OrNull(type, after);
-            if (left is null && right is null || (left is not null && right is not null && DecodedValue.Same(type, left, right)))
+            var isUnchanged = left is null ? right is null : right is not null && DecodedValue.Same(type, left, right);
+            if (isUnchanged)
             {
                 return;
             }
@@ -130,11 +131,13 @@ public static class ConfigPatchWriter
 
         private bool IsMerged(MergeType type) =>
             !type.Replace
-            && (
-                type.Form is MergeForm.Struct
-                || (type.Form is MergeForm.Map && (FindsAll || type.Of.Form != MergeForm.Any))
-                || (type.Form is MergeForm.Any && FindsAll)
-            );
+            && type.Form switch
+            {
+                MergeForm.Struct => true,
+                MergeForm.Map => FindsAll || type.Of.Form != MergeForm.Any,
+                MergeForm.Any => FindsAll,
+                _ => false,
+            };
 
         private static void Put(YamlMappingNode map, string name, YamlMappingNode inner)
         {

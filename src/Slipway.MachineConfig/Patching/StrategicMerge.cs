@@ -32,7 +32,7 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
     }
 
     /// <summary>Merges two values; null for none. <paramref name="left"/> is changed in place where it is a collection.</summary>
-    /// <param name="overwrite">True below a pointer: a zero that is there counts.</param>
+    /// <param name="overwrite">True below a pointer, where an explicit zero overrides the existing value.</param>
     private YamlNode? Value(MergeType type, YamlNode? left, YamlNode? right, string path, bool overwrite = false)
     {
         if (type.Pointer)
@@ -50,16 +50,12 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
             MergeForm.Boolean or MergeForm.Always => right.IsNil() ? Lost(type, left, path) : right,
             MergeForm.Struct => StructValue(type.Struct!, left, right, path),
             _ when right.IsNil() => left,
-            // Two fields hold a size, and when both are set the bytes count.
-            MergeForm.Text
-                when type.Format == ScalarFormat.Size
-                    && IsPercentage(right)
-                    && left is YamlScalarNode { Value.Length: > 0 }
-                    && !IsPercentage(left) => left,
-            MergeForm.Text or MergeForm.Integer or MergeForm.Amount or MergeForm.Duration or MergeForm.Enumeration => IsZero(type, right!)
-            && !overwrite
-                ? left ?? right
-                : right,
+            MergeForm.Text or MergeForm.Integer or MergeForm.Amount or MergeForm.Duration or MergeForm.Enumeration => MergeScalar(
+                type,
+                left,
+                right!,
+                overwrite
+            ),
             MergeForm.Bytes => right,
             MergeForm.Url => UrlMerge.Merge(left, right!),
             MergeForm.Fixed => Fixed(left, right!, path),
@@ -70,6 +66,18 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
             MergeForm.Pem => Pem(type, left, right!, path),
             _ => Unknown(left, right!),
         };
+    }
+
+    private static YamlNode MergeScalar(MergeType type, YamlNode? left, YamlNode right, bool overwrite)
+    {
+        // Talos stores a size in two fields, bytes and a percentage. When both are set, the bytes win.
+        var isSize = type.Form == MergeForm.Text && type.Format == ScalarFormat.Size;
+        if (isSize && IsPercentage(right) && left is YamlScalarNode { Value.Length: > 0 } && !IsPercentage(left))
+        {
+            return left;
+        }
+
+        return IsZero(type, right) && !overwrite ? left ?? right : right;
     }
 
     private static bool IsPercentage(YamlNode? node) => node.Text()?.Contains('%', StringComparison.Ordinal) == true;

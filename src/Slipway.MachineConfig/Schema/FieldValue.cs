@@ -50,14 +50,10 @@ internal static partial class FieldValue
             ScalarFormat.Hex => IsHex(text.Replace(":", "", StringComparison.Ordinal)),
             ScalarFormat.Base64 => IsBase64(text),
             ScalarFormat.Url => GoUrl.IsValid(text),
-            ScalarFormat.ByteSize => (text.Length == 0 && type.Form == MergeForm.Always)
-                || ByteSize.TryParse(type.Form == MergeForm.Always ? Positive(text, talos) : text, out _),
-            ScalarFormat.Size => text.Length == 0
-                || (
-                    text.Contains('%', StringComparison.Ordinal)
-                        ? IsPercentage(Positive(text, talos))
-                        : ByteSize.TryParse(Positive(text, talos), out _)
-                ),
+            ScalarFormat.ByteSize when type.Form == MergeForm.Always => text.Length == 0 || ByteSize.TryParse(Positive(text, talos), out _),
+            ScalarFormat.ByteSize => ByteSize.TryParse(text, out _),
+            ScalarFormat.Size when text.Contains('%', StringComparison.Ordinal) => IsPercentage(Positive(text, talos)),
+            ScalarFormat.Size => text.Length == 0 || ByteSize.TryParse(Positive(text, talos), out _),
             ScalarFormat.SizeCondition => ByteSize.TryParse(Comparison().Replace(text.Trim(), ""), out _),
             ScalarFormat.PortRange => Scalars.PortRange(scalar) is not null,
             ScalarFormat.Name => type.Names.Contains(text, StringComparer.OrdinalIgnoreCase),

@@ -192,18 +192,29 @@ internal sealed partial class ExpressionTyper
             case '"' or '\'':
                 return CelType.String;
             case (>= '0' and <= '9') or '.' when token != ".":
-                return token[^1] is 'u' or 'U' ? CelType.Uint
-                    : token.StartsWith("0x", StringComparison.Ordinal) || !token.AsSpan().ContainsAny('.', 'e', 'E') ? CelType.Int
-                    : CelType.Double;
+                return NumberType(token);
             case var first when char.IsAsciiLetter(first) || first == '_':
-                return token[^1] is '"' or '\''
-                    ? first is 'b' or 'B'
-                        ? CelType.Bytes
-                        : CelType.String
-                    : Name(token);
+                var isPrefixedLiteral = token[^1] is '"' or '\'';
+                if (!isPrefixedLiteral)
+                {
+                    return Name(token);
+                }
+
+                return first is 'b' or 'B' ? CelType.Bytes : CelType.String;
             default:
                 throw new ExpressionException($"'{token}' cannot stand there");
         }
+    }
+
+    private static CelType NumberType(string token)
+    {
+        if (token[^1] is 'u' or 'U')
+        {
+            return CelType.Uint;
+        }
+
+        var isHex = token.StartsWith("0x", StringComparison.Ordinal);
+        return !isHex && token.AsSpan().ContainsAny('.', 'e', 'E') ? CelType.Double : CelType.Int;
     }
 
     private CelType Name(string name) =>

@@ -121,11 +121,8 @@ internal static class InterfaceRules
             cidr.Error("cidr and addresses cannot be set at the same time", "addresses alone");
         }
 
-        foreach (
-            var address in addresses
-                .Items.Append(cidr)
-                .Where(address => address.IsSet && !(address.IsEmpty && ReferenceEquals(address, cidr)))
-        )
+        var given = cidr.IsEmpty ? addresses.Items : addresses.Items.Append(cidr);
+        foreach (var address in given.Where(address => address.IsSet))
         {
             if (!FieldValue.IsPrefix(address.Text) && !FieldValue.IsAddress(address.Text))
             {
@@ -133,16 +130,14 @@ internal static class InterfaceRules
             }
         }
 
-        // A VLAN's virtual IP is looked at only by the node itself.
+        // A VLAN's virtual IP is checked only by the node itself.
         if (vip.IsSet && !FieldValue.IsAddress(vip["ip"].Text) && !link["vlanId"].IsSet)
         {
             vip["ip"].Error(vip["ip"].IsEmpty ? "ip is missing" : $"'{vip["ip"].Text}' is no address", "an IP address without a length");
         }
 
-        if (
-            owners.TryGetValue(link["interface"].Text, out var owner)
-            && (link["dhcp"].IsTrue || !cidr.IsEmpty || !addresses.HasNothing || vip.IsSet)
-        )
+        var hasAddressing = link["dhcp"].IsTrue || !cidr.IsEmpty || !addresses.HasNothing || vip.IsSet;
+        if (owners.TryGetValue(link["interface"].Text, out var owner) && hasAddressing)
         {
             link.Error($"a part of {owner} has no addresses of its own", $"addresses, dhcp and vip at {owner}");
         }
