@@ -44,60 +44,70 @@ internal static class RehearsalClusterYaml
 
         if (options.Filter)
         {
-            // The layout is for 64 CPUs.
-            var fits = !options.Kinds.Any(kind => kind.Name is "qemu" or "cpus192");
-            var cpus = options.HasCpuLayout && fits ? $", cpus: {CpuLayout}" : "";
-            // No validator runs here to name the stakes, and a real agent must not ask any other host.
-            var stake = options.Agent is null ? "https://rpc.example" : "http://127.0.0.1:8899";
-            text.Append(
-                CultureInfo.InvariantCulture,
-                $"xdp: {{mode: observe, stake: {{rpc: \"{stake}\"}}}}\nprofiles:\n  agave: {{installer: "
-                    + $"\"{FilterInstaller}:{options.Talos}\"{cpus}}}\n"
-            );
+            AppendFilter(text, options);
         }
 
         text.Append("nodes:\n");
         foreach (var node in nodes)
         {
-            var serial = node.Serial.Length > 0 ? $", serial: {node.Serial}" : "";
-            var rps = options.Kinds.Any(kind => kind.Name == "qemu" && (kind.Node ?? node.Name) == node.Name) ? ", rpsCpus: 0-1" : "";
-            var disk = node.DiskSerial.Length > 0 ? $"serial: {node.DiskSerial}" : $"disk: {node.DiskPath}";
-            text.Append(
-                CultureInfo.InvariantCulture,
-                $$"""
-                - name: {{node.Name}}
-                  address: {{node.Address}}
-                  role: {{(node.Role == NodeRole.ControlPlane ? "controlplane" : "worker")}}
-                  identity: {uuid: {{node.Uuid}}{{serial}}, mac: "{{node.Mac}}"}
-                  install: {{{disk}}}
-                  interface: {name: {{node.LinkName}}{{rps}}}
-
-                """
-            );
-            if (string.Join(", ", TalosKeys(options, node)) is { Length: > 0 } keys)
-            {
-                text.Append(CultureInfo.InvariantCulture, $"  talos: {{{keys}}}\n");
-            }
-
-            if (node.Role == NodeRole.Worker)
-            {
-                text.Append("  profile: agave\n");
-                if (node.DataDiskSerials is [var ledger, var accounts, ..])
-                {
-                    text.Append(
-                        CultureInfo.InvariantCulture,
-                        $"  disks: {{ledger: {{serial: {ledger} }}, accounts: {{serial: {accounts} }} }}\n"
-                    );
-                }
-            }
-
-            if (node.MaintenanceFingerprint is { } fingerprint)
-            {
-                text.Append(CultureInfo.InvariantCulture, $"  maintenanceFingerprint: \"{fingerprint}\"\n");
-            }
+            AppendNode(text, options, node);
         }
 
         return text.ToString();
+    }
+
+    private static void AppendFilter(StringBuilder text, RehearsalOptions options)
+    {
+        // The layout is for 64 CPUs.
+        var layoutFits = !options.Kinds.Any(kind => kind.Name is "qemu" or "cpus192");
+        var cpus = options.HasCpuLayout && layoutFits ? $", cpus: {CpuLayout}" : "";
+        // No validator runs here to name the stakes, and a real agent must not ask any other host.
+        var stake = options.Agent is null ? "https://rpc.example" : "http://127.0.0.1:8899";
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $"xdp: {{mode: observe, stake: {{rpc: \"{stake}\"}}}}\nprofiles:\n  agave: {{installer: "
+                + $"\"{FilterInstaller}:{options.Talos}\"{cpus}}}\n"
+        );
+    }
+
+    private static void AppendNode(StringBuilder text, RehearsalOptions options, RehearsedMachine node)
+    {
+        var serial = node.Serial.Length > 0 ? $", serial: {node.Serial}" : "";
+        var rps = options.Kinds.Any(kind => kind.Name == "qemu" && (kind.Node ?? node.Name) == node.Name) ? ", rpsCpus: 0-1" : "";
+        var disk = node.DiskSerial.Length > 0 ? $"serial: {node.DiskSerial}" : $"disk: {node.DiskPath}";
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $$"""
+            - name: {{node.Name}}
+              address: {{node.Address}}
+              role: {{(node.Role == NodeRole.ControlPlane ? "controlplane" : "worker")}}
+              identity: {uuid: {{node.Uuid}}{{serial}}, mac: "{{node.Mac}}"}
+              install: {{{disk}}}
+              interface: {name: {{node.LinkName}}{{rps}}}
+
+            """
+        );
+        if (string.Join(", ", TalosKeys(options, node)) is { Length: > 0 } keys)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"  talos: {{{keys}}}\n");
+        }
+
+        if (node.Role == NodeRole.Worker)
+        {
+            text.Append("  profile: agave\n");
+            if (node.DataDiskSerials is [var ledger, var accounts, ..])
+            {
+                text.Append(
+                    CultureInfo.InvariantCulture,
+                    $"  disks: {{ledger: {{serial: {ledger} }}, accounts: {{serial: {accounts} }} }}\n"
+                );
+            }
+        }
+
+        if (node.MaintenanceFingerprint is { } fingerprint)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"  maintenanceFingerprint: \"{fingerprint}\"\n");
+        }
     }
 
     private static IEnumerable<string> TalosKeys(RehearsalOptions options, RehearsedMachine node)

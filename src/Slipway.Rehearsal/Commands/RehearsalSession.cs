@@ -29,7 +29,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
     public string Folder { get; }
 
     /// <param name="folder">Exists and is empty.</param>
-    /// <param name="own">The user's spec, or null for one of the machines' own.</param>
+    /// <param name="own">The user's spec, or null to generate a spec for the rehearsed machines.</param>
     /// <param name="chart">Takes the place of the spec's chart.</param>
     public static async Task<RehearsalSession> StartAsync(
         RehearsalOptions options,
@@ -42,39 +42,15 @@ internal sealed class RehearsalSession : IAsyncDisposable
         RehearsalHost? host = null;
         try
         {
-            var spec = Path.Combine(folder, GlobalOptions.DefaultFile);
-            var other = own is null ? options.OtherSpec : Path.Combine(own.Folder, Path.GetFileName(own.File));
-            string[] specs = other is null ? [spec] : [spec, other];
+            var specPath = Path.Combine(folder, GlobalOptions.DefaultFile);
+            var otherPath = own is null ? options.OtherSpec : Path.Combine(own.Folder, Path.GetFileName(own.File));
+            string[] specPaths = otherPath is null ? [specPath] : [specPath, otherPath];
             if (own is not null)
             {
                 options = SpecMachines.Fit(options, own);
             }
 
-            host = await RehearsalHost.StartAsync(
-                options with
-                {
-                    // The endpoint of the user's spec is in another network.
-                    HasLoadBalancer = options.HasLoadBalancer || own is not null,
-                    AssumesServices = own is not null,
-                    Factory = id =>
-                        specs
-                            .Select(path => SpecSchematics.In(path)(id) ?? SpecSchematics.Assume(path, id))
-                            .FirstOrDefault(found => found is not null),
-                    InstallerFilter = image =>
-                        specs.Select(path => SpecInstallers.FindFilter(path, image)).FirstOrDefault(found => found is not null),
-                    Installers = image => specs.Select(path => SpecInstallers.In(path)(image)).FirstOrDefault(found => found is not null),
-                    // The user's own installer cannot be looked into, so it is taken to be what the spec needs.
-                    InstallerArguments =
-                        own is not null || options.HasCpuLayout
-                            ? image =>
-                                specs
-                                    .Select(path => SpecInstallers.WantedArgumentsIn(path)(image))
-                                    .FirstOrDefault(found => found is not null)
-                            : image =>
-                                specs.Select(path => SpecInstallers.ArgumentsIn(path)(image)).FirstOrDefault(found => found is not null),
-                },
-                cancellationToken
-            );
+            host = await RehearsalHost.StartAsync(CreateHostOptions(options, specPaths, isUsersSpec: own is not null), cancellationToken);
             if (options.LedgerPath is { } ledger)
             {
                 GitIgnore.TryAdd(ledger);
@@ -101,7 +77,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
                 );
                 var written = (own.Read ?? SpecReader.Read(own.File, own.Text)).Spec!;
                 PrivateFiles.Write(
-                    spec,
+                    specPath,
                     new PlacedSpecText(own, folder).Write(WithChart(SpecPlacement.Place(written, host, folder), chart))
                 );
             }
@@ -112,14 +88,18 @@ internal sealed class RehearsalSession : IAsyncDisposable
                 Fleet = BusyPort.Create(cluster.Fleet, time),
                 Clusters = BusyPort.Create(cluster.Clusters, time),
                 Helm = BusyPort.Create(cluster.Helm, time),
-                // Rehearsed machines have one of their own.
+                // Rehearsed machines have their own image factory.
                 Factory = null,
             };
             return new RehearsalSession(options.Time, host, cluster, folder);
         }
         catch (Exception error)
         {
-            await (host?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (host is not null)
+            {
+                await host.DisposeAsync();
+            }
+
             options.Time.Dispose();
             if (error is ArgumentException)
             {
@@ -129,6 +109,28 @@ internal sealed class RehearsalSession : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>Lets the rehearsed machines look up schematics and installer images in the spec files.</summary>
+    private static RehearsalOptions CreateHostOptions(RehearsalOptions options, string[] specPaths, bool isUsersSpec)
+    {
+        // The user's own installer cannot be inspected, so it is assumed to have the kernel arguments that the spec needs.
+        var assumesArguments = isUsersSpec || options.HasCpuLayout;
+        return options with
+        {
+            // The endpoint of the user's spec is in another network.
+            HasLoadBalancer = options.HasLoadBalancer || isUsersSpec,
+            AssumesServices = isUsersSpec,
+            Factory = id => FindFirst(specPaths, path => SpecSchematics.In(path)(id) ?? SpecSchematics.Assume(path, id)),
+            InstallerFilter = image => FindFirst(specPaths, path => SpecInstallers.FindFilter(path, image)),
+            Installers = image => FindFirst(specPaths, path => SpecInstallers.In(path)(image)),
+            InstallerArguments = assumesArguments
+                ? image => FindFirst(specPaths, path => SpecInstallers.WantedArgumentsIn(path)(image))
+                : image => FindFirst(specPaths, path => SpecInstallers.ArgumentsIn(path)(image)),
+        };
+    }
+
+    private static T? FindFirst<T>(string[] specPaths, Func<string, T> find) =>
+        specPaths.Select(find).FirstOrDefault(found => found is not null);
 
     private static async Task<SpecInput> WriteSpecAsync(
         RehearsalHost host,

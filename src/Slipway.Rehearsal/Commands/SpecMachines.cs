@@ -52,11 +52,11 @@ internal static class SpecMachines
         var aliases = documents.Where(document => document.Kind == "LinkAliasConfig").Select(document => document.Root).ToList();
         var links = network.Links.OrderByDescending(link => (link.Name == node.Interface?.Name, HasAddress(link), LeadsOut(link)));
         var tuned = documents.Where(document => document.Kind == "EthernetConfig").Select(document => document.Name).OfType<string>();
-        var isOnOtherNic =
-            network.Links.Count > 0 && network.Settings.HasDefaultDhcp && !network.Links.Any(link => HasAddress(link) || LeadsOut(link));
+        var hasConfiguredUplink = network.Links.Any(link => HasAddress(link) || LeadsOut(link));
+        var usesUnnamedNic = node.Interface is null && network.Links.Count > 0 && network.Settings.HasDefaultDhcp && !hasConfiguredUplink;
         var visited = new HashSet<string>();
         List<NicSelector> named = [.. links.Select(link => link.Name).Concat(tuned).SelectMany(FindBelow)];
-        return isOnOtherNic && node.Interface is null ? [new([]), .. named] : named;
+        return usesUnnamedNic ? [new([]), .. named] : named;
 
         bool HasAddress(NetworkLink link) => link.Addresses.Any(own => $"{own.Address}" == node.Address);
 

@@ -214,12 +214,13 @@ public sealed partial class KubernetesStore
     {
         foreach (var owner in change.Previous?.Json.Items("metadata", "ownerReferences") ?? [])
         {
-            if (
-                owner.Text("uid") is { } uid
-                && _dependents.TryGetValue(uid, out var keys)
-                && keys.Remove(change.Object.Uid)
-                && keys.Count == 0
-            )
+            if (owner.Text("uid") is not { } uid || !_dependents.TryGetValue(uid, out var keys))
+            {
+                continue;
+            }
+
+            var wasDependent = keys.Remove(change.Object.Uid);
+            if (wasDependent && keys.Count == 0)
             {
                 _dependents.Remove(uid);
             }
@@ -238,7 +239,8 @@ public sealed partial class KubernetesStore
             {
                 if (!_dependents.TryGetValue(uid, out var keys))
                 {
-                    _dependents[uid] = keys = [];
+                    keys = [];
+                    _dependents[uid] = keys;
                 }
 
                 keys[change.Object.Uid] = (change.StorageKey, change.Object.Namespace, change.Object.Name);

@@ -13,7 +13,7 @@ internal static class MetaNetwork
 {
     public const uint Key = 0x0a;
 
-    /// <summary>The links that work by the key. Empty without one, and when Talos could not read it.</summary>
+    /// <summary>The working links that the key configures. Empty if the key is missing, or if Talos could not parse it.</summary>
     public static IReadOnlyList<HostedLink> Read(IReadOnlyDictionary<uint, string> meta, NodeHardware hardware, ReleaseVersion talos)
     {
         var findings = new List<Diagnostic>();
@@ -22,67 +22,79 @@ internal static class MetaNetwork
             return [];
         }
 
-        var links = root.ItemsAt("links").Where(link => link.FlagAt("up")).ToList();
         var nics = hardware.Links.Select(nic => nic.Name).ToList();
-        var free = nics.Except(links.Where(link => link.TextAt("masterName") is not null).Select(link => link.TextAt("name")!)).ToList();
-        var bonds = Logical("bond").Where(IsAccepted).Select(Bond).Where(bond => bond.Members.Count > 0).ToList();
-        var vlans = Logical("vlan")
+        var bonded = FindUpLinks(root).Where(link => link.TextAt("masterName") is not null).Select(link => link.TextAt("name")!);
+        var freeNics = nics.Except(bonded).ToList();
+        var addressedNics = freeNics.Select(name => ReadLink(root, name)).Where(link => link.IsLeased || link.Addresses.Count > 0);
+        var bonds = FindLogicalLinks(root, "bond")
+            .Where(bond => KernelAccepts(bond, talos))
+            .Select(bond => ReadBond(root, bond, nics))
+            .Where(bond => bond.Members.Count > 0)
+            .ToList();
+        var vlanParents = freeNics.Concat(bonds.Select(bond => bond.Name)).ToList();
+        var vlans = FindLogicalLinks(root, "vlan")
             .Where(vlan => vlan.TextAt("vlan", "vlanProtocol") is "802.1q" or "802.1ad")
-            .Select(vlan =>
-                Link(vlan.TextAt("name") ?? "") with
-                {
-                    Vlan = (vlan.TextAt("parentName") ?? "", vlan.TextAt("vlan", "vlanID")),
-                }
-            )
-            .Where(vlan => free.Concat(bonds.Select(bond => bond.Name)).Contains(vlan.Vlan!.Value.Parent));
-        return [.. free.Select(Link).Where(link => link.IsLeased || link.Addresses.Count > 0), .. bonds, .. vlans];
+            .Select(vlan => ReadVlan(root, vlan))
+            .Where(vlan => vlanParents.Contains(vlan.Vlan!.Value.Parent));
+        return [.. addressedNics, .. bonds, .. vlans];
+    }
 
-        IEnumerable<YamlNode> Logical(string kind) =>
-            links.Where(link => link.FlagAt("logical") && link.TextAt("kind") == kind && link.TextAt("type") == "ether");
+    private static IEnumerable<YamlNode> FindUpLinks(YamlNode root) => root.ItemsAt("links").Where(link => link.FlagAt("up"));
 
-        // Older versions send a missing setting as 0, which the kernel refuses for these (Linux: bond_options.c).
-        bool IsAccepted(YamlNode bond) =>
-            talos >= new ReleaseVersion(1, 12, 2)
-            || (
-                bond.TextAt("bondMaster", "lpInterval") is not null
-                && (bond.TextAt("bondMaster", "mode") != "802.3ad" || bond.TextAt("bondMaster", "adActorSysPrio") is not null)
-            );
+    private static IEnumerable<YamlNode> FindLogicalLinks(YamlNode root, string kind) =>
+        FindUpLinks(root).Where(link => link.FlagAt("logical") && link.TextAt("kind") == kind && link.TextAt("type") == "ether");
 
-        HostedLink Bond(YamlNode bond) =>
-            Link(bond.TextAt("name") ?? "") with
-            {
-                BondMode = bond.TextAt("bondMaster", "mode") ?? "balance-rr",
-                Members =
-                [
-                    .. links
-                        .Where(link => link.TextAt("masterName") == bond.TextAt("name"))
-                        .Select(link => link.TextAt("name")!)
-                        .Intersect(nics),
-                ],
-            };
+    private static bool KernelAccepts(YamlNode bond, ReleaseVersion talos)
+    {
+        if (talos >= new ReleaseVersion(1, 12, 2))
+        {
+            return true;
+        }
 
-        // An address that is not permanent comes and goes, and a route without a gateway serves others only with the scope "link".
-        HostedLink Link(string name) =>
-            new(name)
-            {
-                IsLeased = root.ItemsAt("operators").Any(item => item.TextAt("linkName") == name && item.TextAt("operator") == "dhcp4"),
-                Mtu = int.TryParse(links.Find(link => link.TextAt("name") == name).TextAt("mtu"), CultureInfo.InvariantCulture, out var mtu)
-                    ? mtu
-                    : null,
-                Addresses =
-                [
-                    .. root.ItemsAt("addresses")
-                        .Where(item => item.TextAt("linkName") == name && item.TextAt("flags") == "permanent")
-                        .Select(item => item.TextAt("address"))
-                        .OfType<string>(),
-                ],
-                Routes =
-                [
-                    .. root.ItemsAt("routes")
-                        .Where(item => item.TextAt("outLinkName") == name && item.TextAt("table") == "main")
-                        .Where(item => item.TextAt("gateway") is not null || item.TextAt("scope") == "link")
-                        .Select(item => (item.TextAt("dst") ?? "", item.TextAt("gateway"))),
-                ],
-            };
+        // Older Talos versions send a missing setting as 0, which the kernel refuses for these two (Linux: bond_options.c).
+        var isLacp = bond.TextAt("bondMaster", "mode") == "802.3ad";
+        var lacksPriority = isLacp && bond.TextAt("bondMaster", "adActorSysPrio") is null;
+        return bond.TextAt("bondMaster", "lpInterval") is not null && !lacksPriority;
+    }
+
+    private static HostedLink ReadBond(YamlNode root, YamlNode bond, List<string> nics)
+    {
+        var name = bond.TextAt("name");
+        var members = FindUpLinks(root).Where(link => link.TextAt("masterName") == name).Select(link => link.TextAt("name")!);
+        return ReadLink(root, name ?? "") with
+        {
+            BondMode = bond.TextAt("bondMaster", "mode") ?? "balance-rr",
+            Members = [.. members.Intersect(nics)],
+        };
+    }
+
+    private static HostedLink ReadVlan(YamlNode root, YamlNode vlan) =>
+        ReadLink(root, vlan.TextAt("name") ?? "") with
+        {
+            Vlan = (vlan.TextAt("parentName") ?? "", vlan.TextAt("vlan", "vlanID")),
+        };
+
+    private static HostedLink ReadLink(YamlNode root, string name)
+    {
+        var mtuText = FindUpLinks(root).FirstOrDefault(link => link.TextAt("name") == name).TextAt("mtu");
+
+        // An address that is not permanent comes and goes.
+        var addresses = root.ItemsAt("addresses")
+            .Where(item => item.TextAt("linkName") == name && item.TextAt("flags") == "permanent")
+            .Select(item => item.TextAt("address"))
+            .OfType<string>();
+
+        // Other routes can rely on a route without a gateway only if its scope is "link".
+        var routes = root.ItemsAt("routes")
+            .Where(item => item.TextAt("outLinkName") == name && item.TextAt("table") == "main")
+            .Where(item => item.TextAt("gateway") is not null || item.TextAt("scope") == "link")
+            .Select(item => (item.TextAt("dst") ?? "", item.TextAt("gateway")));
+        return new(name)
+        {
+            IsLeased = root.ItemsAt("operators").Any(item => item.TextAt("linkName") == name && item.TextAt("operator") == "dhcp4"),
+            Mtu = int.TryParse(mtuText, CultureInfo.InvariantCulture, out var mtu) ? mtu : null,
+            Addresses = [.. addresses],
+            Routes = [.. routes],
+        };
     }
 }

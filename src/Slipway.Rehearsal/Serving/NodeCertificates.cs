@@ -48,12 +48,13 @@ internal sealed class NodeCertificates(RehearsedNode node)
             var now = node.Simulation.Clock.GetUtcNow();
             // A fingerprint that an operator has noted lasts for twelve hours of the operator's time.
             var ageTime = api == ApiPresence.Maintenance ? node.Simulation.ClientsClock?.GetUtcNow() ?? now : now;
-            var isStruck =
+            var faultRenewsKey =
                 _current is not null && !_renewedByFault && node.Simulation.FaultOn(FaultKind.NewKey, node.Info.Name) is not null;
             var cas = api == ApiPresence.Cluster ? (ca?.Certificate, node.Active?.AcceptedCas) : default;
-            if (_current is null || _generation != generation || _cas != cas || ageTime - _made > s_renewAfter || isStruck)
+            var isOutdated = _generation != generation || _cas != cas || ageTime - _made > s_renewAfter;
+            if (_current is null || isOutdated || faultRenewsKey)
             {
-                _renewedByFault |= isStruck;
+                _renewedByFault |= faultRenewsKey;
                 _current = Make(api, ca, now);
                 _generation = generation;
                 _made = ageTime;

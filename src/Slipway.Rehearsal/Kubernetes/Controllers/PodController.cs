@@ -104,19 +104,24 @@ internal sealed class PodController(
         }
     }
 
+    private static bool RunsToCompletion(StoredObject pod)
+    {
+        if (SimulatedWork.FindCommand(pod.Json) is not null)
+        {
+            return true;
+        }
+
+        var belongsToJob = pod.Json.Items("metadata", "ownerReferences").Any(owner => owner.Text("kind") == "Job");
+        return belongsToJob && pod.Json.Text("spec", "restartPolicy") != "Always";
+    }
+
     private void Drive(StoredObject pod, NodeState node)
     {
         var run = RunOf(pod, node);
         var now = time.GetUtcNow();
         if (run.Boot == node.Boot && run.IsStarted)
         {
-            if (
-                SimulatedWork.FindCommand(pod.Json) is not null
-                || (
-                    pod.Json.Text("spec", "restartPolicy") != "Always"
-                    && pod.Json.Items("metadata", "ownerReferences").Any(owner => owner.Text("kind") == "Job")
-                )
-            )
+            if (RunsToCompletion(pod))
             {
                 Finish(pod, run, now);
             }

@@ -13,6 +13,14 @@ internal static class ObjectIdentity
     /// </summary>
     public static string Identify(ResourceType type, string ns, string name, JsonObject body)
     {
+        SetKind(type, body);
+        var metadata = body.Ensure("metadata");
+        SetNamespace(ns, metadata);
+        return SetName(type, name, metadata);
+    }
+
+    private static void SetKind(ResourceType type, JsonObject body)
+    {
         if (body.Text("kind") is { } kind && kind != type.Kind)
         {
             throw ApiException.BadRequest(
@@ -29,7 +37,10 @@ internal static class ObjectIdentity
 
         body["apiVersion"] = type.GroupVersion;
         body["kind"] = type.Kind;
-        var metadata = body.Ensure("metadata");
+    }
+
+    private static void SetNamespace(string ns, JsonObject metadata)
+    {
         if (metadata.Text("namespace") is { Length: > 0 } inside && inside != ns)
         {
             throw ApiException.BadRequest(
@@ -45,7 +56,10 @@ internal static class ObjectIdentity
         {
             metadata.Remove("namespace");
         }
+    }
 
+    private static string SetName(ResourceType type, string name, JsonObject metadata)
+    {
         var given = metadata.Text("name") is { Length: > 0 } own ? own : name;
         if (given.Length == 0 && metadata.Text("generateName") is { Length: > 0 } prefix)
         {
