@@ -44,7 +44,7 @@ internal sealed class ValidatorSockets(TimeProvider time)
     /// <returns>The datagrams that the validator's read sockets dropped since the last call, by the role of the socket.</returns>
     /// <remarks>
     /// A socket seen for the first time reports all drops since it was opened. The first call therefore includes drops from before the
-    /// agent started. <see cref="LossMeter"/> caps the total by the growth of the node's counter, but passes these counts on unchanged.
+    /// agent started. They have no effect: callers cap these counts by the growth of the node's counter, which is zero at first.
     /// </remarks>
     public Dictionary<PortRole, ulong> CountDrops(IEnumerable<UdpSocket> sockets)
     {
