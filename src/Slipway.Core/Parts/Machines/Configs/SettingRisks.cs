@@ -48,7 +48,7 @@ internal static partial class SettingRisks
         [
             .. from difference in differences
             from setting in difference.ListSettings()
-            let change = new PlannedChange(Name(difference.Change.Document, setting.Path), setting.Before, setting.After, difference.Change)
+            let change = new PlannedChange(Name(difference.Change, setting.Path), setting.Before, setting.After, difference.Change)
             select change with
             {
                 Risks =
@@ -59,8 +59,8 @@ internal static partial class SettingRisks
         ];
     }
 
-    private static string Name(string document, string path) =>
-        document == ConfigDocument.LegacyKind ? path : $"{document.Split('/')[0]}.{path}".TrimEnd('.');
+    private static string Name(ConfigChange change, string path) =>
+        change.Document == ConfigDocument.LegacyKind ? path : $"{change.DocumentKind}.{path}".TrimEnd('.');
 
     private static Risks FindHarm(PlannedChange change)
     {

@@ -151,25 +151,31 @@ public static class UpgradePlanner
     )
     {
         var changes = ReleaseChanges(image, seen, boot);
-        if (image.SchematicId is null)
+        if (image.SchematicId is not null)
         {
-            changes.AddRange(ExtensionChanges(image, boot));
-            if (image.IsBuiltHere && IsArchiveUnknown(image, node, seen, local))
-            {
-                // The image's name shows that it has these arguments, so a node without them runs another image.
-                changes.AddRange(MissingArguments(image, boot));
-            }
+            return changes;
+        }
 
-            if (
-                changes.Count == 0
-                && (image.Archive is { } archive ? FindOtherImage(archive, node, seen, local) : IsAnotherImage(image, node, seen, local))
-                    is { } before
-            )
-            {
-                changes.Add(Change("installer", before, image.Name));
-                // The name of a built installer has only a checksum of its arguments.
-                changes.AddRange(image.IsBuiltHere ? MissingArguments(image, boot) : []);
-            }
+        changes.AddRange(ExtensionChanges(image, boot));
+        if (image.IsBuiltHere && IsArchiveUnknown(image, node, seen, local))
+        {
+            // The image's name shows that it has these arguments, so a node without them runs another image.
+            changes.AddRange(MissingArguments(image, boot));
+        }
+
+        if (changes.Count > 0)
+        {
+            return changes;
+        }
+
+        var otherImage = image.Archive is { } archive
+            ? FindOtherImageByDigest(archive, node, seen, local)
+            : FindOtherImageByName(image, node, seen, local);
+        if (otherImage is not null)
+        {
+            changes.Add(Change("installer", otherImage, image.Name));
+            // The name of a built installer has only a checksum of its arguments.
+            changes.AddRange(image.IsBuiltHere ? MissingArguments(image, boot) : []);
         }
 
         return changes;
@@ -234,7 +240,7 @@ public static class UpgradePlanner
     /// config, which is not changed until the upgrade is done. Either is outdated if its tag names another Talos than the node runs.
     /// </summary>
     /// <returns>The image that the node runs; null when it is the wanted one, or not known.</returns>
-    private static string? IsAnotherImage(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
+    private static string? FindOtherImageByName(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         if (local.FindUpgrade(node.Name, seen)?.Left == image.Reference)
         {
@@ -265,7 +271,7 @@ public static class UpgradePlanner
     /// Returns the image that the node runs, unless it is this archive or unknown. The config names only the first installer, so the image
     /// is unknown without an upgrade mark or record. A node that shows no difference is not rebooted just to find out.
     /// </summary>
-    private static string? FindOtherImage(string archive, NodeSpec node, NodeObservation seen, LocalObservation local)
+    private static string? FindOtherImageByDigest(string archive, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         if (local.Archives.GetValueOrDefault(archive)?.Digest is not { } digest || local.FindUpgrade(node.Name, seen) is not { } record)
         {

@@ -30,7 +30,7 @@ internal static class UpgradeResult
             ),
         };
 
-    /// <exception cref="SlipwayException">Rejected: the node runs its former system, or lacks extensions or kernel arguments.</exception>
+    /// <exception cref="SlipwayException">Rejected: the node runs its previous image, or lacks extensions or kernel arguments.</exception>
     public static void ThrowIfNotUpgraded(
         UpgradeStage stage,
         ClusterSpec spec,
@@ -41,48 +41,19 @@ internal static class UpgradeResult
     )
     {
         var image = NodeImage.Select(spec, node);
-        var left = UpgradePlanner.ForNode(stage, spec, node, seen, local);
-        var missing = KernelArgumentCheck.Describe(spec, node, seen);
+        var remainingUpgrade = UpgradePlanner.ForNode(stage, spec, node, seen, local);
+        var missingArguments = KernelArgumentCheck.Describe(spec, node, seen);
         var hasFallenBack = HasFallenBack(image, before, seen);
-        if (!hasFallenBack && seen.Talos == image.Talos && FindLostExtensions(spec, node, image, before, seen) is { Count: > 0 } lost)
+        var runsNewVersion = !hasFallenBack && seen.Talos == image.Talos;
+        if (runsNewVersion && FindLostExtensions(spec, node, image, before, seen) is { Count: > 0 } lost)
         {
-            var orDrop = lost.TrueForAll(image.Extensions.Contains) ? "" : ", or list them in talos.dropExtensions";
-            throw new SlipwayException(
-                FailureReason.Rejected,
-                $"{node.Name} ({node.Address}): the new image lacks {(lost.Count == 1 ? "the extension" : "the extensions")} "
-                    + string.Join(", ", lost)
-            )
-            {
-                Node = node.Name,
-                Expected = $"{image.Name} with {string.Join(", ", lost)}",
-                Found =
-                    seen.Boot!.Extensions.Count == 0 ? "no extensions" : string.Join(", ", seen.Boot.Extensions.Select(has => has.Name)),
-                Step = ImageFixes
-                    .Correct(node.Name, $"use an installer that contains them{orDrop}")
-                    .Or(ImageFixes.RollBack(node.Name))
-                    .After("no other node was upgraded"),
-            };
+            throw CreateLostExtensionsFailure(node, image, seen, lost);
         }
 
-        if (hasFallenBack || left is not null)
+        if (hasFallenBack || remainingUpgrade is not null)
         {
-            throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): rebooted, but still runs the old image")
-            {
-                Node = node.Name,
-                Expected = image.Name,
-                Found =
-                    stage == UpgradeStage.AfterConfig && image.Archive is null && missing is not null
-                        ? missing
-                        : Describe(left, seen, hasFallenBack),
-                Step = ImageFixes
-                    .KeepRunning(node, seen.Talos, image.Talos)
-                    .After(
-                        "when a new Talos fails to start, it reverts to the old one; no other node was upgraded. "
-                            + (before.Talos?.IsAtLeast(1, 13) == false ? "A power cut during the upgrade looks the same. " : "")
-                            + "Watch the console during the "
-                            + $"next attempt, and check 'talosctl -n {node.Address} dmesg'"
-                    ),
-            };
+            var argumentsFound = stage == UpgradeStage.AfterConfig && image.Archive is null ? missingArguments : null;
+            throw CreateOldImageFailure(node, image, before, seen, argumentsFound ?? Describe(remainingUpgrade, seen, hasFallenBack));
         }
 
         if (LacksArguments(stage, spec, node, seen, local))
@@ -94,7 +65,7 @@ internal static class UpgradeResult
             {
                 Node = node.Name,
                 Expected = string.Join(' ', image.KernelArguments.Select(KernelArgumentText.Mask)),
-                Found = missing,
+                Found = missingArguments,
                 Step = ImageFixes.CorrectOrRollBack(node.Name).After("no other node was upgraded"),
             };
         }
@@ -167,6 +138,46 @@ internal static class UpgradeResult
             lacks,
             ImageFixes.CorrectOrRollBack(node.Name)
         );
+
+    private static SlipwayException CreateLostExtensionsFailure(NodeSpec node, NodeImage image, NodeObservation seen, List<string> lost)
+    {
+        var noun = lost.Count == 1 ? "the extension" : "the extensions";
+        var names = string.Join(", ", lost);
+        var present = seen.Boot!.Extensions;
+        var orDrop = lost.TrueForAll(image.Extensions.Contains) ? "" : ", or list them in talos.dropExtensions";
+        return new(FailureReason.Rejected, $"{node.Name} ({node.Address}): the new image lacks {noun} {names}")
+        {
+            Node = node.Name,
+            Expected = $"{image.Name} with {names}",
+            Found = present.Count == 0 ? "no extensions" : string.Join(", ", present.Select(extension => extension.Name)),
+            Step = ImageFixes
+                .Correct(node.Name, $"use an installer that contains them{orDrop}")
+                .Or(ImageFixes.RollBack(node.Name))
+                .After("no other node was upgraded"),
+        };
+    }
+
+    private static SlipwayException CreateOldImageFailure(
+        NodeSpec node,
+        NodeImage image,
+        NodeObservation before,
+        NodeObservation seen,
+        string found
+    )
+    {
+        var powerCutNote = before.Talos?.IsAtLeast(1, 13) == false ? "A power cut during the upgrade looks the same. " : "";
+        var explanation =
+            "when a new Talos fails to start, it reverts to the old one; no other node was upgraded. "
+            + powerCutNote
+            + $"Watch the console during the next attempt, and check 'talosctl -n {node.Address} dmesg'";
+        return new(FailureReason.Rejected, $"{node.Name} ({node.Address}): rebooted, but still runs the old image")
+        {
+            Node = node.Name,
+            Expected = image.Name,
+            Found = found,
+            Step = ImageFixes.KeepRunning(node, seen.Talos, image.Talos).After(explanation),
+        };
+    }
 
     private static string Describe(PlannedAction? upgrade, NodeObservation seen, bool hasFallenBack)
     {

@@ -25,12 +25,12 @@ internal static class UpgradeWarnings
                 + $"which comes with this slipway; to upgrade it, run '{InstallerTag.Command}', then 'slipway up'";
         }
 
-        foreach (
-            var same in from node in desired.ActiveNodes
+        var nodesByDoubt =
+            from node in desired.ActiveNodes
             let doubt = DescribeDoubt(desired.Spec, node, observed)
             where doubt is not null
-            group node.Name by doubt
-        )
+            group node.Name by doubt;
+        foreach (var same in nodesByDoubt)
         {
             yield return $"{ShortList.Names([.. same], 3)}: {same.Key}";
         }
@@ -66,7 +66,7 @@ internal static class UpgradeWarnings
         }
     }
 
-    /// <summary>What the plan cannot decide about a node's image; null for nothing.</summary>
+    /// <summary>Describes what the plan cannot determine about a node's image, or returns null.</summary>
     private static string? DescribeDoubt(ClusterSpec spec, NodeSpec node, ObservedState observed)
     {
         if (observed.Nodes.GetValueOrDefault(node.Name) is not { Boot: { } boot } seen)
@@ -78,14 +78,7 @@ internal static class UpgradeWarnings
         var local = observed.Local;
         if (Enum.GetValues<UpgradeStage>().Any(stage => UpgradePlanner.ForNode(stage, spec, node, seen, local) is not null))
         {
-            // An upgrade replaces the boot loader too, so there is no way back to the former system.
-            return image is { SecureBoot: true, IsBuiltHere: true } && boot.SchematicId is not null
-                    ? $"the image factory signed the running system, but your keys signed {image.Name}; "
-                        + "unless they are enrolled in the firmware, the machine will not boot again"
-                : boot is { SecureBoot: true, SchematicId: null } && image is { Archive: null, SchematicId: not null }
-                    ? $"the image factory did not sign the running system, but it signs {image.Name}; "
-                        + "unless its keys are enrolled in the firmware, the machine will not boot again"
-                : null;
+            return DescribeSecureBootRisk(image, boot);
         }
 
         if (seen.Mode != NodeMode.Configured)
@@ -105,6 +98,24 @@ internal static class UpgradeWarnings
             ? $"the running system has {FilterExtension.Name}, so it is not {image.Name}; to change that, run "
                 + $"'talosctl -n {node.Address} upgrade --image {image.Reference}'"
             : null;
+    }
+
+    /// <summary>Warns if another key signed the new image. An upgrade replaces the boot loader too, so the node cannot roll back.</summary>
+    private static string? DescribeSecureBootRisk(NodeImage image, BootObservation boot)
+    {
+        if (image is { SecureBoot: true, IsBuiltHere: true } && boot.SchematicId is not null)
+        {
+            return $"the image factory signed the running system, but your keys signed {image.Name}; "
+                + "unless they are enrolled in the firmware, the machine will not boot again";
+        }
+
+        if (boot is { SecureBoot: true, SchematicId: null } && image is { Archive: null, SchematicId: not null })
+        {
+            return $"the image factory did not sign the running system, but it signs {image.Name}; "
+                + "unless its keys are enrolled in the firmware, the machine will not boot again";
+        }
+
+        return null;
     }
 
     /// <summary>Nodes by the version of their filter, if that is old and the plan leaves it so.</summary>

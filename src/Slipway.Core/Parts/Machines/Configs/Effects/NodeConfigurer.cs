@@ -79,72 +79,86 @@ internal sealed class NodeConfigurer(
 
         await guard.CheckConfigAsync(node, action, wanted, cancellationToken);
         var trial = before.Mode == NodeMode.Configured && action.Trial is { Refusal: null } ? action.Trial : null;
+        var update = new ConfigUpdate(node, action, before, wanted, trial);
         var change = new NodeChange
         {
-            Prepare = PrepareAsync,
-            Act = token => SendAsync(trial is null ? ApplyMode.Auto : ApplyMode.NoReboot, token),
+            Prepare = token => PrepareAsync(update, token),
+            Act = token => SendAsync(update, trial is null ? ApplyMode.Auto : ApplyMode.NoReboot, token),
             Expected = Running,
-            AwaitServing = AwaitServingAsync,
+            AwaitServing = async token =>
+            {
+                if (isControlPlane)
+                {
+                    await AwaitControlPlaneAsync(node, before, podsBefore, token);
+                }
+
+                await AwaitFilterAsync(update, token);
+            },
         };
+        if (action.Cost != ActionCost.Reboot)
+        {
+            return change;
+        }
 
         // The config is staged first, so that a node still reports its pending change if the run ends before the reboot.
-        return action.Cost == ActionCost.Reboot ? change with { Stage = StageAsync, Act = RebootAsync } : change;
-
-        async Task<Takedown> PrepareAsync(CancellationToken token)
+        return change with
         {
-            log.Report(node, "sending the machine config");
-            if (trial is not null)
-            {
-                await ChangeNetworkAsync(node, before, wanted, trial, token);
-            }
+            Stage = token => StageAsync(update, token),
+            Act = token => RebootAsync(update, token),
+        };
+    }
 
-            // Talos does not drain a node for a changed config.
-            return Takedown.Drain;
+    private async Task<Takedown> PrepareAsync(ConfigUpdate update, CancellationToken cancellationToken)
+    {
+        log.Report(update.Node, "sending the machine config");
+        if (update.Trial is { } trial)
+        {
+            await ChangeNetworkAsync(update.Node, update.Before, update.Wanted, trial, cancellationToken);
         }
 
-        async Task StageAsync(CancellationToken token)
+        // Talos does not drain a node for a changed config.
+        return Takedown.Drain;
+    }
+
+    private async Task StageAsync(ConfigUpdate update, CancellationToken cancellationToken)
+    {
+        // The disks may have changed during the drain.
+        await guard.CheckConfigAsync(update.Node, update.Action, update.Wanted, cancellationToken);
+        await SendAsync(update, ApplyMode.Staged, cancellationToken);
+    }
+
+    private async Task RebootAsync(ConfigUpdate update, CancellationToken cancellationToken)
+    {
+        await guard.CheckRebootAsync(update.Node, update.Action, cancellationToken);
+        await request.StepAsync(
+            update.Node,
+            update.Before,
+            "reboot into the new config",
+            () => fleet.Node(update.Node).RebootAsync(CancellationToken.None),
+            cancellationToken
+        );
+    }
+
+    private async Task SendAsync(ConfigUpdate update, ApplyMode mode, CancellationToken cancellationToken)
+    {
+        var outcome = await sender.SendAsync(update.Node, update.Wanted, update.Before.Mode, mode, cancellationToken);
+        foreach (var warning in outcome?.Warnings ?? [])
         {
-            // The disks may have changed during the drain.
-            await guard.CheckConfigAsync(node, action, wanted, token);
-            await SendAsync(ApplyMode.Staged, token);
+            log.Notice($"{update.Node.Name}: {warning}", warning: true);
+        }
+    }
+
+    private async Task AwaitFilterAsync(ConfigUpdate update, CancellationToken cancellationToken)
+    {
+        // After a reboot the filter agent starts with its new file, and its failure must not keep a validator's node cordoned.
+        if (update.Action.Cost != ActionCost.Live)
+        {
+            return;
         }
 
-        async Task RebootAsync(CancellationToken token)
+        if (FilterSettings.AreChangedBy(update.Action.Changes) || FilterSettings.FindStart(update.Wanted, update.Before) is not null)
         {
-            await guard.CheckRebootAsync(node, action, token);
-            await request.StepAsync(
-                node,
-                before,
-                "reboot into the new config",
-                () => fleet.Node(node).RebootAsync(CancellationToken.None),
-                token
-            );
-        }
-
-        async Task AwaitServingAsync(CancellationToken token)
-        {
-            if (isControlPlane)
-            {
-                await AwaitControlPlaneAsync(node, before, podsBefore, token);
-            }
-
-            // After a reboot the filter agent starts with its new file, and its failure must not keep a validator's node cordoned.
-            if (
-                action.Cost == ActionCost.Live
-                && (FilterSettings.AreChangedBy(action.Changes) || FilterSettings.FindStart(wanted, before) is not null)
-            )
-            {
-                await filter.AwaitAsync(node, before, wanted, token);
-            }
-        }
-
-        async Task SendAsync(ApplyMode mode, CancellationToken token)
-        {
-            var outcome = await sender.SendAsync(node, wanted, before.Mode, mode, token);
-            foreach (var warning in outcome?.Warnings ?? [])
-            {
-                log.Notice($"{node.Name}: {warning}", warning: true);
-            }
+            await filter.AwaitAsync(update.Node, update.Before, update.Wanted, cancellationToken);
         }
     }
 
@@ -233,4 +247,7 @@ internal sealed class NodeConfigurer(
             effects.Keep($"configs/{name}", ConfigRedactor.Redact(config.Reveal()));
         }
     }
+
+    /// <summary>What the steps of one node's config change share. The trial is null unless new network settings are tested first.</summary>
+    private sealed record ConfigUpdate(NodeSpec Node, PlannedAction Action, NodeObservation Before, Sensitive Wanted, NetworkTrial? Trial);
 }

@@ -227,38 +227,54 @@ internal static class ClusterNetworkRules
 
     private static void CheckKubeProxy(ValidationContext config, RenderRequest request)
     {
-        var document = config.Documents.FirstOrDefault(document => document.Kind == "KubeProxyConfig")?.Root;
-        var (section, field, path, off) = document is not null
-            ? (document, "enabled", "KubeProxyConfig.enabled", "false")
-            : (config.Find("cluster.proxy") as YamlMappingNode, "disabled", "cluster.proxy.disabled", "true");
-        var setting = section?.Find(field);
-        // kube-proxy is on by default.
-        var isOn = setting.IsNil() || Scalars.IsTrue(setting) != (off == "true");
-        var isByHand = request.Spec.Cilium.Defaults == CiliumDefaults.Chart;
-        var isReplaced = !isByHand || request.CiliumValues is not { } values || ChartDefaults.IsOn(values, "kubeProxyReplacement");
-        if (isOn && !isByHand)
+        var proxy = ReadKubeProxy(config);
+        var usesChartDefaults = request.Spec.Cilium.Defaults == CiliumDefaults.Chart;
+        var isReplaced = !usesChartDefaults || request.CiliumValues is not { } values || ChartDefaults.IsOn(values, "kubeProxyReplacement");
+        if (proxy.IsOn && !usesChartDefaults)
         {
             config.Error(
-                setting ?? section,
-                path,
+                proxy.Location,
+                proxy.Path,
                 $"kube-proxy would run beside Cilium, which replaces it; {Forever}",
-                off,
+                proxy.OffValue,
                 "remove it from the patch"
             );
         }
-        else if (isOn && isReplaced)
-        {
-            config.Warning(setting ?? section, path, "kube-proxy is on beside Cilium, which replaces it", off, "remove it from the patch");
-        }
-        else if (!isOn && !isReplaced)
+        else if (proxy.IsOn && isReplaced)
         {
             config.Warning(
-                setting,
-                path,
+                proxy.Location,
+                proxy.Path,
+                "kube-proxy is on beside Cilium, which replaces it",
+                proxy.OffValue,
+                "remove it from the patch"
+            );
+        }
+        else if (!proxy.IsOn && !isReplaced)
+        {
+            config.Warning(
+                proxy.Location,
+                proxy.Path,
                 "kube-proxy is off, and Cilium does not replace it: Services may not work",
                 "one of the two",
                 "remove kubeProxyReplacement from cilium.values"
             );
         }
     }
+
+    /// <summary>Reads the KubeProxyConfig document if there is one, else the legacy section. kube-proxy is on by default in both.</summary>
+    private static KubeProxySetting ReadKubeProxy(ValidationContext config)
+    {
+        if (config.Documents.FirstOrDefault(document => document.Kind == "KubeProxyConfig")?.Root is { } root)
+        {
+            var enabled = root.Find("enabled");
+            return new(IsOn: enabled.IsNil() || Scalars.IsTrue(enabled), enabled ?? root, "KubeProxyConfig.enabled", OffValue: "false");
+        }
+
+        var section = config.Find("cluster.proxy") as YamlMappingNode;
+        var disabled = section?.Find("disabled");
+        return new(IsOn: disabled.IsNil() || !Scalars.IsTrue(disabled), disabled ?? section, "cluster.proxy.disabled", OffValue: "true");
+    }
+
+    private sealed record KubeProxySetting(bool IsOn, YamlNode? Location, string Path, string OffValue);
 }

@@ -12,59 +12,91 @@ internal static class TalosPatches
     /// <summary>In the order of their numbers.</summary>
     public static IReadOnlyList<TalosPatchFile> All => s_loaded.Value;
 
-    /// <summary>Those that apply to a node, with its values in them.</summary>
+    /// <summary>Renders the patches that apply to a node, with the node's values filled in.</summary>
     public static IEnumerable<PatchSource> For(BaseConfig config, RenderRequest request)
     {
         var firewall = request.Firewall ?? new FirewallPatches();
-        var common = PatchVariables.Values(request);
-        var main = (Link: request.Node.Interface, Facts: PatchVariables.Conditions(request, request.Node.Interface));
-        var both = request.Node.PrivateInterface is { } second
-            ? [main, (second, PatchVariables.Conditions(request, second))]
-            : new[] { main };
-        foreach (var (file, (link, facts)) in All.SelectMany(file => (file.IsPerInterface ? both : [main]).Select(scope => (file, scope))))
+        var nodeValues = PatchVariables.Values(request);
+        var main = CreateScope(config, request, request.Node.Interface);
+        List<PatchScope> interfaces = [main];
+        if (request.Node.PrivateInterface is { } privateInterface)
         {
-            var documents = file.DocumentsSince is { } since && config.UsesDocuments(since, file.Unless);
-            var style = documents ? "documents" : "classic";
-            var values =
-                file.IsPerInterface && link is not null
-                    ? With(common, LinkVariables.Values(link, request.Spec.Network, classic: !documents))
-                    : common;
-            foreach (var variant in file.Variants.Where(variant => variant.When.All(condition => Holds(condition.Key, condition.Value))))
-            {
-                if (variant.When.ContainsKey("firewall"))
-                {
-                    yield return firewall.Get(variant, request.Spec, groups => Write(variant, groups));
-                    continue;
-                }
-
-                IEnumerable<IReadOnlyDictionary<string, YamlNode>> each = variant.Each is null
-                    ? [values]
-                    : PatchVariables.Each(variant.Each, request.Node, link).Select(item => With(values, item));
-                foreach (var own in each)
-                {
-                    yield return Write(variant, own);
-                }
-            }
-
-            PatchSource Write(TalosPatchVariant variant, IReadOnlyDictionary<string, YamlNode> values)
-            {
-                var patch = variant.Patch.Select(document => (YamlMappingNode)Substitute(document, values)).ToList();
-                if (file.Minimums)
-                {
-                    patch.ForEach(document => KernelMinimums.Raise(document, config));
-                }
-
-                return new PatchSource(file.File, string.Join("---\n", patch.Select(ConfigWriter.Write))) { IsGenerated = true };
-            }
-
-            bool Holds(string condition, IReadOnlyList<string> wanted) =>
-                condition switch
-                {
-                    "style" => wanted.Contains(style),
-                    "talos" => wanted.All(range => InRange(config.Talos, range)),
-                    _ => wanted.Contains(facts[condition]),
-                };
+            interfaces.Add(CreateScope(config, request, privateInterface));
         }
+
+        foreach (var file in All)
+        {
+            List<PatchScope> scopes = file.IsPerInterface ? interfaces : [main];
+            foreach (var patch in scopes.SelectMany(scope => RenderFile(file, scope, nodeValues, firewall)))
+            {
+                yield return patch;
+            }
+        }
+    }
+
+    private static PatchScope CreateScope(BaseConfig config, RenderRequest request, InterfaceSpec? link) =>
+        new(config, request, link, PatchVariables.Conditions(request, link));
+
+    private static IEnumerable<PatchSource> RenderFile(
+        TalosPatchFile file,
+        PatchScope scope,
+        IReadOnlyDictionary<string, YamlNode> nodeValues,
+        FirewallPatches firewall
+    )
+    {
+        var spec = scope.Request.Spec;
+        var usesDocuments = file.DocumentsSince is { } since && scope.Config.UsesDocuments(since, file.Unless);
+        var values = nodeValues;
+        if (file.IsPerInterface && scope.Link is { } link)
+        {
+            values = With(nodeValues, LinkVariables.Values(link, spec.Network, classic: !usesDocuments));
+        }
+
+        foreach (var variant in file.Variants.Where(variant => Applies(variant, scope, usesDocuments)))
+        {
+            if (variant.When.ContainsKey("firewall"))
+            {
+                // The firewall's rules depend only on the spec, so all nodes share one rendering.
+                yield return firewall.Get(variant, spec, addressGroups => RenderVariant(file, variant, addressGroups, scope.Config));
+            }
+            else if (variant.Each is { } list)
+            {
+                foreach (var itemValues in PatchVariables.Each(list, scope.Request.Node, scope.Link))
+                {
+                    yield return RenderVariant(file, variant, With(values, itemValues), scope.Config);
+                }
+            }
+            else
+            {
+                yield return RenderVariant(file, variant, values, scope.Config);
+            }
+        }
+    }
+
+    private static bool Applies(TalosPatchVariant variant, PatchScope scope, bool usesDocuments) =>
+        variant.When.All(condition =>
+            condition.Key switch
+            {
+                "style" => condition.Value.Contains(usesDocuments ? "documents" : "classic"),
+                "talos" => condition.Value.All(range => InRange(scope.Config.Talos, range)),
+                _ => condition.Value.Contains(scope.Conditions[condition.Key]),
+            }
+        );
+
+    private static PatchSource RenderVariant(
+        TalosPatchFile file,
+        TalosPatchVariant variant,
+        IReadOnlyDictionary<string, YamlNode> values,
+        BaseConfig config
+    )
+    {
+        var patch = variant.Patch.Select(document => (YamlMappingNode)Substitute(document, values)).ToList();
+        if (file.Minimums)
+        {
+            patch.ForEach(document => KernelMinimums.Raise(document, config));
+        }
+
+        return new PatchSource(file.File, string.Join("---\n", patch.Select(ConfigWriter.Write))) { IsGenerated = true };
     }
 
     private static Dictionary<string, YamlNode> With(
@@ -99,6 +131,14 @@ internal static class TalosPatches
             YamlSequenceNode list => new YamlSequenceNode(list.Children.Select(item => Substitute(item, values))),
             _ => node.Copy(),
         };
+
+    /// <summary>The node and the interface for which a file is rendered, with their values for the <c>when</c> conditions.</summary>
+    private sealed record PatchScope(
+        BaseConfig Config,
+        RenderRequest Request,
+        InterfaceSpec? Link,
+        IReadOnlyDictionary<string, string> Conditions
+    );
 }
 
 /// <summary>Kernel parameters of which a program documents the least that it needs.</summary>

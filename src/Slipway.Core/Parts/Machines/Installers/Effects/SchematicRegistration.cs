@@ -30,7 +30,7 @@ internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState
             .ToList();
         foreach (var (name, schematic) in needed)
         {
-            await ReportAsync(schematic.Id, schematic, name, cancellationToken);
+            await RegisterAsync(schematic, name, cancellationToken);
         }
     }
 
@@ -49,8 +49,9 @@ internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState
     /// <summary>Does nothing. The factory stores every schematic, so none is sent before the approval.</summary>
     public Task PreviewAsync(Plan plan, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private async Task ReportAsync(string id, Schematic schematic, string node, CancellationToken cancellationToken)
+    private async Task RegisterAsync(Schematic schematic, string node, CancellationToken cancellationToken)
     {
+        var id = schematic.Id;
         var host = desired.Spec.ImageFactory;
         try
         {
