@@ -281,10 +281,14 @@ public static class CiliumPlanner
                 + $"next change of Cilium, or now with {EventValues.TracesKey}: false";
         }
 
+        var isFirstInstall = observed.Cluster.Release is null && UnknownParts.Gaps(desired, observed).Release is null;
+        if (!isFirstInstall)
+        {
+            yield break;
+        }
+
         if (
-            observed.Cluster.Release is null
-            && UnknownParts.Gaps(desired, observed).Release is null
-            && desired.Spec.Policies.Enabled
+            desired.Spec.Policies.Enabled
             && !EventValues.CanLimit(desired.Spec.Cilium.Version)
             && ValidatorNodes.Find(desired.Spec).Count > 0
         )
@@ -294,9 +298,7 @@ public static class CiliumPlanner
         }
 
         if (
-            observed.Cluster.Release is null
-            && UnknownParts.Gaps(desired, observed).Release is null
-            && desired.Spec.Cilium.Masquerade == MasqueradeProfile.None
+            desired.Spec.Cilium.Masquerade == MasqueradeProfile.None
             && desired.CiliumValues["enableIPv4Masquerade"]?.ToString() != "true"
             && desired.CiliumValues["enableIPv6Masquerade"]?.ToString() != "true"
         )

@@ -34,80 +34,109 @@ internal static class OpeningPolicies
     public static bool NeedsExtendedProtocols(PolicySpec policies) =>
         policies.Enabled && Opening.All(policies).Any(opening => opening.Protocol == Opening.Gre);
 
-    public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file)
+    public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file) =>
+        Opening
+            .All(spec.Policies)
+            .SelectMany(opening =>
+                CheckPorts(spec, opening, file).Concat(CheckSources(spec, opening, file)).Concat(CheckGre(spec, opening, file))
+            );
+
+    /// <summary>Rejects an opening that exposes the RPC, a control port or Cilium's tunnel to everybody.</summary>
+    private static IEnumerable<Diagnostic> CheckPorts(ClusterSpec spec, Opening opening, string file)
     {
+        const string Expected = "other ports, or networks no wider than /8";
+        if (opening is not { Ports: { } ports, IsForEverybody: true })
+        {
+            yield break;
+        }
+
         (string Name, PortRange Ports)[] closed =
         [
             ("the RPC", spec.Policies.Rpc),
-            .. HostPolicy.ControlPorts.Select(ports => ("a control port", ports)),
+            .. HostPolicy.ControlPorts.Select(range => ("a control port", range)),
         ];
-        foreach (var opening in Opening.All(spec.Policies))
+        if (opening.Protocol == "tcp" && closed.FirstOrDefault(other => other.Ports.Overlaps(ports)) is { Name: not null } covered)
         {
-            if (
-                opening is { Protocol: "tcp", Ports: { } ports, IsForEverybody: true }
-                && closed.FirstOrDefault(other => other.Ports.Overlaps(ports)) is { Name: not null } covered
-            )
-            {
-                yield return Error(
-                    $"{opening.Text} would open {covered.Name} ({covered.Ports.Text}) to everybody",
-                    "other ports, or networks no wider than /8"
-                );
-            }
+            yield return CreateError(
+                file,
+                opening,
+                $"{opening.Text} would open {covered.Name} ({covered.Ports.Text}) to everybody",
+                Expected
+            );
+        }
 
-            if (
-                opening is { Protocol: "udp", Ports: { } udp, IsForEverybody: true }
-                && PodRouting.For(spec).TunnelPort is { } tunnel
-                && udp.Overlaps(new PortRange(tunnel, tunnel))
-            )
-            {
-                yield return Error(
-                    $"{opening.Text} would open Cilium's tunnel ({tunnel}) to everybody",
-                    "other ports, or networks no wider than /8"
-                );
-            }
-
-            foreach (var network in Cidrs.ParseAll(opening.Networks).Where(network => IsDenied(spec, network)))
-            {
-                yield return Error($"{network} lies within policies.denyCIDRs, which wins", "a network that is not denied");
-            }
-
-            foreach (var (network, members, group, isAll) in spec.Policies.Enabled ? FindMembers(spec, opening) : [])
-            {
-                yield return Error(
-                    $"{network} does not admit {members}: Cilium knows them by identity, not by address",
-                    $"{group} under 'from'"
-                ) with
-                {
-                    Severity = isAll ? Severity.Error : Severity.Warning,
-                };
-            }
-
-            if (opening.Protocol == Opening.Gre && spec.Policies.Enabled && !spec.Cilium.Version.IsAtLeast(1, 20))
-            {
-                yield return Error(
-                    $"the host firewall of Cilium {spec.Cilium.Version.Line} drops GRE, and its policies cannot name it",
-                    "cilium.version 1.20 or newer, or policies.enabled: false"
-                );
-            }
-
-            if (opening.Protocol == Opening.Gre && ValidatorNodes.Find(spec).Any(node => TalosFirewall.IsOn(spec, node)))
-            {
-                yield return Error(
-                    "Talos' firewall has no rules for GRE: it passes only answers, so the tunnel works only while the node itself sends",
-                    "a tunnel that the node starts and keeps alive, or policies.hostFirewall: false"
-                ) with
-                {
-                    Severity = Severity.Warning,
-                };
-            }
-
-            Diagnostic Error(string message, string expected) =>
-                Diagnostic.ForFile(file, message, expected) with
-                {
-                    Path = $"policies.open.{opening.Name}",
-                };
+        if (opening.Protocol == "udp" && PodRouting.For(spec).TunnelPort is { } tunnel && ports.Overlaps(new PortRange(tunnel, tunnel)))
+        {
+            yield return CreateError(file, opening, $"{opening.Text} would open Cilium's tunnel ({tunnel}) to everybody", Expected);
         }
     }
+
+    /// <summary>Reports source networks that the opening would not admit.</summary>
+    private static IEnumerable<Diagnostic> CheckSources(ClusterSpec spec, Opening opening, string file)
+    {
+        foreach (var network in Cidrs.ParseAll(opening.Networks).Where(network => IsDenied(spec, network)))
+        {
+            yield return CreateError(
+                file,
+                opening,
+                $"{network} lies within policies.denyCIDRs, which wins",
+                "a network that is not denied"
+            );
+        }
+
+        if (!spec.Policies.Enabled)
+        {
+            yield break;
+        }
+
+        foreach (var (network, members, group, isAll) in FindMembers(spec, opening))
+        {
+            var message = $"{network} does not admit {members}: Cilium knows them by identity, not by address";
+            var finding = CreateError(file, opening, message, $"{group} under 'from'");
+            yield return finding with
+            {
+                Severity = isAll ? Severity.Error : Severity.Warning,
+            };
+        }
+    }
+
+    private static IEnumerable<Diagnostic> CheckGre(ClusterSpec spec, Opening opening, string file)
+    {
+        if (opening.Protocol != Opening.Gre)
+        {
+            yield break;
+        }
+
+        if (spec.Policies.Enabled && !spec.Cilium.Version.IsAtLeast(1, 20))
+        {
+            yield return CreateError(
+                file,
+                opening,
+                $"the host firewall of Cilium {spec.Cilium.Version.Line} drops GRE, and its policies cannot name it",
+                "cilium.version 1.20 or newer, or policies.enabled: false"
+            );
+        }
+
+        if (ValidatorNodes.Find(spec).Any(node => TalosFirewall.IsOn(spec, node)))
+        {
+            var finding = CreateError(
+                file,
+                opening,
+                "Talos' firewall has no rules for GRE: it passes only answers, so the tunnel works only while the node itself sends",
+                "a tunnel that the node starts and keeps alive, or policies.hostFirewall: false"
+            );
+            yield return finding with
+            {
+                Severity = Severity.Warning,
+            };
+        }
+    }
+
+    private static Diagnostic CreateError(string file, Opening opening, string message, string expected) =>
+        Diagnostic.ForFile(file, message, expected) with
+        {
+            Path = $"policies.open.{opening.Name}",
+        };
 
     /// <summary>Networks with nodes or pods in them, which fromCIDR never matches. IsAll: there is nobody else in the network.</summary>
     private static IEnumerable<(IPNetwork Network, string Members, string Group, bool IsAll)> FindMembers(ClusterSpec spec, Opening opening)

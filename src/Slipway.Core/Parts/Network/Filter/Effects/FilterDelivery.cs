@@ -36,33 +36,41 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
             );
         }
 
-        // A new limit or port shows in no mode, and a stopped agent's status stays. But whoever has loaded the file since then is new.
-        var loadsAnew = before.IsFilterStopped || FilterSettings.AreChangedBy(ConfigDiff.Between(live.Reveal(), sent.Reveal()));
-        var outdated = loadsAnew ? before.FilterAgent?.LoadedAt : null;
-        var expected = $"the filter's agent on {node.Name} reports its settings (mode: {mode.ToString().ToLowerInvariant()})";
-        var restarted = new HashSet<DateTimeOffset>();
-        await clock.WaitUntilAsync(expected, s_timeout, AttemptAsync, OutOfTime, cancellationToken);
+        // The mode does not reveal a new limit or port, and a stopped agent's status stays in place. Only a new load time proves a reload.
+        var mustReload = before.IsFilterStopped || FilterSettings.AreChangedBy(ConfigDiff.Between(live.Reveal(), sent.Reveal()));
+        var outdatedLoad = mustReload ? before.FilterAgent?.LoadedAt : null;
+        var poll = new AgentPoll(fleet, effects, node, mode, outdatedLoad, wasStopped: before.IsFilterStopped);
+        await clock.WaitUntilAsync(poll.Expected, s_timeout, poll.AttemptAsync, poll.CreateTimeout, cancellationToken);
+    }
 
-        async Task<string?> AttemptAsync(CancellationToken token)
+    /// <summary>Polls one agent's status, and restarts the agent if it runs without its settings file.</summary>
+    private sealed class AgentPoll(
+        ITalosFleet fleet,
+        EffectRecorder effects,
+        NodeSpec node,
+        FilterMode mode,
+        DateTimeOffset? outdatedLoad,
+        bool wasStopped
+    )
+    {
+        /// <summary>The load times of the agent instances that were restarted, so that none is restarted twice.</summary>
+        private readonly HashSet<DateTimeOffset> _restarted = [];
+
+        public string Expected => $"the filter's agent on {node.Name} reports its settings (mode: {mode.ToString().ToLowerInvariant()})";
+
+        /// <summary>Returns what is still missing, or null once the agent reports the settings.</summary>
+        public async Task<string?> AttemptAsync(CancellationToken cancellationToken)
         {
             try
             {
-                var (file, now) = await TimedStatus.ReadAsync(fleet.Node(node), known: null, token);
-                var silence = FilterJudge.DescribeProblem(file, now, out var status);
-                if (
-                    status?.Config is { HasFile: false, LoadedAt: var start }
-                    && !(before.IsFilterStopped && start == outdated)
-                    && restarted.Count < MaxRestarts
-                    && !restarted.Contains(start)
-                )
+                var (file, now) = await TimedStatus.ReadAsync(fleet.Node(node), known: null, cancellationToken);
+                var problem = FilterJudge.DescribeProblem(file, now, out var status);
+                if (status?.Config is { HasFile: false, LoadedAt: var loadedAt })
                 {
-                    await effects.StepAsync(node.Name, FilterSettings.Restart, () =>
-                        fleet.Node(node).ControlServiceAsync(FilterExtension.Service, ServiceCommand.Restart, token)
-                    );
-                    restarted.Add(start);
+                    await RestartIfAllowedAsync(loadedAt, cancellationToken);
                 }
 
-                return silence ?? Judge(status!);
+                return problem ?? CheckSettings(status!);
             }
             catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
             {
@@ -70,30 +78,44 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
             }
         }
 
-        string? Judge(FilterStatus status) =>
-            status.Config switch
-            {
-                { LoadedAt: var loaded } when loaded == outdated => "the agent still has its former settings",
-                { HasFile: true, Findings: [var finding, ..] } => throw Rejected(FilterJudge.AgentTooOld(status) ?? finding),
-                _ => FilterJudge.FindOtherSettings(status, mode),
-            };
-
-        SlipwayException Rejected(string found) =>
-            new(FailureReason.Rejected, "the filter's agent rejected its settings")
-            {
-                Node = node.Name,
-                Expected = expected,
-                Found = found,
-                Hint = $"correct the settings, or upgrade an older agent with '{InstallerTag.Command}'; then run 'slipway up'",
-            };
-
-        SlipwayException OutOfTime(string found) =>
+        public SlipwayException CreateTimeout(string found) =>
             new(FailureReason.TimedOut, "the node has the filter's settings, but its agent does not report them")
             {
                 Node = node.Name,
-                Expected = expected,
+                Expected = Expected,
                 Found = found,
                 Hint = FilterJudge.SuggestRestart(node),
+            };
+
+        private async Task RestartIfAllowedAsync(DateTimeOffset loadedAt, CancellationToken cancellationToken)
+        {
+            var isStatusOfStoppedAgent = wasStopped && loadedAt == outdatedLoad;
+            if (isStatusOfStoppedAgent || _restarted.Count >= MaxRestarts || _restarted.Contains(loadedAt))
+            {
+                return;
+            }
+
+            await effects.StepAsync(node.Name, FilterSettings.Restart, () =>
+                fleet.Node(node).ControlServiceAsync(FilterExtension.Service, ServiceCommand.Restart, cancellationToken)
+            );
+            _restarted.Add(loadedAt);
+        }
+
+        private string? CheckSettings(FilterStatus status) =>
+            status.Config switch
+            {
+                { LoadedAt: var loadedAt } when loadedAt == outdatedLoad => "the agent still has its former settings",
+                { HasFile: true, Findings: [var finding, ..] } => throw CreateRejection(FilterJudge.AgentTooOld(status) ?? finding),
+                _ => FilterJudge.FindOtherSettings(status, mode),
+            };
+
+        private SlipwayException CreateRejection(string found) =>
+            new(FailureReason.Rejected, "the filter's agent rejected its settings")
+            {
+                Node = node.Name,
+                Expected = Expected,
+                Found = found,
+                Hint = $"correct the settings, or upgrade an older agent with '{InstallerTag.Command}'; then run 'slipway up'",
             };
     }
 }
