@@ -78,6 +78,7 @@ internal sealed class ClusterVerdict
             .. facts.UpgradeFindings,
             .. FindInDaemon(),
             .. FindInPlan(),
+            .. FindEditsAndLeftovers(),
         ];
         Findings = [.. Sort(all.Select(AvoidFailedImage))];
     }
@@ -280,7 +281,7 @@ internal sealed class ClusterVerdict
         var problems = UnexplainedProblems.ToList();
         if (_facts.MissingNetwork is { } network)
         {
-            // Without it no node is ready, and no pod of Cilium can be asked.
+            // Without a CNI no node is ready, and no Cilium pod can be queried.
             problems.RemoveAll(problem => problem.Phase is PhaseIds.Cilium or PhaseIds.Nodes or PhaseIds.Policies);
             yield return new(FindingKind.NoNetwork, cluster, network.Cause, network.Step) { Title = "the cluster has no network plugin" };
         }
@@ -292,58 +293,70 @@ internal sealed class ClusterVerdict
 
         foreach (var problem in problems)
         {
-            if (problem.IsEtcdFailure)
-            {
-                yield return new(FindingKind.Etcd, cluster, problem.Found, problem.Step) { Title = "etcd needs repair" };
-                continue;
-            }
-
-            var kind = problem.IsUnknown ? FindingKind.Unknown : FindingKind.Unmet;
-            var step = problem.Step ?? new("see the details with", AdvisedCommand.Doctor(node: null));
-            yield return new(kind, problem.Node ?? cluster, $"{problem}", step)
-            {
-                Title = $"{problem.Node ?? "the cluster"} {(problem.IsUnknown ? "could not be checked" : "has a problem")}",
-            };
+            yield return CreateProblemFinding(problem);
         }
 
         foreach (var part in plan.Unknown.Where(part => !Explains(part)))
         {
             var isApi = _facts.IsApiSilent && part.Node is null;
-            yield return new(
-                isApi ? FindingKind.NoKubernetes : FindingKind.Unknown,
-                part.Target,
-                part.Advice?.Cause ?? Describe(part),
-                part.Advice?.Step
-            )
-            {
-                Title = isApi ? "the Kubernetes API cannot be asked" : $"{part.Target} could not be checked",
-            };
+            var kind = isApi ? FindingKind.NoKubernetes : FindingKind.Unknown;
+            var title = isApi ? "the Kubernetes API cannot be asked" : $"{part.Target} could not be checked";
+            yield return new(kind, part.Target, part.Advice?.Cause ?? Describe(part), part.Advice?.Step) { Title = title };
         }
 
         var actions = plan.Actions.Where(action => !ExplainsNode(action.Node)).ToList();
+        foreach (var finding in FindPendingChanges(actions))
+        {
+            yield return finding;
+        }
+
+        var reportedNodes = problems.Select(problem => problem.Node).Concat(actions.Select(action => action.Node)).OfType<string>();
+        var filters = _facts.UnwellFilters.Where(node => !ExplainsNode(node)).Except(reportedNodes).ToList();
+        if (filters.Count > 0)
+        {
+            var text = $"the packet filter has a problem on {Names(filters)}";
+            yield return new(FindingKind.Filter, filters[0], text, NextStep.SeeWhy(AdvisedCommand.FilterStatus));
+        }
+    }
+
+    private ClusterFinding CreateProblemFinding(UnmetVerification problem)
+    {
+        if (problem.IsEtcdFailure)
+        {
+            return new(FindingKind.Etcd, _facts.Cluster, problem.Found, problem.Step) { Title = "etcd needs repair" };
+        }
+
+        var kind = problem.IsUnknown ? FindingKind.Unknown : FindingKind.Unmet;
+        var step = problem.Step ?? new("see the details with", AdvisedCommand.Doctor(node: null));
+        return new(kind, problem.Node ?? _facts.Cluster, $"{problem}", step)
+        {
+            Title = $"{problem.Node ?? "the cluster"} {(problem.IsUnknown ? "could not be checked" : "has a problem")}",
+        };
+    }
+
+    private IEnumerable<ClusterFinding> FindPendingChanges(List<PlannedAction> actions)
+    {
         foreach (var ahead in actions.Where(action => action.Downgrade is not null).DistinctBy(action => action.Downgrade))
         {
             var advice = ahead.Downgrade!.Describe(actions);
             yield return new(FindingKind.Ahead, ahead.Target, advice.Cause, advice.Step) { Title = $"{ahead.Target} is ahead of the spec" };
         }
 
-        // Nobody is advised to run a downgrade.
+        // Downgrades are left out, because this finding suggests applying the changes.
         var changes = actions.Where(action => action.Downgrade is null).Select(action => $"{action.Target}: {action.Summary}").ToList();
         if (changes.Count > 0)
         {
             var title = $"{Count(changes.Count, "change is", "changes are")} pending";
             var text = $"{title}: {ShortList.Sentences(changes, MaxChanges)}";
-            yield return new(FindingKind.Pending, cluster, text, SuggestApplying()) { Title = title };
+            yield return new(FindingKind.Pending, _facts.Cluster, text, SuggestApplying()) { Title = title };
         }
+    }
 
-        var told = problems.Select(problem => problem.Node).Concat(actions.Select(action => action.Node)).OfType<string>();
-        if (_facts.UnwellFilters.Where(node => !ExplainsNode(node)).Except(told).ToList() is [var filtered, ..] filters)
-        {
-            var text = $"the packet filter has a problem on {Names(filters)}";
-            yield return new(FindingKind.Filter, filtered, text, NextStep.SeeWhy(AdvisedCommand.FilterStatus));
-        }
-
-        if (plan.Edits.Select(edit => edit.Document).Distinct().ToList() is [_, ..] edited)
+    private IEnumerable<ClusterFinding> FindEditsAndLeftovers()
+    {
+        var plan = _facts.Pending;
+        var edited = plan.Edits.Select(edit => edit.Document).Distinct().ToList();
+        if (edited.Count > 0)
         {
             const string Title = "Cilium's objects were changed outside helm";
             yield return new(
@@ -359,7 +372,7 @@ internal sealed class ClusterVerdict
 
         foreach (var leftover in plan.Leftovers)
         {
-            var name = plan.LeftoverNames.GetValueOrDefault(leftover, cluster);
+            var name = plan.LeftoverNames.GetValueOrDefault(leftover, _facts.Cluster);
             var advice = plan.LeftoverAdvice.FirstOrDefault(known => known.Name == name);
             yield return new(FindingKind.Leftover, name, advice?.Cause ?? leftover, advice?.Step) { Title = $"{name} is not in the spec" };
         }

@@ -11,10 +11,20 @@ internal static class FailedUpgrades
         foreach (var node in spec.Nodes.Where(node => observed.Cluster.NodeFor(node) is { IsCordonedByUs: true }))
         {
             var last = LastUpgrade.Find(observed.Nodes.GetValueOrDefault(node.Name), observed.Local);
-            if (
-                last is not { Progress: UpgradeProgress.RunsNew, RunsFailed: true, Seen.Mode: NodeMode.Configured }
-                || UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, spec, node, last.Seen, observed.Local) is not null
-            )
+            if (last is null)
+            {
+                continue;
+            }
+
+            var runsFailedUpgrade = last is { Progress: UpgradeProgress.RunsNew, RunsFailed: true, Seen.Mode: NodeMode.Configured };
+            if (!runsFailedUpgrade)
+            {
+                continue;
+            }
+
+            // The plan already reports a node that needs another upgrade.
+            var pendingUpgrade = UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, spec, node, last.Seen, observed.Local);
+            if (pendingUpgrade is not null)
             {
                 continue;
             }

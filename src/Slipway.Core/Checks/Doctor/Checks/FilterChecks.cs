@@ -69,40 +69,47 @@ internal static class FilterChecks
             },
             FilterExtension.Service
         );
-        if (extension is not null && service is not null && !FilterJudge.NeedsStart(service))
+        if (extension is null || service is null || FilterJudge.NeedsStart(service))
         {
-            yield return JudgeAgent(subject, extension);
-            var status = subject.File(FilterExtension.StatusFile).Text is { } text ? FilterStatus.Read(text) : null;
-            if (status is not null && BlindFilter.Find(status) is { } blind)
-            {
-                yield return Fail("the filter reads the packets of its links", blind, BlindFilter.Fix, "packets");
-            }
+            yield break;
+        }
 
-            if (status?.FindAffinityProblem() is { } unmoved)
+        yield return JudgeAgent(subject, extension);
+        if (subject.File(FilterExtension.StatusFile).Text is { } text && FilterStatus.Read(text) is { } status)
+        {
+            foreach (var verdict in CheckAgentStatus(status))
             {
-                yield return Warn(
-                    "the NIC's interrupts on cpus.network",
-                    unmoved,
-                    "change the profile, then run 'slipway up'",
-                    "interrupts"
-                );
+                yield return verdict;
             }
+        }
+    }
 
-            if (status?.Stake is { } stake)
-            {
-                yield return JudgeStake(stake);
-            }
+    private static IEnumerable<Verdict> CheckAgentStatus(FilterStatus status)
+    {
+        if (BlindFilter.Find(status) is { } blind)
+        {
+            yield return Fail("the filter reads the packets of its links", blind, BlindFilter.Fix, "packets");
+        }
 
-            // An agent that counts packets but records no observation is from before the limits followed the protocol.
-            if (status is { Mode: FilterMode.Enforce, Counters.Count: > 0, Observation: null })
-            {
-                yield return Warn(
-                    "the limits of 'slipway xdp limits'",
-                    "an older agent, whose limits drop repair requests of honest nodes",
-                    Rebuild,
-                    "limits"
-                );
-            }
+        if (status.FindAffinityProblem() is { } unmoved)
+        {
+            yield return Warn("the NIC's interrupts on cpus.network", unmoved, "change the profile, then run 'slipway up'", "interrupts");
+        }
+
+        if (status.Stake is { } stake)
+        {
+            yield return JudgeStake(stake);
+        }
+
+        // An agent that counts packets but records no observation predates the rate limits that follow the protocol.
+        if (status is { Mode: FilterMode.Enforce, Counters.Count: > 0, Observation: null })
+        {
+            yield return Warn(
+                "the limits of 'slipway xdp limits'",
+                "an older agent, whose limits drop repair requests of honest nodes",
+                Rebuild,
+                "limits"
+            );
         }
     }
 

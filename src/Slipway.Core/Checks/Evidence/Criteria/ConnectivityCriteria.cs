@@ -38,8 +38,9 @@ internal static class ConnectivityCriteria
     ];
 
     /// <summary>Null when pods were placed, or were meant to be.</summary>
-    public static IEnumerable<Proof>? WithoutProbes(ClusterAnswers answers) =>
-        answers.Probes is null ? [Proof.From(null, Verdict.Skipped("this needs probe pods, which --passive leaves out"))] : null;
+    public static IEnumerable<Proof>? WithoutProbes(ClusterAnswers answers) => answers.Probes is null ? [SkipWithoutProbes()] : null;
+
+    public static Proof SkipWithoutProbes() => Proof.From(null, Verdict.Skipped("this needs probe pods, which --passive leaves out"));
 
     private static IEnumerable<Proof>? WithoutOthers(ClusterAnswers answers) =>
         answers.Desired.Spec.Nodes.Count == 1 ? [Proof.From(null, Verdict.NotApplicable("the cluster has one node"))] : null;

@@ -80,7 +80,7 @@ internal static class SecurityCriteria
             ?? RpcJudge.Judge(Validators(answers).First().Node, answers.Probes!);
     }
 
-    /// <summary>A name that nobody can resolve proves nothing, so a pod without restrictions asks for it too.</summary>
+    /// <summary>A name that nobody can resolve proves nothing, so an unrestricted pod looks it up too.</summary>
     private static IEnumerable<Proof> JudgeDns(ClusterAnswers answers)
     {
         const string InAudit = "in audit mode all names are resolved";
@@ -91,7 +91,8 @@ internal static class SecurityCriteria
 
         if (answers.Probes is not { } probes)
         {
-            return WithoutAttempts(answers, InAudit)!;
+            var isAudit = CiliumPlanner.IsAudit(answers.Desired.CiliumValues);
+            return [isAudit ? Proof.From(null, Verdict.NotApplicable(InAudit)) : ConnectivityCriteria.SkipWithoutProbes()];
         }
 
         if (ForbiddenName.Find(answers.Desired) is not { } name)

@@ -9,8 +9,8 @@ namespace Slipway.Core.Evidence.Effects;
 /// <summary>Runs a <see cref="GuardTrial"/> from two short-lived pods. Its only target is the node's own address.</summary>
 internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, DesiredState desired, IFacts latest, TimeProvider time)
 {
-    private const string Loser = "overflow";
-    private const string Stranger = "stranger";
+    private const string OverflowPod = "overflow";
+    private const string SenderPod = "stranger";
 
     /// <param name="readProgram">Gives slipway-probe.</param>
     public async Task<Answer<GuardTrial>> RunAsync(
@@ -33,13 +33,14 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
             await using var probes = await ProbePods.PlaceAsync(
                 kubernetes,
                 await readProgram(cancellationToken),
-                [new(Loser, NameOf(node)) { HostNetwork = true }, new(Stranger, NameOf(origin))],
+                [new(OverflowPod, NameOf(node)) { HostNetwork = true }, new(SenderPod, NameOf(origin))],
                 alone: true,
                 time,
                 cancellationToken
             );
-            var (before, silence) = await ReadNextStatusAsync(node, cancellationToken);
-            if ((silence ?? GuardTrial.FindObstacle(before!) ?? GuardTrial.FindObstacle(spec, probes.Address(Stranger))) is { } reason)
+            var (before, statusProblem) = await ReadNextStatusAsync(node, cancellationToken);
+            var reason = statusProblem ?? GuardTrial.FindObstacle(before!) ?? GuardTrial.FindObstacle(spec, probes.Address(SenderPod));
+            if (reason is not null)
             {
                 return NotMeasured(reason);
             }
@@ -50,19 +51,28 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
                 return NotMeasured(file.Problem ?? $"{PortLimits.File} cannot be read");
             }
 
-            var load = PriorityTrial.PlanLoad(tables, address, spec.Xdp.Quarantine && NodeQuarantine.ChooseCpus(node) is not null);
+            var hasQuarantine = spec.Xdp.Quarantine && NodeQuarantine.ChooseCpus(node) is not null;
+            var load = PriorityTrial.PlanLoad(tables, address, hasQuarantine);
             // Packet loss arms the guard only during the load, so both run at the same time.
             var overflow =
-                before!.Mode == FilterMode.Guard ? CountAsync(probes, Loser, GuardTrial.Overflow(spec.Policies)) : Task.FromResult(0L);
-            var sending = CountAsync(probes, Stranger, load ?? GuardTrial.Knock(spec.Policies, address));
+                before!.Mode == FilterMode.Guard
+                    ? CountAsync(probes, OverflowPod, GuardTrial.Overflow(spec.Policies))
+                    : Task.FromResult(0L);
+            var sending = CountAsync(probes, SenderPod, load ?? GuardTrial.Knock(spec.Policies, address));
             await Task.WhenAll(overflow, sending);
             var overflowed = await overflow;
-            long? datagrams = load is null ? null : await sending;
-            var sent = load is null ? await sending : 0;
+            var sent = await sending;
             var (after, problem) = await ReadNextStatusAsync(node, cancellationToken);
-            return after is null
-                ? NotMeasured(problem)
-                : new(Command(), new GuardTrial(before, after, sent) { Datagrams = datagrams, Overflowed = overflowed });
+            if (after is null)
+            {
+                return NotMeasured(problem);
+            }
+
+            // The planned load consists of datagrams. Without one, the pod has opened connections instead.
+            var trial = load is null
+                ? new GuardTrial(before, after, sent) { Overflowed = overflowed }
+                : new GuardTrial(before, after, 0) { Datagrams = sent, Overflowed = overflowed };
+            return new(Command(), trial);
         }
         catch (SlipwayException error)
         {

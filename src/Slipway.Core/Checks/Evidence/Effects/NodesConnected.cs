@@ -67,46 +67,21 @@ internal sealed class NodesConnected(
 
         var answers = await InParallel.SelectAsync(
             await new AgentPods(kubernetes, latest).FindAsync(desired.NodesInScope, cancellationToken),
-            async (pair, token) =>
-                (pair.Node, pair.Node.Name, Health: await pair.Agent.RunAsync(AgentQuestions.Health, HealthProbe.Read, token)),
+            async (pair, token) => new NodeHealth(pair.Node, await pair.Agent.RunAsync(AgentQuestions.Health, HealthProbe.Read, token)),
             cancellationToken
         );
-        // A node that is down, or has left the spec, is no fault of the network.
-        var targets = desired.ActiveNodes.Select(latest.Cluster.NodeFor).Where(node => node is { Ready: true }).ToList();
-        var paths = (
-            from answer in answers
-            where answer.Health.Value is not null
-            let probes = answer.Health.Value!.ToLookup(probe => probe.Node)
-            from target in targets
-            let probe = probes[target!.Name].FirstOrDefault() ?? HealthProbe.CreatePending(target.Name)
-            where probe.Problem is not null
-            select (From: answer.Name, To: probe.Node, probe.Problem, probe.IsPending)
-        ).ToList();
-
-        if (paths.FindAll(path => !path.IsPending) is [var first, ..] broken)
+        var unconfirmed = FindUnconfirmedPaths(answers);
+        var broken = unconfirmed.FindAll(path => !path.Probe.IsPending);
+        if (broken.Count > 0)
         {
-            var found = ShortList.Sentences([.. broken.Select(path => $"{path.From} does not reach {path.To}: {path.Problem}")], MaxListed);
-            if (!isSettled)
-            {
-                return Verdict.Waiting(found, first.From);
-            }
-
-            return Verdict.Failed(found, first.From, FailureReason.Unfit) with
-            {
-                Fix = Fix,
-            };
+            return CreateBrokenVerdict(broken, isSettled);
         }
 
-        List<string> unknown = [.. paths.Select(path => $"{path.From} has not probed {path.To} yet")];
+        List<string> unknown = [.. unconfirmed.Select(path => $"{path.From} has not probed {path.Probe.Node} yet")];
         if (effects.Done.Any(MayBreakConnectivity))
         {
-            var began = answers.Select(answer => (answer.Node, Began: answer.Health.Value is [var probe, ..] ? probe.Began : null));
-            var old = await InParallel.SelectAsync(
-                [.. began.Where(report => report.Began is not null)],
-                async (report, token) => report.Began < await FindStartAsync(report.Node, token) ? report.Node.Name : null,
-                cancellationToken
-            );
-            unknown.AddRange(old.OfType<string>().Select(node => $"{node} has not probed the other nodes since this run's changes"));
+            var stale = await FindNodesWithStaleProbesAsync(answers, cancellationToken);
+            unknown.AddRange(stale.Select(node => $"{node} has not probed the other nodes since this run's changes"));
         }
 
         if (unknown.Count > 0 && !isSettled)
@@ -114,7 +89,8 @@ internal sealed class NodesConnected(
             return Verdict.Waiting(ShortList.Sentences(unknown, MaxListed));
         }
 
-        unknown.AddRange(answers.Where(answer => answer.Health.Value is null).Select(answer => $"{answer.Name}: {answer.Health.Problem}"));
+        var unanswered = answers.Where(answer => answer.Health.Value is null);
+        unknown.AddRange(unanswered.Select(answer => $"{answer.Node.Name}: {answer.Health.Problem}"));
         if (unknown.Count == 0)
         {
             return Verdict.Met;
@@ -122,6 +98,42 @@ internal sealed class NodesConnected(
 
         log.Notice($"could not check whether all nodes reach each other: {ShortList.Sentences(unknown, MaxListed)}", warning: true);
         return Verdict.Skipped("unknown");
+    }
+
+    /// <summary>Lists the paths to ready nodes whose probe has failed or is still pending.</summary>
+    private List<ProbedPath> FindUnconfirmedPaths(NodeHealth[] answers)
+    {
+        // A node that is down, or has left the spec, is no fault of the network.
+        var targets = desired.ActiveNodes.Select(latest.Cluster.NodeFor).Where(node => node is { Ready: true }).ToList();
+        var paths =
+            from answer in answers
+            where answer.Health.Value is not null
+            let probes = answer.Health.Value!.ToLookup(probe => probe.Node)
+            from target in targets
+            let probe = probes[target!.Name].FirstOrDefault() ?? HealthProbe.CreatePending(target.Name)
+            where probe.Problem is not null
+            select new ProbedPath(answer.Node.Name, probe);
+        return [.. paths];
+    }
+
+    private static Verdict CreateBrokenVerdict(List<ProbedPath> broken, bool isSettled)
+    {
+        var problems = broken.Select(path => $"{path.From} does not reach {path.Probe.Node}: {path.Probe.Problem}");
+        var found = ShortList.Sentences([.. problems], MaxListed);
+        var node = broken[0].From;
+        return isSettled ? Verdict.Failed(found, node, FailureReason.Unfit) with { Fix = Fix } : Verdict.Waiting(found, node);
+    }
+
+    /// <summary>Lists the nodes whose latest round of probes began before this check, and so perhaps before the run's changes.</summary>
+    private async Task<List<string>> FindNodesWithStaleProbesAsync(NodeHealth[] answers, CancellationToken cancellationToken)
+    {
+        var rounds = answers.Select(answer => (answer.Node, Began: answer.Health.Value is [var probe, ..] ? probe.Began : null));
+        var stale = await InParallel.SelectAsync(
+            [.. rounds.Where(round => round.Began is not null)],
+            async (round, token) => round.Began < await FindStartAsync(round.Node, token) ? round.Node.Name : null,
+            cancellationToken
+        );
+        return [.. stale.OfType<string>()];
     }
 
     private static bool MayBreakConnectivity(PlannedAction action) =>
@@ -158,4 +170,8 @@ internal sealed class NodesConnected(
         _startedByNode[node.Name] = started;
         return started;
     }
+
+    private sealed record NodeHealth(NodeSpec Node, Answer<IReadOnlyList<HealthProbe>> Health);
+
+    private sealed record ProbedPath(string From, HealthProbe Probe);
 }
