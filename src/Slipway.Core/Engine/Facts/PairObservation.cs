@@ -60,8 +60,22 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     public PairMember? Voter => Members.Where(member => IsStaked(member) && member != Rival).ToList() is [var only] ? only : null;
 
     /// <summary>The member that would start with the staked identity, once the ConfigMap has its term.</summary>
-    public PairMember? Recorded =>
-        Claimants is [var newest, ..] && TermOf(newest) >= NewestTerm && (!IsTermUnknown || IsStaked(newest)) ? newest : null;
+    public PairMember? Recorded
+    {
+        get
+        {
+            if (Claimants is not [var newest, ..] || TermOf(newest) < NewestTerm)
+            {
+                return null;
+            }
+
+            // An unread disk may have a newer term, so the record then counts only if its member runs with the identity.
+            return IsTermUnknown && !IsStaked(newest) ? null : newest;
+        }
+    }
+
+    /// <summary>True if the identity has had a holder, and now has no <see cref="Voter"/>.</summary>
+    public bool HasLostHolder => Voter is null && HasHadHolder;
 
     /// <summary>A member is stopped, and no other one is the holder or may be.</summary>
     public bool IsStoppedOnPurpose =>
@@ -128,6 +142,10 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
 
     public bool IsUnread => Problem is not null && DiskRecord is null;
 
+    /// <summary>
+    /// True if its node cannot be relied on to start or terminate the pod; <see cref="Loss"/> says why. In contrast,
+    /// <see cref="IsOutOfSight"/> only says that a command in the pod did not complete.
+    /// </summary>
     public bool IsOutOfReach => Loss is not null;
 
     /// <summary>

@@ -212,10 +212,9 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
 
         // Members that can vote immediately come first, then members that have to start, and the current holder last.
         MemberState[] bestFirst = [Spare, Released, Starting, Taking, Silent, Gone, Releasing, Stuck, Holder];
-        var isRescue = pair is { Voter: null, HasHadHolder: true };
         return nodes
-            .OrderBy(node => isRescue && IsUnreachable(node))
-            .ThenByDescending(node => isRescue && IsCaughtUpSpare(node))
+            .OrderBy(node => pair.HasLostHolder && IsUnreachable(node))
+            .ThenByDescending(node => pair.HasLostHolder && IsCaughtUpSpare(node))
             .ThenBy(RankByState)
             .ThenBy(node => pair.On(node)?.IsStopped == true)
             .ThenBy(node => node == pair.Recorded?.Node)

@@ -3,7 +3,7 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators;
 
 /// <summary>Remembers what a switch has learned about the members, beyond what a single observation shows.</summary>
-/// <param name="silentInPlan">The members that did not respond the plan either.</param>
+/// <param name="silentInPlan">The members that were already unresponsive when the switch was planned.</param>
 /// <param name="stuck">The holder that the plan has found stuck, or null.</param>
 /// <param name="hung">The target that the plan has found to hang as a spare, or null.</param>
 internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stuck, string? hung)

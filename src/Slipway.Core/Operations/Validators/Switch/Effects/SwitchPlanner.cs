@@ -120,8 +120,8 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
     /// <summary>Checks whether the node that catches up first may take the identity instead of the target.</summary>
     private bool MayChangeTarget(PairObservation pair, string target)
     {
-        var isRescue = pair.Voter is null || pair.Rival is not null;
-        return to is null && isRescue && _defaultTarget.FindUnfinished() != target;
+        var lacksSingleHolder = pair.Voter is null || pair.Rival is not null;
+        return to is null && lacksSingleHolder && _defaultTarget.FindUnfinished() != target;
     }
 
     /// <summary>Lists the unresponsive members that the switch has to terminate, because they may have the identity.</summary>

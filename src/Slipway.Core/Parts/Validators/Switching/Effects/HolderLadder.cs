@@ -52,7 +52,7 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
 
         // A deletion cannot be undone, so a node with a lost kubelet is fenced first. If that kubelet received the deletion late, it would
         // terminate a client that may be voting again by then.
-        if (await FindLossAsync(member, kill.Kubelet, rights, cancellationToken) is { } loss)
+        if (await ProbeKubeletAsync(member, kill.Kubelet, rights, cancellationToken) is { } loss)
         {
             await CutPowerAsync(loss, isPodDeleted: member.Pod is { IsEnding: true });
             await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
@@ -150,18 +150,47 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     /// waits for its next heartbeat, unless it was unreachable and the machine can be fenced.
     /// </summary>
     /// <returns>Why the kubelet would not terminate the pod; null if it is alive.</returns>
-    private async Task<string?> FindLossAsync(PairMember member, KubeletSign sign, LadderRights rights, CancellationToken cancellationToken)
+    private async Task<string?> ProbeKubeletAsync(
+        PairMember member,
+        KubeletSign sign,
+        LadderRights rights,
+        CancellationToken cancellationToken
+    )
     {
         var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
         var loss = KubeletSigns.FindLoss(sign, member.Node, node);
-        var isAlive = sign == KubeletSign.Answered || (loss is null && !HasStarted(member));
-        var isLost = KubeletSigns.IsUnheard(node) || KubeletSigns.LacksRuntime(node);
-        var fencesAtOnce = sign == KubeletSign.Missed && rights.CutPowerAsync is not null;
-        if (isAlive || isLost || fencesAtOnce)
+
+        // A kubelet that has responded is alive. So is a kubelet without a sign of loss whose pod has not started.
+        if (sign == KubeletSign.Answered || (loss is null && !HasStarted(member)))
         {
             return loss;
         }
 
+        // Kubernetes already reports the kubelet or its container runtime as down.
+        if (KubeletSigns.IsUnheard(node) || KubeletSigns.LacksRuntime(node))
+        {
+            return loss;
+        }
+
+        // Fencing an unreachable machine is faster than waiting for a heartbeat.
+        if (sign == KubeletSign.Missed && rights.CutPowerAsync is not null)
+        {
+            return loss;
+        }
+
+        if (!await AwaitHeartbeatAsync(member, cancellationToken))
+        {
+            return KubeletSigns.DescribeUnheard(member.Node);
+        }
+
+        // The outage may have ended during the wait.
+        await rights.ConfirmAsync(cancellationToken);
+        return null;
+    }
+
+    /// <returns>False if the member's kubelet sends no new heartbeat in time.</returns>
+    private async Task<bool> AwaitHeartbeatAsync(PairMember member, CancellationToken cancellationToken)
+    {
         Report(member, "waiting for a sign of its kubelet", s_nextHeartbeat);
         var last = (await kubernetes.ReadHeartbeatsAsync(cancellationToken)).GetValueOrDefault(member.Node);
         await foreach (var _ in time.AttemptsAsync(s_nextHeartbeat, s_poll * 4, cancellationToken))
@@ -169,12 +198,11 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             var next = (await kubernetes.ReadHeartbeatsAsync(cancellationToken)).GetValueOrDefault(member.Node);
             if (next is not null && next != last)
             {
-                await rights.ConfirmAsync(cancellationToken);
-                return null;
+                return true;
             }
         }
 
-        return KubeletSigns.DescribeUnheard(member.Node);
+        return false;
     }
 
     private static bool HasStarted(PairMember member) => member.Pod is { ClientRuns: true } or { Phase: PodPhase.Running };

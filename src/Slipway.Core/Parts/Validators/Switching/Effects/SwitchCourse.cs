@@ -29,7 +29,10 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 
     public Backoff Backoff { get; private set; } = clock.StartBackoff();
 
-    /// <summary>The node that becomes the target if the current target fails; null before the first move.</summary>
+    /// <summary>
+    /// The node that becomes the target if the current target fails. It is null before the first move. It equals <see cref="Target"/> if
+    /// the switch has begun but has no other node to turn back to.
+    /// </summary>
     public string? Fallback { get; private set; }
 
     /// <summary>Why the switch first turned back; null while it has not.</summary>
@@ -41,12 +44,14 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     /// <summary>True while the target is expected to come up with the identity by itself.</summary>
     public bool AwaitsRestart => request.IsTargetRestarting && Target == request.Target && !HasTaken;
 
+    private bool HasOtherNodeToTry => HasBegun && Fallback != Target;
+
     public MemberState StateOf(PairObservation pair, PairMember? member) => Memory.StateOf(pair, member, Target);
 
     /// <summary>Records that a move is about to change this node. A node other than the target becomes the fallback.</summary>
     public void NoteMove(string node)
     {
-        if (node != Target || Fallback is null)
+        if (node != Target || !HasBegun)
         {
             Fallback = node;
         }
@@ -58,7 +63,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     /// <summary>Lets a resumed switch turn back to the node that has released the identity.</summary>
     public void NoteSource(string node) => Fallback ??= node;
 
-    /// <summary>Drops the fallback, because a machine without power cannot take the identity back.</summary>
+    /// <summary>Leaves only the target to try, because a machine without power cannot take the identity back.</summary>
     public void NotePowerCut() => Fallback = Target;
 
     /// <summary>Changes the target to another node that the request accepts.</summary>
@@ -85,7 +90,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 
         if (Holder is not null)
         {
-            return request.Policy.MayTurnBackFromHolder && FirstFailure is null && Fallback != Target;
+            return request.Policy.MayTurnBackFromHolder && FirstFailure is null && HasOtherNodeToTry;
         }
 
         _failures++;
@@ -93,7 +98,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     }
 
     public bool CanTurnBack(PairObservation pair) =>
-        Fallback is { } node && node != Target && StateOf(pair, pair.On(node)) is MemberState.Spare or MemberState.Released;
+        HasOtherNodeToTry && StateOf(pair, pair.On(Fallback!)) is MemberState.Spare or MemberState.Released;
 
     public void TurnBack(SlipwayException failure)
     {

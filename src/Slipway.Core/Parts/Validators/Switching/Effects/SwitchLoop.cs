@@ -219,11 +219,11 @@ internal sealed class SwitchLoop(
         CancellationToken cancellationToken
     )
     {
-        // Terminating the target could also revoke the record with which the holder is starting.
+        // The target is left running while the holder starts. Ending it raises the term, which could revoke the holder's record.
         var isHolderStarting = other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null };
         if (isHolderStarting && move is SwitchMove.EndTarget or SwitchMove.RestartHungTarget)
         {
-            move = SwitchMove.Wait;
+            return await obstacles.ExplainSilenceAsync(pair, target, cancellationToken);
         }
 
         // A take without a vote history first watches for votes, which also shows that the target replays.
@@ -295,7 +295,7 @@ internal sealed class SwitchLoop(
     }
 
     /// <summary>
-    /// Turns back if the fallback is ready sooner. Otherwise it releases the lock, so that waiting never blocks a rescue.
+    /// Turns back if the fallback is ready sooner. Otherwise it releases the lock, so that waiting never blocks another switch.
     /// </summary>
     private async Task<MoveResult> WaitOrTurnBackAsync(PairObservation pair, string reason, CancellationToken cancellationToken)
     {

@@ -54,7 +54,7 @@ internal sealed class SwitchMoves(
     {
         var term = steps.NextTerm(pair);
 
-        // A rescue skips this check, because a holder that releases the identity needs no revocation.
+        // A failover, or a switch that has begun, skips this check, because a holder that releases the identity needs no revocation.
         if (request.Policy.ChecksTermBeforeHandover && !course.HasBegun)
         {
             await steps.CheckTermAsync(pair, term, cancellationToken);
@@ -94,35 +94,25 @@ internal sealed class SwitchMoves(
         return MoveResult.LookAgain;
     }
 
-    private async Task<MoveResult> TakeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
+    private async Task<MoveResult> TakeAsync(PairObservation observed, PairMember observedTarget, CancellationToken cancellationToken)
     {
-        var silentSince = FindProvenSilence(pair, target);
+        var silentSince = FindProvenSilence(observed, observedTarget);
 
         // A resumed switch keeps its term, which ties the records of the source and the target together.
-        var source = Handover.Find(pair).Source;
-        var term = source?.Record?.Term ?? steps.NextTerm(pair);
-        pair = pair with { Identity = pair.IdentityFor(target) };
-        await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, source, Target), term, cancellationToken);
-        if (source != target)
-        {
-            target = await steps.PrepareAsync(pair, target, term, cancellationToken);
-        }
-
-        IReadOnlyList<string> history = [];
-        if (source is not null)
-        {
-            course.NoteSource(source.Node);
-            (source, history) = await steps.ReleaseAsync(pair, source, Target, term, window: null, cancellationToken);
-            if (source.Node == Target)
-            {
-                target = source;
-            }
-        }
+        var source = Handover.Find(observed).Source;
+        var term = source?.Record?.Term ?? steps.NextTerm(observed);
+        var pair = observed with { Identity = observed.IdentityFor(observedTarget) };
+        var (target, history) = await PrepareTakeAsync(pair, source, observedTarget, term, cancellationToken);
 
         // The watch starts at the observed slot only if there is no source, which may have voted after that observation.
-        var watchStart = source is null && target.IsLevel ? target.Votes : null;
+        var baseline = source is null && target.IsLevel ? target.Votes : null;
         var wasJustReleased = _releasedAt?.IsWithin(s_freshReleaseAge) == true;
-        var vacancy = new Vacancy(HasHistory: history.Count > 0, IsFresh: wasJustReleased, Since: watchStart) { SilentSince = silentSince };
+        var vacancy = new Vacancy(HasHistory: history.Count > 0, IsFresh: wasJustReleased, Baseline: baseline)
+        {
+            SilentSince = silentSince,
+        };
+
+        // The wait records a completed watch in the vacancy. Storing the vacancy first keeps that result even if the wait then throws.
         _lastWatch = new(pair.Term, target.Record, vacancy);
         var (window, obstacle) = await waits.AwaitVacancyAsync(pair, Target, vacancy, cancellationToken);
         if (obstacle is not null)
@@ -142,6 +132,28 @@ internal sealed class SwitchMoves(
         course.HasTaken = true;
         await steps.TakeAsync(pair, take, history, _firstReleasedAt);
         return MoveResult.LookAgain;
+    }
+
+    /// <summary>Records the bystanders as spares, prepares the target, and makes the source release the identity.</summary>
+    /// <returns>The target after these steps, and the source's vote history, which is empty if there is no source.</returns>
+    private async Task<(PairMember Target, IReadOnlyList<string> History)> PrepareTakeAsync(
+        PairObservation pair,
+        PairMember? source,
+        PairMember target,
+        long term,
+        CancellationToken cancellationToken
+    )
+    {
+        await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, source, Target), term, cancellationToken);
+        var prepared = source == target ? target : await steps.PrepareAsync(pair, target, term, cancellationToken);
+        if (source is null)
+        {
+            return (prepared, []);
+        }
+
+        course.NoteSource(source.Node);
+        var (released, history) = await steps.ReleaseAsync(pair, source, Target, term, window: null, cancellationToken);
+        return (released.Node == Target ? released : prepared, history);
     }
 
     /// <summary>Returns the slot since which the last watch saw no vote, unless the identity may have had a holder since.</summary>

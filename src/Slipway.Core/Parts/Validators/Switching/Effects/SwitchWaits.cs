@@ -40,52 +40,21 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         CancellationToken cancellationToken
     )
     {
-        var rpc = pairs.FindRpc(pair, target);
         var margin = isUrgent || Options.Skip ? LeaderMargin.Least : LeaderMargin.Full;
-        SlotWindow? window = null;
-        var replayed = 0L;
+        var search = new WindowSearch(pairs, pair, target, margin);
         var began = clock.Now;
         while (true)
         {
-            var before = replayed;
-            var (obstacle, asked) = await clock.AskAsync(() => PollAsync(FindWindowAsync, s_round, cancellationToken));
+            var slotBefore = search.ReplayedSlot;
+            var (obstacle, asked) = await clock.AskAsync(() => PollAsync(search.CheckAsync, s_round, cancellationToken));
 
             // Leader slots and their margins may outlast a round. Without a holder, polling continues so that no time is lost.
-            var mayKeepWaiting = pair.Voter is null && replayed != before && !asked.IsAfter(began, s_waitTimeout);
+            var mayKeepWaiting = pair.Voter is null && search.ReplayedSlot != slotBefore && !asked.IsAfter(began, s_waitTimeout);
             if (obstacle is null || !mayKeepWaiting)
             {
-                return (window, obstacle);
+                return (search.Window, obstacle);
             }
         }
-
-        async Task<string?> FindWindowAsync(CancellationToken token)
-        {
-            if (await rpc.FindOutlookAsync(pair.Identity!, measures: false, token) is not { Slot: var slot, Schedule: var schedule })
-            {
-                return "its validator does not tell the leader schedule";
-            }
-
-            replayed = slot;
-            if (margin.FindObstacle(slot, schedule) is not { } near)
-            {
-                window = margin.WindowAt(slot, schedule);
-                return null;
-            }
-
-            // A holder that is starting, or far behind, makes no blocks that a longer wait would save.
-            if (margin == LeaderMargin.Full && await IsFarBehindAsync(pair, pair.Voter?.Node ?? target, slot, token))
-            {
-                margin = LeaderMargin.Least;
-            }
-
-            return margin.HasGap(slot, schedule) ? near : throw SwitchFailures.NoGap(pair.Name, target, margin);
-        }
-    }
-
-    private async Task<bool> IsFarBehindAsync(PairObservation pair, string node, long slot, CancellationToken cancellationToken)
-    {
-        var replayed = await pairs.FindRpc(pair, node).AskSlotAsync(cancellationToken);
-        return slot - replayed > QuietSlots;
     }
 
     /// <summary>Waits until an identity that no member has can be taken: nobody votes with it, and no leader slot is near.</summary>
@@ -145,31 +114,25 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         CancellationToken cancellationToken
     )
     {
-        var rpc = pairs.FindRpc(pair, target);
-        var firstSlot = vacancy.SilentSince;
-        if (firstSlot is null && vacancy.Since is { } observed)
-        {
-            firstSlot = NewestSlot(observed);
-        }
-
+        var watch = new SilenceWatch(pairs.FindRpc(pair, target), pair, vacancy.HasHistory) { FirstSlot = FindFirstSlot(vacancy) };
         var began = clock.Now;
-        var replayed = 0L;
         Report(target, "making sure that nobody else votes with the identity", s_waitTimeout, detail: null);
         while (true)
         {
-            var before = replayed;
+            var slotBefore = watch.ReplayedSlot;
             var (problem, asked) = await clock.AskAsync(() =>
-                WatchSlotsAsync(WatchAsync, hasStarted: () => firstSlot is not null, s_round, cancellationToken)
+                WatchSlotsAsync(watch.CheckAsync, hasStarted: () => watch.FirstSlot is not null, s_round, cancellationToken)
             );
             if (problem is null)
             {
-                vacancy.SilentSince = firstSlot;
-                return (replayed, null);
+                vacancy.SilentSince = watch.FirstSlot;
+                return (watch.ReplayedSlot, null);
             }
 
-            if (replayed <= Math.Max(before, firstSlot ?? 0))
+            if (watch.ReplayedSlot <= Math.Max(slotBefore, watch.FirstSlot ?? 0))
             {
-                return (replayed, $"its replay does not advance, so it cannot see whether the identity votes elsewhere: {problem}");
+                var stall = $"its replay does not advance, so it cannot see whether the identity votes elsewhere: {problem}";
+                return (watch.ReplayedSlot, stall);
             }
 
             if (asked.IsAfter(began, s_waitTimeout))
@@ -177,40 +140,17 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
                 throw SwitchFailures.NothingFinal(pair.Name, target, problem);
             }
         }
-
-        async Task<string?> WatchAsync(CancellationToken token)
-        {
-            if (await rpc.FindVotesAsync(pair.VoteAccount!, token) is not { } votes)
-            {
-                return "its validator does not tell its slots and the last vote";
-            }
-
-            firstSlot ??= NewestSlot(votes);
-            replayed = votes.Slot;
-            return CheckSilence(pair, votes, firstSlot.Value, vacancy.HasHistory);
-        }
     }
 
-    /// <returns>Null if the watch since <paramref name="firstSlot"/> is complete; otherwise what it still waits for.</returns>
-    /// <exception cref="SlipwayException">Another validator votes with the identity.</exception>
-    private static string? CheckSilence(PairObservation pair, VoteProgress votes, long firstSlot, bool hasHistory)
+    /// <summary>Continues an earlier watch if there was one, and otherwise starts at the baseline.</summary>
+    private static long? FindFirstSlot(Vacancy vacancy)
     {
-        if (HasVotedSince(votes, firstSlot))
+        if (vacancy.SilentSince is { } slot)
         {
-            throw SwitchFailures.VotesElsewhere(pair, votes.LastVote);
+            return slot;
         }
 
-        if (votes.Slot < firstSlot + WatchedSlots)
-        {
-            return $"it has not replayed slot {firstSlot + WatchedSlots}";
-        }
-
-        if (!hasHistory && votes.Final <= firstSlot + QuietSlots)
-        {
-            return $"slot {firstSlot + QuietSlots + 1} is not final yet";
-        }
-
-        return null;
+        return vacancy.Baseline is { } baseline ? NewestSlot(baseline) : null;
     }
 
     /// <summary>Checks whether a member sees votes that are too new to be the last ones of a previous holder.</summary>
@@ -358,12 +298,101 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// <returns>Null on success; otherwise the last reason to keep waiting.</returns>
     private Task<string?> PollAsync(Func<CancellationToken, Task<string?>> ask, TimeSpan limit, CancellationToken cancellationToken) =>
         clock.Time.AttemptsAsync(limit, s_poll, cancellationToken).UntilAsync(ask, cancellationToken);
+
+    /// <summary>The state of one search for slots that are far enough from the identity's leader slots.</summary>
+    private sealed class WindowSearch(PairAccess pairs, PairObservation pair, string target, LeaderMargin initialMargin)
+    {
+        private readonly ValidatorRpc _rpc = pairs.FindRpc(pair, target);
+        private LeaderMargin _margin = initialMargin;
+
+        /// <summary>The target's slot at its last response; 0 before the first.</summary>
+        public long ReplayedSlot { get; private set; }
+
+        public SlotWindow? Window { get; private set; }
+
+        /// <returns>Null once <see cref="Window"/> is set; otherwise why there is no window yet.</returns>
+        /// <exception cref="SlipwayException">The leader schedule has no gap that is long enough.</exception>
+        public async Task<string?> CheckAsync(CancellationToken cancellationToken)
+        {
+            var outlook = await _rpc.FindOutlookAsync(pair.Identity!, measures: false, cancellationToken);
+            if (outlook is not { Slot: var slot, Schedule: var schedule })
+            {
+                return "its validator does not tell the leader schedule";
+            }
+
+            ReplayedSlot = slot;
+            if (_margin.FindObstacle(slot, schedule) is not { } obstacle)
+            {
+                Window = _margin.WindowAt(slot, schedule);
+                return null;
+            }
+
+            // A holder that is starting, or far behind, makes no blocks that a longer wait would save.
+            if (_margin == LeaderMargin.Full && await IsFarBehindAsync(pair.Voter?.Node ?? target, slot, cancellationToken))
+            {
+                _margin = LeaderMargin.Least;
+            }
+
+            if (!_margin.HasGap(slot, schedule))
+            {
+                throw SwitchFailures.NoGap(pair.Name, target, _margin);
+            }
+
+            return obstacle;
+        }
+
+        private async Task<bool> IsFarBehindAsync(string node, long slot, CancellationToken cancellationToken)
+        {
+            var replayed = await pairs.FindRpc(pair, node).AskSlotAsync(cancellationToken);
+            return slot - replayed > QuietSlots;
+        }
+    }
+
+    /// <summary>The state of one watch for votes with a vacant identity.</summary>
+    private sealed class SilenceWatch(ValidatorRpc rpc, PairObservation pair, bool hasHistory)
+    {
+        /// <summary>The slot at which the watch starts. Unless the caller sets it, it is null until the first response.</summary>
+        public long? FirstSlot { get; set; }
+
+        /// <summary>The watching node's slot at its last response; 0 before the first.</summary>
+        public long ReplayedSlot { get; private set; }
+
+        /// <returns>Null if the watch is complete; otherwise what it still waits for.</returns>
+        /// <exception cref="SlipwayException">Another validator votes with the identity.</exception>
+        public async Task<string?> CheckAsync(CancellationToken cancellationToken)
+        {
+            if (await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken) is not { } votes)
+            {
+                return "its validator does not tell its slots and the last vote";
+            }
+
+            FirstSlot ??= NewestSlot(votes);
+            ReplayedSlot = votes.Slot;
+            var firstSlot = FirstSlot.Value;
+            if (HasVotedSince(votes, firstSlot))
+            {
+                throw SwitchFailures.VotesElsewhere(pair, votes.LastVote);
+            }
+
+            if (votes.Slot < firstSlot + WatchedSlots)
+            {
+                return $"it has not replayed slot {firstSlot + WatchedSlots}";
+            }
+
+            if (!hasHistory && votes.Final <= firstSlot + QuietSlots)
+            {
+                return $"slot {firstSlot + QuietSlots + 1} is not final yet";
+            }
+
+            return null;
+        }
+    }
 }
 
 /// <summary>What is known of an identity that no member has.</summary>
 /// <param name="IsFresh">True if this run has just seen the holder release the identity.</param>
-/// <param name="Since">The chain's progress, read after the last holder was terminated; null to read it now.</param>
-internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Since = null)
+/// <param name="Baseline">The chain's progress, read after the last holder was terminated; null to read it now.</param>
+internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Baseline = null)
 {
     /// <summary>The slot since which a completed watch saw no vote, so that the next watch need not start over.</summary>
     public long? SilentSince { get; set; }

@@ -85,7 +85,7 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         return !status.IsDown || status.WaitsForCluster;
     }
 
-    /// <summary>Checks whether a rescue would be faster with another member than with its target.</summary>
+    /// <summary>Checks whether another member could replace a lost holder sooner than the target.</summary>
     public async Task<bool> IsReadyFirstAsync(
         PairObservation pair,
         PairMember other,
@@ -93,8 +93,7 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         CancellationToken cancellationToken
     )
     {
-        var isRescue = pair.Voter is null && pair.HasHadHolder;
-        if (!isRescue || target.IsLevel)
+        if (!pair.HasLostHolder || target.IsLevel)
         {
             return false;
         }
