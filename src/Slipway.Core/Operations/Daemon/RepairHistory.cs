@@ -86,7 +86,8 @@ internal static class RepairHistory
     }
 
     /// <summary>
-    /// The action is no longer pending, or its image was tried. If it failed and yet took effect, the next try would do the same harm.
+    /// Checks whether the failed action may still be pending: its node is unknown or blank, or the plan can retry the action. A risky
+    /// action cannot be retried once the node has tried its image.
     /// </summary>
     private static bool IsStillOpen(RepairFailure failure, Plan plan)
     {

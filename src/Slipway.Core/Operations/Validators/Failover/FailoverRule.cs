@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Failover;
@@ -65,8 +66,7 @@ internal static class FailoverRule
             return new(OutageKind.Stands, voter.Node, target, Since: tally.Pulses[voter.Node].Slot);
         }
 
-        var hasOpenFailover = last is { IsFailover: true } && last.IsOpen();
-        if (hasOpenFailover && voter.Pod is { IsEnding: true })
+        if (IsOpenFailover(last) && voter.Pod is { IsEnding: true })
         {
             return new(OutageKind.Ending, voter.Node, target, Since: 0);
         }
@@ -160,7 +160,7 @@ internal static class FailoverRule
             return "the identity has voted on another machine, which must be stopped for good first";
         }
 
-        if (last is { IsFailover: true } && last.IsOpen())
+        if (IsOpenFailover(last))
         {
             // A target that has died since is fenced like any other holder, and cannot get the identity back.
             var hasTargetDied = pair.On(last.To) is { IsOutOfReach: true };
@@ -191,6 +191,8 @@ internal static class FailoverRule
 
     /// <summary>Checks whether 'up' or 'validator start' is giving the identity to a node.</summary>
     private static bool IsBeingStarted(SwitchEntry? last) => last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
+
+    private static bool IsOpenFailover([NotNullWhen(true)] SwitchEntry? last) => last is { IsFailover: true } && last.IsOpen();
 
     private static bool WouldGoBack(Outage outage, SwitchEntry last) =>
         outage.Kind != OutageKind.NoHolder && outage.From == last.To && last.Result != SwitchResult.Abandoned;

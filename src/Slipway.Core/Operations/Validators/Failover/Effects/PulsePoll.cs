@@ -36,10 +36,28 @@ internal sealed class PulsePoll(ValidatorSpec validator, RunContext readOnly, Vo
     {
         using var pending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var requests = sets.DistinctBy(set => set.Node).ToDictionary(set => set, set => ReadPulseAsync(set, pending.Token));
-        var firstRound = Task.WhenAll(requests.Values);
+        var sawVotesStop = await PollSpareWhileWaitingAsync(requests, pending.Token, cancellationToken);
+        await pending.CancelAsync();
+        if (!sawVotesStop)
+        {
+            tally.Add(await CollectPulsesAsync(requests));
+        }
+    }
 
-        // The request to a dead holder runs into its timeout. Meanwhile the spare is polled again, so that the count continues.
-        while (await Task.WhenAny(firstRound, Task.Delay(FastInterval, time, pending.Token)) != firstRound)
+    /// <summary>
+    /// Waits for the first response or timeout of every client. The request to a dead holder runs into its timeout, so meanwhile a spare
+    /// is polled again and its pulses are added to the tally.
+    /// </summary>
+    /// <param name="requests">The latest request to each client. Polling a spare again replaces its entry.</param>
+    /// <returns>True if the wait ended early, because the spare's pulses show that the votes have stopped.</returns>
+    private async Task<bool> PollSpareWhileWaitingAsync(
+        Dictionary<SetView, Task<Pulse?>> requests,
+        CancellationToken requestToken,
+        CancellationToken cancellationToken
+    )
+    {
+        var firstRound = Task.WhenAll(requests.Values);
+        while (await Task.WhenAny(firstRound, Task.Delay(FastInterval, time, requestToken)) != firstRound)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var responder = requests.Keys.FirstOrDefault(set => requests[set].IsCompleted);
@@ -51,17 +69,22 @@ internal sealed class PulsePoll(ValidatorSpec validator, RunContext readOnly, Vo
             tally.Add(new Dictionary<string, Pulse> { [responder.Node] = sparePulse });
             if (tally.IsSilent)
             {
-                await pending.CancelAsync();
-                return;
+                return true;
             }
 
-            requests[responder] = ReadPulseAsync(responder, pending.Token);
+            requests[responder] = ReadPulseAsync(responder, requestToken);
             await requests[responder];
         }
 
-        await pending.CancelAsync();
+        return false;
+    }
+
+    /// <returns>The latest pulse of each node that has responded.</returns>
+    private static async Task<Dictionary<string, Pulse>> CollectPulsesAsync(Dictionary<SetView, Task<Pulse?>> requests)
+    {
+        var responses = await Task.WhenAll(requests.Values);
         var pulses = new Dictionary<string, Pulse>();
-        foreach (var (set, pulse) in requests.Keys.Zip(await Task.WhenAll(requests.Values)))
+        foreach (var (set, pulse) in requests.Keys.Zip(responses))
         {
             if (pulse is not null)
             {
@@ -69,7 +92,7 @@ internal sealed class PulsePoll(ValidatorSpec validator, RunContext readOnly, Vo
             }
         }
 
-        tally.Add(pulses);
+        return pulses;
     }
 
     /// <returns>Null if the client does not respond.</returns>

@@ -66,8 +66,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             return PulsePoll.FastInterval;
         }
 
-        var isOutdated = await ObserveAndActAsync(validator, runner, sets, leads, cancellationToken);
-        if (isOutdated)
+        var outcome = await ObserveAndActAsync(validator, runner, sets, leads, cancellationToken);
+        if (outcome == ObservationOutcome.Outdated)
         {
             _schedule.RequestObservation();
             return PulsePoll.FastInterval;
@@ -128,8 +128,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     }
 
     /// <summary>Observes the pair if that is due. Then it fails over if needed, reports the state, and repairs the records.</summary>
-    /// <returns>True if the observation is already outdated, because a switch has run or the backoff has ended.</returns>
-    private async Task<bool> ObserveAndActAsync(
+    private async Task<ObservationOutcome> ObserveAndActAsync(
         ValidatorSpec validator,
         OperationRunner runner,
         List<SetView> sets,
@@ -143,27 +142,22 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var isUrgent = mayAttempt && _tally.IsSuspect;
         if (!isUrgent && !await TryBeginObservationAsync(validator, readOnly, leads, cancellationToken))
         {
-            return false;
+            return ObservationOutcome.NotDue;
         }
 
         var pairs = PairAccess.For(readOnly);
-        var options = new LookOptions
-        {
-            Sets = sets,
-            Suspects = [.. validator.Nodes.Except(_tally.Pulses.Keys)],
-            AsksEndingPods = true,
-        };
-        var (pair, asked) = await time.AskAsync(() => pairs.ObserveAsync(validator, options, cancellationToken));
+        var (pair, asked) = await time.AskAsync(() => ObserveAsync(validator, pairs, sets, cancellationToken));
         _backoff.ResetIfNodeReturned(pair);
-        if (_backoff.Current is null && wasBackingOff)
+        var hasBackoffEnded = _backoff.Current is null && wasBackingOff;
+        if (hasBackoffEnded)
         {
-            return true;
+            return ObservationOutcome.Outdated;
         }
 
         var attempt = new FailoverAttempt(validator, runner, pairs, readOnly.Kubernetes, fence, _news.ReportAction);
         if (mayAttempt && await TryFailOverAsync(attempt, pair, cancellationToken))
         {
-            return true;
+            return ObservationOutcome.Outdated;
         }
 
         await ReportStateAsync(validator, readOnly, pair, asked, leads, cancellationToken);
@@ -173,7 +167,23 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             await Records.RepairAsync(validator, runner, pair, asked, cancellationToken);
         }
 
-        return false;
+        return ObservationOutcome.Reported;
+    }
+
+    private Task<PairObservation> ObserveAsync(
+        ValidatorSpec validator,
+        PairAccess pairs,
+        List<SetView> sets,
+        CancellationToken cancellationToken
+    )
+    {
+        var options = new LookOptions
+        {
+            Sets = sets,
+            Suspects = [.. validator.Nodes.Except(_tally.Pulses.Keys)],
+            AsksEndingPods = true,
+        };
+        return pairs.ObserveAsync(validator, options, cancellationToken);
     }
 
     private async Task<bool> TryBeginObservationAsync(
@@ -279,5 +289,15 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         }
 
         return condition;
+    }
+
+    private enum ObservationOutcome
+    {
+        NotDue,
+
+        Reported,
+
+        /// <summary>A switch has run or the backoff has ended, so the pair must be observed again immediately.</summary>
+        Outdated,
     }
 }
