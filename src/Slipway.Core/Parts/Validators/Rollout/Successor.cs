@@ -136,12 +136,17 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
         var terms = Pod.FieldItems("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
             .ToList();
         var isSelected = Pod.FieldKeys("nodeSelector").All(key => FindLabel(key) == Pod.FieldText("nodeSelector", key));
-        return isSelected && (terms.Count == 0 || terms.Exists(term => term.FieldItems("matchExpressions").All(Matches)))
-            ? null
-            : new(
-                $"{Node.Name} does not match the nodeSelector or the affinity of its pod",
-                $"label the node, or change the pod and {Apply}"
-            );
+        if (isSelected && MatchesAffinity())
+        {
+            return null;
+        }
+
+        return new(
+            $"{Node.Name} does not match the nodeSelector or the affinity of its pod",
+            $"label the node, or change the pod and {Apply}"
+        );
+
+        bool MatchesAffinity() => terms.Count == 0 || terms.Exists(term => term.FieldItems("matchExpressions").All(Matches));
 
         string? FindLabel(string key) =>
             (Moment == StartMoment.Now ? null : Node.Labels.GetValueOrDefault(key)) ?? Seen.Labels.GetValueOrDefault(key);

@@ -226,15 +226,14 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 fault = fault with { Step = new("to start it, run", AdvisedCommand.StartValidator(name)) };
             }
 
-            var step =
-                obstacle is null && members.TrueForAll(member => member is { ClusterHalted: false, Pair: not null })
-                    ? FindSwitch(holder)
-                    : null;
+            var maySwitch = obstacle is null && members.TrueForAll(member => member is { ClusterHalted: false, Pair: not null });
+            var step = maySwitch ? FindSwitch(holder) : null;
             var isInDoubt = isUnseen && Spare?.Conflict is null;
 
-            // The verdict has a finding of its own for each node that is away.
+            // Unreachable nodes are left out, because the verdict has a separate finding for each of them.
+            var listsOtherFaults = !isStopped && obstacle is null;
             var others = members
-                .Where(member => member != holder && member.State != ValidatorState.CaughtUp && !isStopped && obstacle is null)
+                .Where(member => listsOtherFaults && member != holder && member.State != ValidatorState.CaughtUp)
                 .Select(FindFault)
                 .Where(other => other.AwayNode is null);
             return new(name, VotingState.Silent)
@@ -273,13 +272,34 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             }
 
             var other = members.Find(member => member != holder);
-            return holder switch
+            var hasOtherIdentity = holder is { AccountIdentity: { } named, Stuck: false } && named != holder.Identity;
+            if (holder.StoppedOnPurpose || holder.State == ValidatorState.CaughtUp || hasOtherIdentity)
             {
-                { StoppedOnPurpose: true } or { State: ValidatorState.CaughtUp } => null,
-                { AccountIdentity: { } named, Stuck: false } when named != holder.Identity => null,
-                { RecordFault.NeedsPerson: true } => holder.RecordFault.Step,
-                _ when IsLost(holder) => other is null || IsLost(other) ? null : FindSwitchBeside(holder, other),
-                _ when other is not null && IsLost(other) => FindSwitchBeside(other, holder),
+                return null;
+            }
+
+            if (holder.RecordFault is { NeedsPerson: true } recordFault)
+            {
+                return recordFault.Step;
+            }
+
+            if (IsLost(holder))
+            {
+                return other is null || IsLost(other) ? null : FindSwitchBeside(holder, other);
+            }
+
+            if (other is not null && IsLost(other))
+            {
+                return FindSwitchBeside(other, holder);
+            }
+
+            return FindSwitchWithoutLostNode(holder, other);
+        }
+
+        /// <summary>Chooses the switch by the state of the clients. The first matching row applies.</summary>
+        private NextStep? FindSwitchWithoutLostNode(ValidatorReport holder, ValidatorReport? other) =>
+            holder switch
+            {
                 _ when Spare is not null => SwitchHint.Create(name, Spare.Node, null),
                 { Stuck: true } => new(
                     "if that lasts, let it catch up without the identity with",
@@ -302,7 +322,6 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 ),
                 _ => other is not null && CanVoteAfterSwitch(other) ? SwitchHint.Create(name, other.Node, null) : null,
             };
-        }
 
         /// <summary>One node is lost. The last one gets the identity if it can vote, or else the lost one must come back.</summary>
         private NextStep? FindSwitchBeside(ValidatorReport lost, ValidatorReport last)

@@ -128,13 +128,22 @@ internal sealed class ArgumentFindings(FinalPod pod)
 
         var full = Read(FullInterval) ?? (_request.IsAtLeast(4, 5) ? 200_000UL : 100_000);
         var incremental = Read(IncrementalInterval) ?? (_request.IsAtLeast(4, 2) ? 200UL : 100);
-        return full <= incremental && !pod.Has("--no-incremental-snapshots") && (option.Name == FullInterval || !pod.Has(FullInterval))
-            ? Error(
-                option,
-                $"gives a full snapshot every {full} slots and an incremental one every {incremental}",
-                "a longer interval for full ones"
-            )
-            : null;
+        if (full > incremental || pod.Has("--no-incremental-snapshots"))
+        {
+            return null;
+        }
+
+        // If both intervals are given, the conflict is reported only for the full one.
+        if (option.Name != FullInterval && pod.Has(FullInterval))
+        {
+            return null;
+        }
+
+        return Error(
+            option,
+            $"gives a full snapshot every {full} slots and an incremental one every {incremental}",
+            "a longer interval for full ones"
+        );
 
         ulong? Read(string name) =>
             ulong.TryParse(_arguments.Find(name)?.Value, CultureInfo.InvariantCulture, out var given) ? given : null;
@@ -212,8 +221,8 @@ internal sealed class ArgumentFindings(FinalPod pod)
                 "one value"
             ),
             FullInterval or IncrementalInterval when !pod.Has("--no-snapshots") && !pod.IsLate(option.Value) => CheckInterval(option),
-            "--gossip-port" => CheckPorts(option, minCount: 1),
-            "--dynamic-port-range" => CheckPorts(option, _request.LeastPorts),
+            "--gossip-port" => CheckPorts(option, count => count == 1, "a port"),
+            "--dynamic-port-range" => CheckPorts(option, count => count >= _request.LeastPorts, $"at least {_request.LeastPorts} ports"),
             "--rpc-port" when option.Value != $"{pod.Spec.Policies.Rpc.First}" => Error(
                 option,
                 $"'{option.Value}' is not the port that the policies guard and Slipway asks",
@@ -227,20 +236,14 @@ internal sealed class ArgumentFindings(FinalPod pod)
             _ => OptionValueFindings.Check(pod, option),
         };
 
-    /// <param name="minCount">1 requires exactly one port.</param>
-    private PodFinding? CheckPorts(AgaveOption option, int minCount)
+    private PodFinding? CheckPorts(AgaveOption option, Func<int, bool> isRightCount, string amount)
     {
         var gossip = pod.Spec.Policies.Gossip;
-        if (MiscFormats.TryPorts(option.Value, out var ports) && !ports.Without(gossip).Any())
+        if (MiscFormats.TryPorts(option.Value, out var ports) && !ports.Without(gossip).Any() && isRightCount(ports.Count))
         {
-            var hasRightCount = minCount == 1 ? ports.Count == 1 : ports.Count >= minCount;
-            if (hasRightCount)
-            {
-                return null;
-            }
+            return null;
         }
 
-        var amount = minCount == 1 ? "a port" : $"at least {minCount} ports";
         return Error(
             option,
             $"found '{option.Value}'",

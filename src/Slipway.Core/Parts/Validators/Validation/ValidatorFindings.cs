@@ -80,17 +80,13 @@ public static class ValidatorFindings
     {
         if (node.Role != NodeRole.Worker || node.Client is ValidatorClient.None or ValidatorClient.Firedancer)
         {
+            var (problem, advice) = ExplainWrongProfile(spec, node);
             yield return Finding(
                 Severity.Error,
                 "profile",
-                node.Client == ValidatorClient.Firedancer
-                    ? "Slipway writes no manifest for Firedancer, which needs a config file of its own"
-                    : $"{node.Name} is not for a validator",
+                problem,
                 "a worker whose profile has the client agave, agave-xdp or rpc",
-                node.Client == ValidatorClient.Firedancer ? "docs/validators.md says what a pod of your own needs for it"
-                    : node.Role == NodeRole.Worker
-                        ? $"give {node.Name} 'profile: {ValidatorNodes.SuggestProfile(spec)}', and run 'slipway up'"
-                    : null
+                advice
             );
             yield break;
         }
@@ -147,5 +143,22 @@ public static class ValidatorFindings
                 Severity = severity,
                 IsOfCluster = true,
             };
+    }
+
+    private static (string Message, string? Hint) ExplainWrongProfile(ClusterSpec spec, NodeSpec node)
+    {
+        if (node.Client == ValidatorClient.Firedancer)
+        {
+            return (
+                "Slipway writes no manifest for Firedancer, which needs a config file of its own",
+                "docs/validators.md says what a pod of your own needs for it"
+            );
+        }
+
+        var hint =
+            node.Role == NodeRole.Worker
+                ? $"give {node.Name} 'profile: {ValidatorNodes.SuggestProfile(spec)}', and run 'slipway up'"
+                : null;
+        return ($"{node.Name} is not for a validator", hint);
     }
 }

@@ -74,7 +74,7 @@ internal sealed class WorkPods(ICluster kubernetes, EffectRecorder effects, RunL
         var timeout = clock.Options.ReadyTimeout;
         for (var backoff = clock.StartBackoff(); ; await backoff.WaitAsync(cancellationToken))
         {
-            // The program has no time limit. Only the time in which nothing is heard of it has one.
+            // The program may run for any length of time. The timeout applies only while its pod cannot be read or has not started.
             await clock.RetryUntilAsync(timeout, TryReadAsync, found => NotSeenToEnd(target, id, found), cancellationToken);
             if (isOver)
             {
@@ -89,10 +89,13 @@ internal sealed class WorkPods(ICluster kubernetes, EffectRecorder effects, RunL
             {
                 var pod = await kubernetes.FindPodAsync(id, token);
                 var hasStarted = pod is not null && WorkPod.HasStarted(pod);
-                await foreach (var line in hasStarted ? output.ReadAsync(id, WorkPod.Container, token) : AsyncEnumerable.Empty<string>())
+                if (hasStarted)
                 {
-                    print(line);
-                    hasPrinted = true;
+                    await foreach (var line in output.ReadAsync(id, WorkPod.Container, token))
+                    {
+                        print(line);
+                        hasPrinted = true;
+                    }
                 }
 
                 failure = pod is null ? "its pod was deleted" : WorkPod.FindFailure(pod);

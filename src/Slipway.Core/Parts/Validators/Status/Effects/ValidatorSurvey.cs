@@ -22,20 +22,7 @@ public static class ValidatorSurvey
         }
 
         var cluster = run.Facts.Cluster;
-        IReadOnlyList<SetView> sets = [];
-        var gap = cluster.Gaps.Kubernetes;
-        try
-        {
-            if (gap is null)
-            {
-                sets = cluster.AreStatefulSetsRead ? cluster.Validators : await run.Kubernetes.ValidatorsAsync(cancellationToken);
-            }
-        }
-        catch (SlipwayException error)
-        {
-            gap = error.Message;
-        }
-
+        var (sets, gap) = await ReadSetsAsync(run, cancellationToken);
         List<NodeSpec> chosen = [.. nodes.Where(node => DeployedValidator.MayRunOn(node, cluster, sets))];
         if (gap is not null || chosen.Count == 0)
         {
@@ -58,9 +45,13 @@ public static class ValidatorSurvey
 
         foreach (var (index, node) in chosen.Index())
         {
-            // To keep an active key inside the cluster, the Secret is read only while no holder runs with it.
             var report = reports[index];
-            if (!reports.Exists(one => one.Role == ValidatorRoles.Holder && (one.Pair ?? one.Node) == (report.Pair ?? report.Node)))
+            var hasHolder = reports.Exists(one =>
+                one.Role == ValidatorRoles.Holder && (one.Pair ?? one.Node) == (report.Pair ?? report.Node)
+            );
+
+            // To keep an active key inside the cluster, the Secret is read only while no holder runs with it.
+            if (!hasHolder)
             {
                 reports[index] = report with { MissingIdentity = await examiner.FindMissingIdentityAsync(node, cancellationToken) };
             }
@@ -73,6 +64,30 @@ public static class ValidatorSurvey
             var rpc = await clients.FindAsync(node, sets, token);
             var needsFullReport = chosen.Contains(node) || sets.WantedOn(node).Any(set => pairs.Contains(set.Pair!));
             return needsFullReport ? await examiner.ExamineAsync(node, rpc, token) : await examiner.ExamineBrieflyAsync(node, rpc, token);
+        }
+    }
+
+    /// <returns>The StatefulSets of all validators, or why they could not be read.</returns>
+    private static async Task<(IReadOnlyList<SetView> Sets, string? Gap)> ReadSetsAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        var cluster = run.Facts.Cluster;
+        if (cluster.Gaps.Kubernetes is { } gap)
+        {
+            return ([], gap);
+        }
+
+        try
+        {
+            if (cluster.AreStatefulSetsRead)
+            {
+                return (cluster.Validators, null);
+            }
+
+            return (await run.Kubernetes.ValidatorsAsync(cancellationToken), null);
+        }
+        catch (SlipwayException error)
+        {
+            return ([], error.Message);
         }
     }
 
@@ -161,37 +176,38 @@ public static class ValidatorSurvey
         };
     }
 
-    private static ValidatorStatus JudgeReplay(PairObservation pair, PairMember member, VoteProgress votes, bool stands)
+    private static ValidatorStatus JudgeReplay(PairObservation pair, PairMember member, VoteProgress votes, bool isSameSlot)
     {
         var behind = pair.Members.Where(other => other.Pod?.Genesis == member.Pod?.Genesis).Max(other => other.Votes?.Newest) - votes.Slot;
         var isBehind = !member.IsLevel && (behind > CatchUp.MaxSlotsBehind || !member.IsHealthy);
-        var voteAge = votes.SlotsSinceVote;
-        return (Stands: stands && !member.IsLevel, isBehind) switch
+        if (votes.Newest == 0)
         {
-            _ when votes.Newest == 0 => ValidatorStatus.Replaying,
-            (Stands: true, true) => new(ValidatorState.Behind, $"stands still at slot {votes.Slot} while the cluster goes on")
-            {
-                IsStuck = true,
-            },
-            (Stands: true, false) => new(
-                ValidatorState.Behind,
-                $"gets no blocks after slot {votes.Slot}: it is cut off, or the Solana cluster stands still"
-            )
+            return ValidatorStatus.Replaying;
+        }
+
+        var isStalled = isSameSlot && !member.IsLevel;
+        if (isStalled && isBehind)
+        {
+            return new(ValidatorState.Behind, $"stands still at slot {votes.Slot} while the cluster goes on") { IsStuck = true };
+        }
+
+        if (isStalled)
+        {
+            return new(ValidatorState.Behind, $"gets no blocks after slot {votes.Slot}: it is cut off, or the Solana cluster stands still")
             {
                 WaitsForCluster = true,
-            },
+            };
+        }
 
-            // After a start, a client's own ledger looks caught up for some seconds. The readiness probe waits for that.
-            _ when isBehind || member is not ({ IsLevel: true } or { Pod.IsReady: true } or { Pod.Client.IsReady: true }) => new(
-                ValidatorState.Behind,
-                "has not caught up"
-            )
-            {
-                SlotsBehind = behind,
-            },
-            _ when pair.IsStaked(member) && voteAge > CatchUp.MaxSlotsBehind => ValidatorStatus.NotVoting(voteAge),
-            _ => ValidatorStatus.CaughtUp,
-        };
+        // After a start, a client's own ledger looks caught up for some seconds. The readiness probe waits for that.
+        var isReady = member is { IsLevel: true } or { Pod.IsReady: true } or { Pod.Client.IsReady: true };
+        if (isBehind || !isReady)
+        {
+            return new(ValidatorState.Behind, "has not caught up") { SlotsBehind = behind };
+        }
+
+        var voteAge = votes.SlotsSinceVote;
+        return pair.IsStaked(member) && voteAge > CatchUp.MaxSlotsBehind ? ValidatorStatus.NotVoting(voteAge) : ValidatorStatus.CaughtUp;
     }
 
     /// <summary>Adds what only the records tell to the reports of one validator.</summary>
