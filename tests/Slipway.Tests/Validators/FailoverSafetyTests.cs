@@ -122,7 +122,7 @@ public sealed class FailoverSafetyTests
 
     [Theory]
     [InlineData("NoHolder", "w1 Mute", "", "w1 may have the identity now")]
-    [InlineData("Stands", "w1 LacksOwnBlock", "w1 recovers", "the replay of w1 goes on")]
+    [InlineData("Stalled", "w1 LacksOwnBlock", "w1 recovers", "the replay of w1 goes on")]
     public async Task A_holder_that_appears_or_replays_again_keeps_the_identity(
         string outage,
         string situation,

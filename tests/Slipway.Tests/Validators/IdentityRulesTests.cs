@@ -88,7 +88,7 @@ public sealed class IdentityRulesTests
     public void A_stall_lasts_while_the_holder_reports_it_or_casts_no_votes(long? holderSlot, long lastVote, bool lasts) =>
         Assert.Equal(
             lasts,
-            FailoverRule.Lasts(new(OutageKind.Stands, "w1", "w2", 1000), new(1040, 1040, 1039, lastVote, true), holderSlot)
+            FailoverRule.Lasts(new(OutageKind.Stalled, "w1", "w2", 1000), new(1040, 1040, 1039, lastVote, true), holderSlot)
         );
 
     [Fact]
@@ -183,7 +183,7 @@ public sealed class IdentityRulesTests
         var memory = new SwitchMemory([], stuck: null, hung: null);
         memory.NoteEnd(pair.On("w1")!, term: 1, HolderEnd.PodEnded);
 
-        memory.NoteLook(pair, "w2");
+        memory.NoteObservation(pair, "w2");
 
         Assert.Equal(state, $"{memory.StateOf(pair, pair.On("w1"), "w2")}");
     }
@@ -194,7 +194,7 @@ public sealed class IdentityRulesTests
         var pair = await ObserveAsync("");
         var memory = new SwitchMemory(["w1"], stuck: null, hung: null);
 
-        memory.NoteLook(pair, "w2");
+        memory.NoteObservation(pair, "w2");
 
         Assert.False(memory.IsSilentSincePlan(pair.On("w1")!));
     }
@@ -207,7 +207,7 @@ public sealed class IdentityRulesTests
         Assert.Equal(MemberState.Hung, memory.StateOf(pair, pair.On("w2"), "w2"));
 
         memory.NoteEnd(pair.On("w2")!, term: 1, HolderEnd.Killed);
-        memory.NoteLook(pair, "w2");
+        memory.NoteObservation(pair, "w2");
 
         Assert.Equal(MemberState.Starting, memory.StateOf(pair, pair.On("w2"), "w2"));
     }
@@ -245,7 +245,7 @@ public sealed class IdentityRulesTests
     private static async Task<PairObservation> ObserveAsync(string situation)
     {
         using var bench = PairBench.Create(situation);
-        var options = new LookOptions { AsksEndingPods = true };
+        var options = new ObservationOptions { AsksEndingPods = true };
         return await PairAccess.For(bench.Context).ObserveAsync(PairBench.Validator, options, TestContext.Current.CancellationToken);
     }
 

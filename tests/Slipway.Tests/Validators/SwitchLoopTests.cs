@@ -93,7 +93,7 @@ public sealed class SwitchLoopTests
 
     /// <summary>The wait for the leader slots is interrupted after 40 slots, and a look of 4 seconds takes 16 more.</summary>
     [Theory]
-    [InlineData("Stands", "LacksOwnBlock")]
+    [InlineData("Stalled", "LacksOwnBlock")]
     [InlineData("NoVotes", "Mute")]
     public async Task A_holder_that_hangs_while_a_failover_waits_is_fenced_after_one_short_look(string outage, string fault)
     {

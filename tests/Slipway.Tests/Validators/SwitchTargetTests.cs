@@ -100,7 +100,7 @@ public sealed class SwitchTargetTests
     public async Task A_new_pod_does_not_inherit_the_silence_of_its_predecessor()
     {
         using var bench = PairBench.Create("");
-        var options = new LookOptions { Known = [new("w1", PairBench.Sets[0], PodObject: null) { Problem = "it has no pod" }] };
+        var options = new ObservationOptions { Known = [new("w1", PairBench.Sets[0], PodObject: null) { Problem = "it has no pod" }] };
 
         var pair = await PairAccess.For(bench.Context).ObserveAsync(PairBench.Validator, options, Cancel);
 

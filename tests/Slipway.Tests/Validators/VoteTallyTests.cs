@@ -83,7 +83,7 @@ public sealed class VoteTallyTests
     {
         Look(Sees(1000, 1000), Sees(1016, 1016));
         Look(Sees(1000, 1000), Sees(1032, 1032));
-        Assert.Equal((true, false), (_tally.Stands("w1"), _tally.IsSilent));
+        Assert.Equal((true, false), (_tally.IsStalled("w1"), _tally.IsSilent));
 
         Look(null, Sees(1040, 1040));
         Assert.False(_tally.IsSuspect);

@@ -16,7 +16,7 @@ internal sealed record Outage(OutageKind Kind, string? From, string Target, long
         {
             OutageKind.NoVotes when IsHolderUncertain => $"{Target} saw no vote for {VoteTally.Limit} slots",
             OutageKind.NoVotes => $"{Target} saw no vote of {From} for {VoteTally.Limit} slots",
-            OutageKind.Stands => $"the replay of {From} stood still for {VoteTally.Limit} slots",
+            OutageKind.Stalled => $"the replay of {From} stood still for {VoteTally.Limit} slots",
             OutageKind.Ending => $"{From} votes again in a pod that the last failover has deleted",
             _ => "the identity was left without a holder",
         };
@@ -27,7 +27,7 @@ internal enum OutageKind
     NoVotes,
 
     /// <summary>The holder's replay has stalled. It produces no blocks, although it may still vote to skip.</summary>
-    Stands,
+    Stalled,
 
     NoHolder,
 
@@ -61,9 +61,9 @@ internal static class FailoverRule
             return null;
         }
 
-        if (tally.Stands(voter.Node))
+        if (tally.IsStalled(voter.Node))
         {
-            return new(OutageKind.Stands, voter.Node, target, Since: tally.Pulses[voter.Node].Slot);
+            return new(OutageKind.Stalled, voter.Node, target, Since: tally.Pulses[voter.Node].Slot);
         }
 
         if (IsOpenFailover(last) && voter.Pod is { IsEnding: true })
@@ -129,7 +129,7 @@ internal static class FailoverRule
         }
 
         // A stalled holder that no longer responds may have recovered. Only missing votes show that it has not.
-        if (outage.Kind == OutageKind.Stands && holderSlot is null)
+        if (outage.Kind == OutageKind.Stalled && holderSlot is null)
         {
             return votes.SlotsSinceVote >= VoteTally.Limit;
         }
@@ -143,7 +143,7 @@ internal static class FailoverRule
         outage.Kind switch
         {
             OutageKind.Ending => false,
-            OutageKind.Stands => holderSlot > outage.Since,
+            OutageKind.Stalled => holderSlot > outage.Since,
             _ => votes?.LastVote > outage.Since,
         };
 

@@ -40,7 +40,7 @@ internal sealed class VoteTally
 
     public bool IsSilent => Pulses.Keys.Any(MissesVotes);
 
-    public bool IsSuspect => IsSilent || Pulses.Keys.Any(Stands);
+    public bool IsSuspect => IsSilent || Pulses.Keys.Any(IsStalled);
 
     /// <summary>True if a node has just stopped responding or a count is nearing the limit, so polling should speed up.</summary>
     public bool IsCounting =>
@@ -56,7 +56,7 @@ internal sealed class VoteTally
     public bool MissesVotes(string node) => Replays(node) && _counts[node].WithoutVote >= Limit && !ReplaysThePast(node);
 
     /// <summary>Checks whether a node has stalled: it reported the same slot while another replayed <see cref="Limit"/> slots.</summary>
-    public bool Stands(string node) => Pulses.ContainsKey(node) && _counts[node].Stalled >= Limit;
+    public bool IsStalled(string node) => Pulses.ContainsKey(node) && _counts[node].Stalled >= Limit;
 
     /// <summary>Checks whether a node was a stalled holder when it last responded.</summary>
     public bool WasStalledHolder(string node) => _counts.GetValueOrDefault(node) is { Pulse.IsHolder: true, Stalled: >= Limit };

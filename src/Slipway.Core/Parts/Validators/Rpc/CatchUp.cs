@@ -30,7 +30,7 @@ internal static class CatchUp
         signs switch
         {
             { Now.Received: 0 } => ReplayState.Starting,
-            _ when signs.Now.Replayed <= signs.Before.Replayed => ReplayState.Stands,
+            _ when signs.Now.Replayed <= signs.Before.Replayed => ReplayState.Stalled,
             _ when signs.Now.Received <= signs.Before.Received => ReplayState.GetsNoShreds,
             { SlotsBehind: > MaxSlotsBehind } => ReplayState.Behind,
 
@@ -61,7 +61,7 @@ internal enum ReplayState
 {
     Starting,
 
-    Stands,
+    Stalled,
 
     GetsNoShreds,
 

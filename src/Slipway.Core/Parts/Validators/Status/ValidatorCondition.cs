@@ -59,7 +59,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
         };
 
     /// <summary>The same state, for somebody who saw its unseen holder stand still.</summary>
-    public ValidatorCondition WithStandingHolder(string holder, bool isLost) =>
+    public ValidatorCondition WithStalledHolder(string holder, bool isLost) =>
         this with
         {
             Fault = new(

@@ -71,7 +71,7 @@ internal enum SwitchMove
 internal abstract record MoveResult
 {
     /// <summary>The pair may have changed, so the switch observes it again immediately.</summary>
-    public static MoveResult LookAgain { get; } = new Moved();
+    public static MoveResult ObserveAgain { get; } = new Moved();
 
     public sealed record Moved : MoveResult;
 

@@ -86,7 +86,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 
     public void NoteStuck(string node) => _stuck = node;
 
-    public void NoteLook(PairObservation pair, string target)
+    public void NoteObservation(PairObservation pair, string target)
     {
         if (pair.Voter?.Node != _stuck)
         {

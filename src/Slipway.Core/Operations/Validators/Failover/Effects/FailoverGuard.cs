@@ -27,7 +27,7 @@ internal sealed class FailoverGuard(
     /// The failing holder, which may hang at any moment. A short timeout is safe, because a missing response alone never gets a member
     /// terminated.
     /// </summary>
-    public IReadOnlyList<string> Suspects => outage.Kind is OutageKind.Stands or OutageKind.NoVotes ? [outage.From!] : [];
+    public IReadOnlyList<string> Suspects => outage.Kind is OutageKind.Stalled or OutageKind.NoVotes ? [outage.From!] : [];
 
     public bool HasBegun { get; private set; }
 
@@ -141,7 +141,7 @@ internal sealed class FailoverGuard(
 
         if (FailoverRule.IsOver(outage, votes, holderSlot))
         {
-            throw CallOff(outage.Kind == OutageKind.Stands ? $"the replay of {From} goes on" : $"{outage.Target} has seen a new vote");
+            throw CallOff(outage.Kind == OutageKind.Stalled ? $"the replay of {From} goes on" : $"{outage.Target} has seen a new vote");
         }
 
         if (!FailoverRule.Lasts(outage, votes, holderSlot))
@@ -160,7 +160,7 @@ internal sealed class FailoverGuard(
         var cutting = fence!.CutPowerAsync(spec.Nodes.First(known => known.Name == node), race.Token);
 
         // New votes are no recovery if the pod is about to end, or if the holder has voted throughout its stall.
-        var canRecover = !isPodDeleted && outage.Kind != OutageKind.Stands;
+        var canRecover = !isPodDeleted && outage.Kind != OutageKind.Stalled;
         if (canRecover && await InterruptsAsync(AwaitVoteAsync(pair, race.Token), cutting, race))
         {
             throw CallOffFence($"{node} votes again");

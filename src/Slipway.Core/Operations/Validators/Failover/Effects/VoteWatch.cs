@@ -177,7 +177,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         CancellationToken cancellationToken
     )
     {
-        var options = new LookOptions
+        var options = new ObservationOptions
         {
             Sets = sets,
             Suspects = [.. validator.Nodes.Except(_tally.Pulses.Keys)],
@@ -249,7 +249,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     )
     {
         var lastAttempt = _backoff.Current;
-        var reports = await ValidatorSurvey.ReportLookAsync(readOnly, pair, _tally.StaysAt, cancellationToken);
+        var reports = await ValidatorSurvey.ReportObservationAsync(readOnly, pair, _tally.StaysAt, cancellationToken);
         var hasUnreachableNode = pair.Members.Any(member => member.IsOutOfReach);
         var condition = DecideCondition(validator, reports, hasUnreachableNode);
         var hasReadySpare = reports.Any(report => report is { Role: ValidatorRoles.Spare, State: ValidatorState.CaughtUp });
@@ -285,7 +285,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
 
         if (condition is { IsHolderUnseen: true, Explained: [var holder] } && _tally.WasStalledHolder(holder))
         {
-            return condition.WithStandingHolder(holder, isLost: hasUnreachableNode);
+            return condition.WithStalledHolder(holder, isLost: hasUnreachableNode);
         }
 
         return condition;

@@ -69,8 +69,8 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
         var status = CatchUp.Judge(signs) switch
         {
             ReplayState.Starting => ValidatorStatus.Replaying,
-            ReplayState.Stands when behind > CatchUp.MaxSlotsBehind => await ExplainStuckAsync(signs.Now, behind, cancellationToken),
-            ReplayState.Stands => new(ValidatorState.Behind, $"stands still at slot {signs.Now.Replayed}")
+            ReplayState.Stalled when behind > CatchUp.MaxSlotsBehind => await ExplainStuckAsync(signs.Now, behind, cancellationToken),
+            ReplayState.Stalled => new(ValidatorState.Behind, $"stands still at slot {signs.Now.Replayed}")
             {
                 WaitsForCluster = signs.Now.Received >= signs.Now.Replayed,
             },
@@ -110,7 +110,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
                     signs = signs with { Before = now };
                     moved = new Moment(time);
                     break;
-                case ReplayState.Stands or ReplayState.GetsNoShreds when !asked.IsAfter(moved, StallTime):
+                case ReplayState.Stalled or ReplayState.GetsNoShreds when !asked.IsAfter(moved, StallTime):
                 case ReplayState.GetsNoShreds when mayBeStray && !asked.IsAfter(moved, CatchUp.SettleTime):
                     break;
                 case ReplayState.GetsNoShreds when mayBeStray:

@@ -93,7 +93,7 @@ public static class ValidatorSurvey
 
     /// <summary>Creates the reports of a pair from one observation, for the daemon, which cannot wait for a survey.</summary>
     /// <param name="stands">Returns true if a node has already reported this slot, which means that its replay has stalled.</param>
-    internal static Task<ValidatorReport[]> ReportLookAsync(
+    internal static Task<ValidatorReport[]> ReportObservationAsync(
         RunContext run,
         PairObservation pair,
         Func<string, long, bool> stands,

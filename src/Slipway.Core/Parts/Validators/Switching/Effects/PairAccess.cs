@@ -16,9 +16,13 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         new(run.Desired.Spec, run.Kubernetes, ValidatorRpcFinder.For(run), DiskRecords.For(run), run.Ports.Time);
 
     public Task<PairObservation> ObserveAsync(ValidatorSpec validator, CancellationToken cancellationToken) =>
-        ObserveAsync(validator, new LookOptions(), cancellationToken);
+        ObserveAsync(validator, new ObservationOptions(), cancellationToken);
 
-    public async Task<PairObservation> ObserveAsync(ValidatorSpec validator, LookOptions options, CancellationToken cancellationToken)
+    public async Task<PairObservation> ObserveAsync(
+        ValidatorSpec validator,
+        ObservationOptions options,
+        CancellationToken cancellationToken
+    )
     {
         var pair = await ObserveOnceAsync(validator, options, cancellationToken);
 
@@ -63,7 +67,11 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
 
     public ValidatorRpc FindRpc(PairObservation pair, string node) => clients.Find(pair, node);
 
-    private async Task<PairObservation> ObserveOnceAsync(ValidatorSpec validator, LookOptions options, CancellationToken cancellationToken)
+    private async Task<PairObservation> ObserveOnceAsync(
+        ValidatorSpec validator,
+        ObservationOptions options,
+        CancellationToken cancellationToken
+    )
     {
         var sets = options.Sets ?? await kubernetes.ValidatorsAsync(cancellationToken);
         var own = sets.Where(set => validator.Nodes.Contains(set.Node) || set.Pair == validator.Name);
@@ -88,7 +96,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     private async Task<PairMember> ObserveMemberAsync(
         SetView set,
         string? voteAccount,
-        LookOptions options,
+        ObservationOptions options,
         CancellationToken cancellationToken
     )
     {
@@ -136,7 +144,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     private async Task<PairMember> ObserveEndingAsync(
         PairMember member,
         string voteAccount,
-        LookOptions options,
+        ObservationOptions options,
         CancellationToken cancellationToken
     )
     {
@@ -148,7 +156,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     private async Task<PairMember> AskPodAsync(
         PairMember member,
         string voteAccount,
-        LookOptions options,
+        ObservationOptions options,
         CancellationToken cancellationToken
     )
     {
@@ -241,7 +249,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
 }
 
 /// <summary>What the caller of an observation already knows, and how long it can wait.</summary>
-internal sealed record LookOptions
+internal sealed record ObservationOptions
 {
     /// <summary>All validators of the cluster; null to read them from Kubernetes.</summary>
     public IReadOnlyList<SetView>? Sets { get; init; }

@@ -115,7 +115,7 @@ internal sealed class SwitchLoop(
             case SwitchFault.Refused when error.Node != Target:
                 log.Notice($"{error.Message}: {error.Found}", warning: true);
                 var isFirstRefusal = course.Memory.NoteRefusal(error.Node!);
-                return isFirstRefusal ? MoveResult.LookAgain : new MoveResult.Waiting(error.Found!);
+                return isFirstRefusal ? MoveResult.ObserveAgain : new MoveResult.Waiting(error.Found!);
             case SwitchFault.Refused or SwitchFault.CannotVote or SwitchFault.NotEnded when error.Node == Target:
                 if (!course.AllowsAnotherAttempt())
                 {
@@ -140,7 +140,7 @@ internal sealed class SwitchLoop(
             suspects.AddRange(request.Failover?.Suspects ?? []);
         }
 
-        var options = new LookOptions
+        var options = new ObservationOptions
         {
             IsPatient = course.HasTaken,
             Suspects = suspects,
@@ -155,7 +155,7 @@ internal sealed class SwitchLoop(
             course.Choose(holder);
         }
 
-        course.Memory.NoteLook(pair, Target);
+        course.Memory.NoteObservation(pair, Target);
         return pair;
     }
 
@@ -185,7 +185,7 @@ internal sealed class SwitchLoop(
 
             // Another run may change the pair before the lock is acquired, so the move needs a new observation.
             _lock = await locks.AcquireAsync(Name, cancellationToken);
-            return MoveResult.LookAgain;
+            return MoveResult.ObserveAgain;
         }
 
         request.Failover?.Begin();
@@ -270,7 +270,7 @@ internal sealed class SwitchLoop(
         {
             // A client cannot fetch the blocks that a second holder made with its identity.
             course.Memory.NoteStuck(Target);
-            return MoveResult.LookAgain;
+            return MoveResult.ObserveAgain;
         }
 
         var hasCaughtUp = !status.IsDown || status.HasStoppedVoting || status.Halt is not null;
@@ -322,7 +322,7 @@ internal sealed class SwitchLoop(
 
         course.TurnBack(failure);
 
-        return MoveResult.LookAgain;
+        return MoveResult.ObserveAgain;
     }
 
     private ValueTask UnlockAsync()

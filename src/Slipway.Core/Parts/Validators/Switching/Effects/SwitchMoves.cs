@@ -91,7 +91,7 @@ internal sealed class SwitchMoves(
             await steps.TakeAsync(pair, take, history, _firstReleasedAt);
         }
 
-        return MoveResult.LookAgain;
+        return MoveResult.ObserveAgain;
     }
 
     private async Task<MoveResult> TakeAsync(PairObservation observed, PairMember observedTarget, CancellationToken cancellationToken)
@@ -124,14 +124,14 @@ internal sealed class SwitchMoves(
         var ended = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
         if (await pairs.AnyClaimsIdentityAsync(pair, ended, cancellationToken))
         {
-            return MoveResult.LookAgain;
+            return MoveResult.ObserveAgain;
         }
 
         using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
         course.NoteMove(target.Node);
         course.HasTaken = true;
         await steps.TakeAsync(pair, take, history, _firstReleasedAt);
-        return MoveResult.LookAgain;
+        return MoveResult.ObserveAgain;
     }
 
     /// <summary>Records the bystanders as spares, prepares the target, and makes the source release the identity.</summary>
@@ -176,7 +176,7 @@ internal sealed class SwitchMoves(
         try
         {
             await steps.ReleaseAsync(pair, target, Target, term, window: null, cancellationToken);
-            return MoveResult.LookAgain;
+            return MoveResult.ObserveAgain;
         }
         catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
         {
@@ -265,7 +265,7 @@ internal sealed class SwitchMoves(
             }
         }
 
-        return MoveResult.LookAgain;
+        return MoveResult.ObserveAgain;
     }
 
     private async Task<MoveResult> FinishAsync(PairObservation pair, CancellationToken cancellationToken)

@@ -70,7 +70,7 @@ internal interface IFailoverGuard
     /// <summary>The node that the identity leaves; null when it is not known.</summary>
     string? From { get; }
 
-    /// <inheritdoc cref="LookOptions.Suspects"/>
+    /// <inheritdoc cref="ObservationOptions.Suspects"/>
     IReadOnlyList<string> Suspects { get; }
 
     /// <summary>Runs the switch, and stops it when its target fails.</summary>
