@@ -54,6 +54,7 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
             Expected = Expected,
             Found = found ?? Found,
             Step = step,
+            Kind = Kind,
         };
 }
 
