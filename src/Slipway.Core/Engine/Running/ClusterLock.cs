@@ -175,18 +175,20 @@ internal sealed class ClusterLock(
                 || _expectsRestoredLease
                 || (leader is not null && seen.Holder.StartsWith(DaemonPrefix, StringComparison.Ordinal))
                 || unrenewed.HasHeld(asked, seen == first);
-            if (isFree && await HeldLease.TryTakeAsync(kubernetes, seen, Name, s_duration, clock.Time, cancellationToken) is { } held)
+            if (isFree)
             {
-                _expectsRestoredLease = false;
-                return held;
+                if (await HeldLease.TryTakeAsync(kubernetes, seen, Name, s_duration, clock.Time, cancellationToken) is { } held)
+                {
+                    _expectsRestoredLease = false;
+                    return held;
+                }
             }
-
-            if (!isFree && seen != first)
+            else if (seen != first)
             {
+                // The lease has changed since the first read, so its holder is active.
                 throw Busy(seen.Holder!);
             }
-
-            if (!isFree && isFirst)
+            else if (isFirst)
             {
                 log.Notice($"{seen.Holder} was changing this cluster; checking whether that run is still active");
             }

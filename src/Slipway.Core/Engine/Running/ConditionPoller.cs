@@ -96,7 +96,11 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                 throw Failure(TransientFailures.OutOfTime(verdict.Cause), phase, condition, verdict, timeout);
             }
 
-            await (services?.ReportAsync(condition.Node ?? verdict.Node, cancellationToken) ?? Task.CompletedTask);
+            if (services is not null)
+            {
+                await services.ReportAsync(condition.Node ?? verdict.Node, cancellationToken);
+            }
+
             await backoff.WaitAsync(cancellationToken);
         }
     }

@@ -24,8 +24,10 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     private readonly ConcurrentDictionary<string, string> _pullFailures = [];
     private readonly List<(CancellationTokenSource Stop, Task Done)> _followers = [];
 
-    /// <summary>Nodes that are followed; true for one that was seen installing since its stream was last opened.</summary>
-    private readonly Dictionary<string, bool> _followed = [];
+    private readonly HashSet<string> _followed = [];
+
+    /// <summary>Followed nodes that were seen installing since their stream was last opened.</summary>
+    private readonly HashSet<string> _seenAgain = [];
     private readonly ConcurrentDictionary<string, bool> _warned = [];
     private readonly Lock _gate = new();
 
@@ -84,9 +86,9 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     {
         lock (_gate)
         {
-            if (!_followed.TryAdd(node.Name, false))
+            if (!_followed.Add(node.Name))
             {
-                _followed[node.Name] = true;
+                _seenAgain.Add(node.Name);
                 opened.TrySetResult();
                 return;
             }
@@ -96,13 +98,20 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         }
     }
 
-    /// <summary>A node's next API may come up just as its follower gives up.</summary>
-    private bool GoesOn(NodeSpec node, bool isPatient, CancellationToken cancellationToken)
+    /// <summary>Returns true if the node's stream is to be opened again. Otherwise records that the node is no longer followed.</summary>
+    private bool TryContinueFollowing(NodeSpec node, bool isPatient, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            _followed.Remove(node.Name, out var wasSeen);
-            return (isPatient || wasSeen) && !cancellationToken.IsCancellationRequested && _followed.TryAdd(node.Name, false);
+            // The node's next API may come up just as its follower gives up.
+            var wasSeenAgain = _seenAgain.Remove(node.Name);
+            if ((isPatient || wasSeenAgain) && !cancellationToken.IsCancellationRequested)
+            {
+                return true;
+            }
+
+            _followed.Remove(node.Name);
+            return false;
         }
     }
 
@@ -137,7 +146,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
             await ended.CancelAsync();
             await kernelLog;
             await UntilEndAsync(() => backoff.WaitAsync(cancellationToken));
-        } while (GoesOn(node, started.IsWithin(patience), cancellationToken));
+        } while (TryContinueFollowing(node, started.IsWithin(patience), cancellationToken));
     }
 
     private async Task ReadKernelLogAsync(NodeSpec node, CancellationToken cancellationToken)

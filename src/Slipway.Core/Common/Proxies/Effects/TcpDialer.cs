@@ -12,6 +12,8 @@ namespace Slipway.Core.Proxies.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TcpDialer
 {
+    private const byte SocksVersion = 5;
+
     private const int LongestHeader = 16 * 1024;
 
     /// <param name="host">IP address or DNS name. A proxy resolves the name itself.</param>
@@ -129,33 +131,19 @@ public static class TcpDialer
         CancellationToken cancellationToken
     )
     {
-        const byte Version = 5,
-            NoLogin = 0,
-            WithLogin = 2,
-            Connect = 1,
+        const byte Connect = 1,
             Ipv4 = 1,
             Name = 3,
             Ipv6 = 4;
-        byte[] methods = proxy.User.Length > 0 ? [NoLogin, WithLogin] : [NoLogin];
-        var chosen = await ExchangeAsync([Version, .. Counted(methods)], 2);
-        if (chosen[0] != Version)
-        {
-            throw new IOException("its answer is not SOCKS5");
-        }
-
-        byte[] login = [1, .. Counted(Encoding.UTF8.GetBytes(proxy.User)), .. Counted(Encoding.UTF8.GetBytes(proxy.Password.Reveal()))];
-        if (!methods.Contains(chosen[1]) || (chosen[1] == WithLogin && (await ExchangeAsync(login, 2))[1] != 0))
-        {
-            throw LoginRefused(proxy);
-        }
+        await LogInToSocksAsync(stream, proxy, cancellationToken);
 
         byte[] target = IPAddress.TryParse(host, out var address)
             ? [address.AddressFamily == AddressFamily.InterNetwork ? Ipv4 : Ipv6, .. address.GetAddressBytes()]
-            : [Name, .. Counted(Encoding.UTF8.GetBytes(host))];
+            : [Name, .. PrefixLength(Encoding.UTF8.GetBytes(host), proxy)];
         byte[] reply;
         try
         {
-            reply = await ExchangeAsync([Version, Connect, 0, .. target, (byte)(port >> 8), (byte)port], 4);
+            reply = await ExchangeAsync(stream, [SocksVersion, Connect, 0, .. target, (byte)(port >> 8), (byte)port], 4, cancellationToken);
         }
         catch (IOException)
         {
@@ -177,17 +165,48 @@ public static class TcpDialer
             _ => (await ReadAsync(stream, 1, cancellationToken))[0],
         };
         await ReadAsync(stream, length + 2, cancellationToken);
+    }
 
-        byte[] Counted(byte[] bytes) =>
-            bytes.Length <= byte.MaxValue
-                ? [(byte)bytes.Length, .. bytes]
-                : throw new ProxyException(ProxyFailure.Settings, $"{proxy} takes names and passwords of at most 255 bytes");
-
-        async Task<byte[]> ExchangeAsync(byte[] request, int answerLength)
+    /// <summary>Agrees on an authentication method, and sends the user and password if the proxy asks for them.</summary>
+    private static async Task LogInToSocksAsync(Stream stream, ProxyServer proxy, CancellationToken cancellationToken)
+    {
+        const byte NoLogin = 0,
+            WithLogin = 2,
+            LoginVersion = 1;
+        byte[] methods = proxy.User.Length > 0 ? [NoLogin, WithLogin] : [NoLogin];
+        var chosen = await ExchangeAsync(stream, [SocksVersion, .. PrefixLength(methods, proxy)], 2, cancellationToken);
+        if (chosen[0] != SocksVersion)
         {
-            await stream.WriteAsync(request, cancellationToken);
-            return await ReadAsync(stream, answerLength, cancellationToken);
+            throw new IOException("its answer is not SOCKS5");
         }
+
+        var user = PrefixLength(Encoding.UTF8.GetBytes(proxy.User), proxy);
+        var password = PrefixLength(Encoding.UTF8.GetBytes(proxy.Password.Reveal()), proxy);
+        var method = chosen[1];
+        if (!methods.Contains(method))
+        {
+            throw LoginRefused(proxy);
+        }
+
+        if (method == WithLogin)
+        {
+            var status = await ExchangeAsync(stream, [LoginVersion, .. user, .. password], 2, cancellationToken);
+            if (status[1] != 0)
+            {
+                throw LoginRefused(proxy);
+            }
+        }
+    }
+
+    private static byte[] PrefixLength(byte[] bytes, ProxyServer proxy) =>
+        bytes.Length <= byte.MaxValue
+            ? [(byte)bytes.Length, .. bytes]
+            : throw new ProxyException(ProxyFailure.Settings, $"{proxy} takes names and passwords of at most 255 bytes");
+
+    private static async Task<byte[]> ExchangeAsync(Stream stream, byte[] request, int answerLength, CancellationToken cancellationToken)
+    {
+        await stream.WriteAsync(request, cancellationToken);
+        return await ReadAsync(stream, answerLength, cancellationToken);
     }
 
     private static async Task<byte[]> ReadAsync(Stream stream, int length, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Slipway.Core.Etcd;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Draining.Effects;
 
@@ -274,56 +275,16 @@ internal sealed class NodeDrain(
         CancellationToken cancellationToken
     )
     {
-        var started = clock.Now;
-        var left = pods.ToList();
-        var lastReported = "";
-        await EvictUntilAsync(() => left.TrueForAll(pod => pod.IsTerminating), Options.Timeout);
+        var eviction = new Eviction(this, node, name, pods, log, clock);
+        await eviction.RetryUntilAsync(eviction.AreAllGranted, Options.Timeout, cancellationToken);
         if (block is not null)
         {
             await block.DisposeAsync();
         }
 
-        var granted = started.Age;
-        var terminationLimit = left.Select(pod => granted + GraceLeft(pod) + s_killTime).Append(Options.Timeout).Max();
-        await EvictUntilAsync(() => left.Count == 0, terminationLimit);
-
-        Task EvictUntilAsync(Func<bool> isDone, TimeSpan limit) =>
-            clock.RetryUntilAsync(
-                limit - started.Age,
-                async token =>
-                {
-                    if (isDone())
-                    {
-                        return null;
-                    }
-
-                    var reason = await EvictOnceAsync(limit, token);
-                    return isDone() ? null : reason;
-                },
-                reason => OutOfTime(node, name, limit, reason),
-                cancellationToken
-            );
-
-        async Task<string> EvictOnceAsync(TimeSpan limit, CancellationToken token)
-        {
-            string reason;
-            try
-            {
-                (left, reason) = await RequestEvictionsAsync(name, left, token);
-            }
-            catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
-            {
-                reason = error.Message;
-            }
-
-            if (reason != lastReported)
-            {
-                lastReported = reason;
-                log.ReportWait(node, $"draining, {left.Count} {(left.Count == 1 ? "pod" : "pods")} left", limit, reason);
-            }
-
-            return reason;
-        }
+        var granted = eviction.Elapsed;
+        var terminationLimit = eviction.Remaining.Select(pod => granted + GraceLeft(pod) + s_killTime).Append(Options.Timeout).Max();
+        await eviction.RetryUntilAsync(eviction.AreAllGone, terminationLimit, cancellationToken);
     }
 
     /// <returns>Those of the pods that are still there, and why.</returns>
@@ -395,5 +356,59 @@ internal sealed class NodeDrain(
                 $"the node stays cordoned and was not rebooted; fix the pods or raise --drain-timeout, then run the same "
                 + $"command to continue; to use the node again now: 'kubectl uncordon {name}'",
         };
+    }
+
+    /// <summary>The progress of evicting a set of pods from one node.</summary>
+    private sealed class Eviction(NodeDrain drain, NodeSpec node, string name, IEnumerable<NodePod> pods, RunLog log, RunClock clock)
+    {
+        private readonly Moment _started = clock.Now;
+        private string _lastReported = "";
+
+        public List<NodePod> Remaining { get; private set; } = [.. pods];
+
+        public TimeSpan Elapsed => _started.Age;
+
+        public bool AreAllGranted() => Remaining.TrueForAll(pod => pod.IsTerminating);
+
+        public bool AreAllGone() => Remaining.Count == 0;
+
+        /// <summary>Requests evictions until the condition holds. The limit counts from the start of the eviction.</summary>
+        public Task RetryUntilAsync(Func<bool> isDone, TimeSpan limit, CancellationToken cancellationToken) =>
+            clock.RetryUntilAsync(
+                limit - Elapsed,
+                async token =>
+                {
+                    if (isDone())
+                    {
+                        return null;
+                    }
+
+                    var reason = await RequestOnceAsync(limit, token);
+                    return isDone() ? null : reason;
+                },
+                reason => OutOfTime(node, name, limit, reason),
+                cancellationToken
+            );
+
+        private async Task<string> RequestOnceAsync(TimeSpan limit, CancellationToken cancellationToken)
+        {
+            string reason;
+            try
+            {
+                (Remaining, reason) = await drain.RequestEvictionsAsync(name, Remaining, cancellationToken);
+            }
+            catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
+            {
+                reason = error.Message;
+            }
+
+            if (reason != _lastReported)
+            {
+                _lastReported = reason;
+                log.ReportWait(node, $"draining, {Remaining.Count} {(Remaining.Count == 1 ? "pod" : "pods")} left", limit, reason);
+            }
+
+            return reason;
+        }
     }
 }

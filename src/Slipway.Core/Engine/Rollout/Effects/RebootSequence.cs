@@ -150,8 +150,11 @@ internal sealed class RebootSequence(
     private async Task<RestartedAgent?> ActAsync(Reboot reboot, CancellationToken cancellationToken)
     {
         var restarted = await FindRestartedAgentAsync(reboot, cancellationToken);
-        var hasPods = options.Drain.Skip || reboot.Turn.DrainsItself(latest);
-        await using var block = hasPods ? await validators.BlockSwitchesAsync(reboot.Node, cancellationToken) : null;
+
+        // A drain blocks identity switches while it evicts the validator. Without that drain, the validator runs until the node goes
+        // down, so switches are blocked here.
+        var wasNotDrained = options.Drain.Skip || reboot.Turn.DrainsItself(latest);
+        await using var block = wasNotDrained ? await validators.BlockSwitchesAsync(reboot.Node, cancellationToken) : null;
         await reboot.Change.Act(cancellationToken);
         return restarted;
     }
