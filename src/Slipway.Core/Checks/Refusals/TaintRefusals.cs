@@ -38,7 +38,7 @@ internal static class TaintRefusals
             var hint =
                 evicts && previous is not null
                     ? $"first let a run without this taint remove {previous}, then add it again"
-                    : $"first {string.Join(", then ", ListFixes(node, set, taint, evicts))}";
+                    : $"first {string.Join(", then ", ListFixes(node, taint, isTolerated, isManaged, evicts))}";
             var harm = evicts ? "evict the validator" : "keep the validator from starting";
             yield return new ChangeRefusal(
                 [node.Name],
@@ -50,10 +50,8 @@ internal static class TaintRefusals
         }
     }
 
-    private static IEnumerable<string> ListFixes(NodeSpec node, SetView set, NodeTaint taint, bool evicts)
+    private static IEnumerable<string> ListFixes(NodeSpec node, NodeTaint taint, bool isTolerated, bool isManaged, bool evicts)
     {
-        var isTolerated = set.Tolerates(taint);
-        var isManaged = set.Pair is not null;
         if (!isTolerated)
         {
             if (!IsInSpec(node, taint))

@@ -135,28 +135,32 @@ internal static class ValidatorRefusals
         set.Live is { } live ? new UpdateRules(set, live).FindRefusal(cluster) : null;
 
     /// <summary>The reasons why a deployed StatefulSet must not be updated to the wanted one.</summary>
-    private sealed class UpdateRules(WantedSet set, PairMember live)
+    private sealed class UpdateRules(WantedSet set, PairMember member)
     {
         private ValidatorSpec Validator => set.Validator;
 
+        private SetView Deployed => member.Set;
+
+        private SetView Wanted => set.Wanted;
+
         private string RetireCommand =>
-            live.Set.Pair is { } pair
+            Deployed.Pair is { } pair
                 ? $"slipway validator remove {pair}"
-                : $"kubectl delete statefulset -n {live.Set.Id.Namespace} {live.Set.Id.Name}";
+                : $"kubectl delete statefulset -n {Deployed.Id.Namespace} {Deployed.Id.Name}";
 
         public ChangeRefusal? FindRefusal(ClusterObservation cluster) =>
             NodeHasOtherValidator(cluster) ?? GenesisChanges() ?? VoteAccountChanges() ?? HolderLosesLedger() ?? TakeoverLacksSecret();
 
         private ChangeRefusal? NodeHasOtherValidator(ClusterObservation cluster)
         {
-            var other = cluster.Validators.WantedOn(set.Node).Append(live.Set).FirstOrDefault(one => one.Id != set.Wanted.Id);
+            var other = cluster.Validators.WantedOn(set.Node).Append(Deployed).FirstOrDefault(one => one.Id != Wanted.Id);
             if (other is null)
             {
                 return null;
             }
 
             return Refuse(
-                $"it has the validator {other.Id}, which cannot become {set.Wanted.Id}",
+                $"it has the validator {other.Id}, which cannot become {Wanted.Id}",
                 $"namespace: {other.Id.Namespace}",
                 Validator.Namespace,
                 "name that namespace in the spec, or first retire that validator"
@@ -165,9 +169,9 @@ internal static class ValidatorRefusals
 
         private ChangeRefusal? GenesisChanges()
         {
-            var genesis = live.Set.Template.Genesis;
-            var wanted = set.Wanted.Template.Genesis;
-            if (genesis is null || wanted is null || genesis == wanted || live.Set.StopMark == StopMarks.Emptied)
+            var genesis = Deployed.Template.Genesis;
+            var wanted = Wanted.Template.Genesis;
+            if (genesis is null || wanted is null || genesis == wanted || Deployed.StopMark == StopMarks.Emptied)
             {
                 return null;
             }
@@ -183,7 +187,7 @@ internal static class ValidatorRefusals
 
         private ChangeRefusal? VoteAccountChanges()
         {
-            if (live.Set.VoteAccount is not { } account || account == Validator.VoteAccount)
+            if (Deployed.VoteAccount is not { } account || account == Validator.VoteAccount)
             {
                 return null;
             }
@@ -204,12 +208,12 @@ internal static class ValidatorRefusals
 
         private ChangeRefusal? HolderLosesLedger()
         {
-            var ledger = live.Set.Template.Ledger;
-            var next = set.Wanted.Template.Ledger;
+            var ledger = Deployed.Template.Ledger;
+            var next = Wanted.Template.Ledger;
             var hasHolder = set.Pair.Voter is not null || set.Pair.Recorded is not null;
 
             // The record of a stopped holder cannot be read, so only the term shows that there was one.
-            var mayHaveHolder = hasHolder || (live.IsStopped && set.Pair.HasHadHolder);
+            var mayHaveHolder = hasHolder || (member.IsStopped && set.Pair.HasHadHolder);
             if (Validator.VoteAccount is null || ledger == next || !mayHaveHolder)
             {
                 return null;
@@ -226,8 +230,8 @@ internal static class ValidatorRefusals
         /// <summary>A pod that is taken over is not restarted, so no other check asks whether its successor could start.</summary>
         private ChangeRefusal? TakeoverLacksSecret()
         {
-            var mounted = live.Set.Secrets.FirstOrDefault()?.Name;
-            var takesOverRunningPod = ValidatorPlanner.IsTakenOver(set) && live.Pod?.Phase == PodPhase.Running;
+            var mounted = Deployed.Secrets.FirstOrDefault()?.Name;
+            var takesOverRunningPod = ValidatorPlanner.IsTakenOver(set) && member.Pod?.Phase == PodPhase.Running;
             if (!takesOverRunningPod || set.Pair.HasSecret || mounted == Validator.Secret)
             {
                 return null;

@@ -141,12 +141,12 @@ internal sealed class DaemonNotice(
     /// <summary>Records the operator's spec, which holds the daemon until it has the same spec.</summary>
     private DaemonRecord WithSpec(DaemonRecord record)
     {
-        var hold = CreateHold(HoldReason.AppliedOtherSpec(work.Command));
         if (!work.AppliesSpec)
         {
             return record;
         }
 
+        var hold = CreateHold(HoldReason.AppliedOtherSpec(work.Command));
         var applied = new AppliedSpec(SpecChecksum.ForAll(desired), folder.Location, hold);
         return record with { Applied = applied, LastApplied = applied };
     }

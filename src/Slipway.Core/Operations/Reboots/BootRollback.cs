@@ -61,7 +61,13 @@ internal static class BootRollback
 
         // A pinned image applies to both systems.
         var mayBeOlder = EtcdVersions.FindMinor(seen.Config, oldest) < EtcdVersions.FindMinor(seen.Config, runs);
-        return mayBeOlder && other.Talos is null ? null : mayBeOlder;
+        if (!mayBeOlder)
+        {
+            return false;
+        }
+
+        // Without the other system's version, the oldest one is only a guess.
+        return other.Talos is null ? null : true;
     }
 
     /// <summary>For a system that <see cref="HasOlderEtcd"/>.</summary>

@@ -7,12 +7,12 @@ namespace Slipway.Core.Rollbacks;
 internal static class RollbackRefusals
 {
     /// <summary>
-    /// Leaves out the refusals that would hold if nothing were undone. They are about the spec, which may be just what the operator flees
-    /// from.
+    /// Leaves out the refusals that would hold if nothing were undone. They concern the spec, which may be the reason for the rollback.
     /// </summary>
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState now, ObservedState seen, FormerState former)
     {
-        if (now.ActiveNodes.Where(BringsCaBack).Select(node => node.Name).ToList() is [_, ..] rotated)
+        var rotated = now.ActiveNodes.Where(node => BringsCaBack(node, now, seen, former)).Select(node => node.Name).ToList();
+        if (rotated.Count > 0)
         {
             return
             [
@@ -26,48 +26,60 @@ internal static class RollbackRefusals
             ];
         }
 
-        var live = seen.Cluster.RunningRelease is { } release ? new FormerRelease(release.Revision, release.Chart, release.Values) : null;
-        var present = new FormerState
-        {
-            Release = former.Release is null ? null : live,
-            Policies = former.Policies is null
-                ? null
-                : [.. seen.Cluster.OwnedPolicies.Select(policy => FormerPolicy.Create(policy.Key, policy.Value))],
-        };
-        var anyway = FindAll(present).SelectMany(Split).ToHashSet();
-
-        // Every rollback gives the Nodes the taints of their configs, also of those that it leaves as they are.
-        anyway.ExceptWith(TaintRefusals.Find(RollbackTarget.Create(now, seen, present), seen).SelectMany(Split));
+        var unrelated = FindWithoutRollback(now, seen, former);
         if (former.Release is not null && RunningHelm.FindRefusal(seen.Cluster) is { } busy)
         {
             return [busy];
         }
 
-        return [.. FindAll(former).Where(refusal => !refusal.AllowsRollback && !Split(refusal).All(anyway.Contains))];
-
-        bool BringsCaBack(NodeSpec node) =>
-            former.Configs.TryGetValue(node.Name, out var config)
-            && seen.Nodes.GetValueOrDefault(node.Name)?.Config is { } running
-            && TrustRefusals.BringsCaBack(
-                RunningTrust.Read(running, now.Spec.TalosOf(node)),
-                RunningTrust.Read(config, now.Spec.TalosOf(node))
-            );
-
-        IReadOnlyList<ChangeRefusal> FindAll(FormerState state)
-        {
-            var target = RollbackTarget.Create(now, seen, state);
-            var cilium = target.Spec.Cilium;
-
-            // Cilium goes back one minor version by helm's rollback, and in no other way (docs.cilium.io, "Upgrade Guide").
-            if (live?.Version is { } runs && (runs.Major, runs.Minor - 1) == (cilium.Version.Major, cilium.Version.Minor))
-            {
-                cilium = cilium with { Version = runs };
-            }
-
-            var spec = target.Spec with { Cilium = cilium, Nodes = [.. target.Spec.Nodes.Select(node => AsConfigured(node, target))] };
-            return ChangeRefusals.Find(target with { Spec = spec }, seen);
-        }
+        return [.. FindAll(now, seen, former).Where(refusal => !refusal.AllowsRollback && !Split(refusal).All(unrelated.Contains))];
     }
+
+    private static bool BringsCaBack(NodeSpec node, DesiredState now, ObservedState seen, FormerState former)
+    {
+        if (!former.Configs.TryGetValue(node.Name, out var config) || seen.Nodes.GetValueOrDefault(node.Name)?.Config is not { } running)
+        {
+            return false;
+        }
+
+        var talos = now.Spec.TalosOf(node);
+        return TrustRefusals.BringsCaBack(RunningTrust.Read(running, talos), RunningTrust.Read(config, talos));
+    }
+
+    /// <summary>Finds the refusals that would hold even if the rollback kept the present state.</summary>
+    private static HashSet<(string Node, string Message)> FindWithoutRollback(DesiredState now, ObservedState seen, FormerState former)
+    {
+        var present = new FormerState
+        {
+            Release = former.Release is null ? null : FindLiveRelease(seen),
+            Policies = former.Policies is null
+                ? null
+                : [.. seen.Cluster.OwnedPolicies.Select(policy => FormerPolicy.Create(policy.Key, policy.Value))],
+        };
+        var refusals = FindAll(now, seen, present).SelectMany(Split).ToHashSet();
+
+        // Every rollback applies the taints of the nodes' configs, even of unchanged configs, so these refusals always count.
+        refusals.ExceptWith(TaintRefusals.Find(RollbackTarget.Create(now, seen, present), seen).SelectMany(Split));
+        return refusals;
+    }
+
+    private static IReadOnlyList<ChangeRefusal> FindAll(DesiredState now, ObservedState seen, FormerState state)
+    {
+        var target = RollbackTarget.Create(now, seen, state);
+        var cilium = target.Spec.Cilium;
+
+        // Only a Helm rollback may take Cilium back one minor version (docs.cilium.io, "Upgrade Guide").
+        if (FindLiveRelease(seen)?.Version is { } runs && (runs.Major, runs.Minor - 1) == (cilium.Version.Major, cilium.Version.Minor))
+        {
+            cilium = cilium with { Version = runs };
+        }
+
+        var spec = target.Spec with { Cilium = cilium, Nodes = [.. target.Spec.Nodes.Select(node => AsConfigured(node, target))] };
+        return ChangeRefusals.Find(target with { Spec = spec }, seen);
+    }
+
+    private static FormerRelease? FindLiveRelease(ObservedState seen) =>
+        seen.Cluster.RunningRelease is { } release ? new FormerRelease(release.Revision, release.Chart, release.Values) : null;
 
     /// <summary>Disks and network of the spec are not those of the former config.</summary>
     private static NodeSpec AsConfigured(NodeSpec node, DesiredState target) =>

@@ -28,24 +28,23 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     /// <param name="runFolder">Folder of the run that is undone.</param>
     public static async Task<Rollback> PrepareAsync(RunContext run, string runFolder, CancellationToken cancellationToken)
     {
-        var former = ReadPreviousState(run.Desired, runFolder);
+        var saved = ReadPreviousState(run.Desired, runFolder);
         await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
         var now = run.Wanted;
         var seen = WithOwnedPolicies(run.Facts.Snapshot());
-        var owner = former.Release is null ? null : seen.Cluster.Release?.Owner;
-        if (owner is not null)
-        {
-            former = former with { Release = null };
-        }
 
         var since = JournalReader.Runs(run.Folder).SkipWhile(other => other != runFolder).ToList();
         var effects = since.SelectMany(JournalReader.Effects).ToList();
         var departed = Targets(effects.Where(effect => effect.Phase is DeparturePlanner.ResetId or DeparturePlanner.DeleteId));
-        var reinstalled = RollbackTarget.FindReinstalled(now, seen, former, [.. departed, .. since.SelectMany(JournalReader.Installed)]);
-        former = former with
+        var reinstalled = RollbackTarget.FindReinstalled(now, seen, saved, [.. departed, .. since.SelectMany(JournalReader.Installed)]);
+        var ciliumOwner = saved.Release is null ? null : seen.Cluster.Release?.Owner;
+
+        // Another tool's Cilium release and nodes that were installed again stay as they are.
+        var former = saved with
         {
-            Configs = former.Configs.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
-            Talos = former.Talos.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
+            Release = ciliumOwner is null ? saved.Release : null,
+            Configs = saved.Configs.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
+            Talos = saved.Talos.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
         };
 
         var interrupted = FindInterruptedRollback(run, runFolder);
@@ -65,21 +64,12 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             ListUpgradedNodes(since.Skip(1))
         );
         var warnings = lasting.Select(change => $"cannot be undone: {change}").ToList();
-        if (owner is not null)
+        if (ciliumOwner is not null)
         {
-            warnings.Add($"cannot be undone: the change of Cilium, because {owner.Name} manages it now");
+            warnings.Add($"cannot be undone: the change of Cilium, because {ciliumOwner.Name} manages it now");
         }
 
-        var hasVoters = now.Spec.Validators.Any(validator => validator.VoteAccount is not null);
-        PhaseDefinition[] votes = hasVoters ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.ForRollback)] : [];
-        var allPhases = new RunPhases([.. phases.All, .. votes])
-        {
-            // A rollback that failed for lack of votes has no change left, but must not succeed until the validators vote.
-            AlwaysRuns = hasVoters && interrupted is not null,
-            Begin = recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted),
-            Work = new("rollback") { LeavesSpec = true },
-            Remaining = (_, _) => new Plan([], warnings),
-        };
+        var allPhases = CompletePhases(phases, now.Spec, runFolder, interrupted, warnings);
         return new Rollback(desired, allPhases, new Plan(phases.Plan(desired, seen), warnings));
     }
 
@@ -139,6 +129,27 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         var latest = run.Facts.Cluster;
         var cluster = seen.Cluster with { ValidatorPorts = latest.ValidatorPorts, StatefulSets = latest.StatefulSets };
         HarmfulChangesCheck.ThrowIfAny(RollbackRefusals.Find(run.Wanted, seen with { Cluster = cluster }, former));
+    }
+
+    /// <summary>Adds the final wait for votes, and what the run records and reports.</summary>
+    private static RunPhases CompletePhases(
+        RunPhases phases,
+        ClusterSpec spec,
+        string runFolder,
+        string? interrupted,
+        List<string> warnings
+    )
+    {
+        var hasVoters = spec.Validators.Any(validator => validator.VoteAccount is not null);
+        PhaseDefinition[] votes = hasVoters ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.ForRollback)] : [];
+        return new RunPhases([.. phases.All, .. votes])
+        {
+            // A rollback that failed for lack of votes has no change left, but must not succeed until the validators vote.
+            AlwaysRuns = hasVoters && interrupted is not null,
+            Begin = recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted),
+            Work = new("rollback") { LeavesSpec = true },
+            Remaining = (_, _) => new Plan([], warnings),
+        };
     }
 
     private static List<string> ListUpgradedNodes(IEnumerable<string> runs) =>

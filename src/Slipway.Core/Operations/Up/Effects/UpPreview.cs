@@ -12,21 +12,27 @@ internal sealed record UpPreview(Plan Plan, bool IsRefused, SlipwayException? En
         var proposal = UpOperation.Propose(readOnly, pending);
         var closedWindow = RefusedPlan.FindClosedWindow(readOnly, pending);
 
-        // The planner already warns about the refusals that follow from the facts alone.
         var isRefusedByFacts = proposal.Refusal is not null;
-        if (!isRefusedByFacts)
-        {
-            proposal = proposal with { Refusal = NewCluster.FindRefusal(readOnly.Desired.Spec, readOnly.Facts.Snapshot()) };
-        }
 
-        proposal = await ProposalPreview.CompleteAsync(readOnly, proposal, predictRefusal: true, cancellationToken);
-        var preview = new UpPreview(proposal.Plan, isRefusedByFacts, proposal.Ending);
+        // Blank control planes of a recorded cluster are refused ahead of any preflight check or drain.
+        var earlyRefusal = proposal.Refusal ?? NewCluster.FindRefusal(readOnly.Desired.Spec, readOnly.Facts.Snapshot());
+        var completed = await ProposalPreview.CompleteAsync(
+            readOnly,
+            proposal with
+            {
+                Refusal = earlyRefusal,
+            },
+            predictRefusal: true,
+            cancellationToken
+        );
+        var preview = new UpPreview(completed.Plan, isRefusedByFacts, completed.Ending);
         if (closedWindow is not null)
         {
             preview = preview.WithWarning($"'slipway up' refuses this plan now: {closedWindow.Message}; {closedWindow.Found}");
         }
 
-        return !isRefusedByFacts && proposal.Refusal is { } refusal ? preview.WithRefusal(refusal) : preview;
+        // The planner already warns about the refusals that follow from the facts alone.
+        return !isRefusedByFacts && completed.Refusal is { } refusal ? preview.WithRefusal(refusal) : preview;
     }
 
     private UpPreview WithRefusal(SlipwayException refusal)
