@@ -16,6 +16,9 @@ public sealed record ClusterObservation
     /// <summary>Null while no control-plane node serves etcd.</summary>
     public IReadOnlyList<EtcdMember>? Etcd { get; init; }
 
+    /// <summary>True if a control plane has listed the members of etcd.</summary>
+    internal bool HasEtcdMembers => Etcd is { Count: > 0 };
+
     /// <summary>True when <see cref="Etcd"/> is null and a control plane gave no answer in time: etcd may be well.</summary>
     internal bool IsEtcdLate { get; init; }
 

@@ -18,7 +18,7 @@ public static class EtcdBootstrap
         // Each is proof, and none is needed: Talos withdraws a member id while that etcd is slow or has no quorum (etcd/member.go).
         if (
             observed.Cluster.ApiReady
-            || observed.Cluster.Etcd is { Count: > 0 }
+            || observed.Cluster.HasEtcdMembers
             || observed.Local.Bootstrap is { Confirmed: true }
             || observed.Nodes.Values.Any(node => node.EtcdMemberId is not null)
         )

@@ -52,6 +52,9 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         }
     }
 
+    /// <summary>Waits until the Kubernetes API responds, and refreshes the facts.</summary>
+    public Task AwaitApiAsync(CancellationToken cancellationToken) => AwaitAsync(_ => Task.CompletedTask, cancellationToken);
+
     /// <summary>As <see cref="ObserveAsync"/>, for phases that cannot do without an answer.</summary>
     /// <param name="gather">The phase's next query. When the API goes away under it, it is waited for and asked again.</param>
     public Task AwaitAsync(Func<CancellationToken, Task> gather, CancellationToken cancellationToken) =>

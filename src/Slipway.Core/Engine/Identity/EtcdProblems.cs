@@ -71,7 +71,7 @@ internal static class EtcdProblems
         }
 
         var recovery = new QuorumRecovery(spec, observed);
-        if (observed.Cluster.Etcd is not { Count: > 0 })
+        if (!observed.Cluster.HasEtcdMembers)
         {
             var isPending = recovery.IsRestorePending && !observed.Cluster.ApiReady;
             return isPending ? new("an etcd restore has not finished, and etcd has no quorum", recovery.Suggest()) : null;

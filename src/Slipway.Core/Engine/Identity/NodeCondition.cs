@@ -105,7 +105,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             { IsSilent: true } => ForSilent(node, machine, observed, fixes),
             _ => Create(node, NodeState.Unknown, machine.Failure!.Message, "check the machine's console, its address and the secrets file"),
         };
-        var hasQuorum = observed.Cluster.Etcd is { Count: > 0 };
+        var hasQuorum = observed.Cluster.HasEtcdMembers;
         return condition with
         {
             IsSilent = machine is { IsSilent: true },
@@ -222,67 +222,87 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
     private static NodeCondition ForBlank(ClusterSpec spec, NodeSpec node, ObservedState observed, NodeFixes fixes)
     {
-        var cluster = observed.Cluster;
-        var local = observed.Local;
         var isConfirmed = BlankMachineCheck.Find(spec, [node], observed).Count == 0;
+        var (state, cause, step) = DiagnoseBlank(fixes, isConfirmed);
+        return Create(node, state, cause, NewCluster.FindStep(spec, observed) ?? step) with { IsInstallable = isConfirmed };
+    }
+
+    /// <summary>Decides whether a machine in maintenance mode was wiped or is new, and what to do about it.</summary>
+    private static (NodeState State, string Cause, NextStep Step) DiagnoseBlank(NodeFixes fixes, bool isConfirmed)
+    {
+        var (spec, node, observed) = fixes;
+        var cluster = observed.Cluster;
         var hadCluster = HadCluster(observed);
-        var lacksQuorum = hadCluster && node.Role == NodeRole.ControlPlane && cluster.Etcd is not { Count: > 0 };
-        var wasNode =
-            cluster.NodeFor(node) is not null
-            || cluster.Etcd?.Any(member => member.IsOn(node)) == true
-            || local.Wiped.Contains(node.Name)
-            || lacksQuorum;
-        var isHistoryUnknown =
-            cluster.Nodes is null && node.Role == NodeRole.Worker && (hadCluster || observed.Nodes.Values.Any(ForeignSecrets.IsForeign));
-        var cause = (wasNode, isHistoryUnknown) switch
+        var wiped = $"{node.Name} was wiped: its machine is in maintenance mode";
+        if (hadCluster && node.Role == NodeRole.ControlPlane && !cluster.HasEtcdMembers)
         {
-            (true, _) => $"{node.Name} was wiped: its machine is in maintenance mode",
-            (_, true) => $"{node.Name} is in maintenance mode, and Kubernetes does not say whether it was a node",
-            _ => $"{node.Name} is not installed: its machine is in maintenance mode",
-        };
-        NextStep step = (lacksQuorum, wasNode, isHistoryUnknown) switch
+            return (NodeState.Wiped, wiped, fixes.RestoreEtcd);
+        }
+
+        var isEtcdMember = cluster.Etcd?.Any(member => member.IsOn(node)) == true;
+        if (cluster.NodeFor(node) is not null || isEtcdMember || observed.Local.Wiped.Contains(node.Name))
         {
-            (true, _, _) => fixes.RestoreEtcd,
-            (_, true, _) => fixes.Reprovision,
-            (_, _, true) => NextStep.Do(new ManualStep.Wait(), "ask 'slipway status' again when Kubernetes answers"),
-            _ when EtcdBootstrap.HasHappened(spec, observed) != true => NewCluster.Install(spec, observed, AdvisedCommand.Up),
-            _ => fixes.Install(isConfirmed),
-        };
-        step = NewCluster.FindStep(spec, observed) ?? step;
-        return Create(node, wasNode ? NodeState.Wiped : NodeState.New, cause, step) with { IsInstallable = isConfirmed };
+            return (NodeState.Wiped, wiped, fixes.Reprovision);
+        }
+
+        var mayHaveCluster = hadCluster || observed.Nodes.Values.Any(ForeignSecrets.IsForeign);
+        if (mayHaveCluster && node.Role == NodeRole.Worker && cluster.Nodes is null)
+        {
+            var unknown = $"{node.Name} is in maintenance mode, and Kubernetes does not say whether it was a node";
+            return (NodeState.New, unknown, NextStep.Do(new ManualStep.Wait(), "ask 'slipway status' again when Kubernetes answers"));
+        }
+
+        var notInstalled = $"{node.Name} is not installed: its machine is in maintenance mode";
+        if (EtcdBootstrap.HasHappened(spec, observed) != true)
+        {
+            return (NodeState.New, notInstalled, NewCluster.Install(spec, observed, AdvisedCommand.Up));
+        }
+
+        return (NodeState.New, notInstalled, fixes.Install(isConfirmed));
     }
 
     private static NodeCondition ForSilent(NodeSpec node, NodeObservation seen, ObservedState observed, NodeFixes fixes)
     {
         var registered = observed.Cluster.NodeFor(node);
-        var isLate = seen.Failure?.IsLate == true;
+        var hasTimedOut = seen.Failure?.IsLate == true;
         // A machine that is only slow may be NotReady too, but its kubelet still reports.
-        var isLost = registered is { IsLost: true } && (!isLate || registered.IsKubeletSilent);
+        var isLost = registered is { IsLost: true } && (!hasTimedOut || registered.IsKubeletSilent);
         var mayBeBooting = observed.Local.IsDayZero || observed.Local.InProgress.Contains(node.Name);
         if (isLost && !mayBeBooting)
         {
             var cause =
                 $"{node.Name} is down: it does not answer at {node.Address}, and Kubernetes has lost it"
                 + (registered!.IsCordonedByUs ? " since a run drained it" : "");
-            return Create(node, NodeState.Dead, cause, WithLease(fixes.BringBack($"start {node.Name}")));
+            return Create(
+                node,
+                NodeState.Dead,
+                cause,
+                LeasedMachine.AddStep(fixes.BringBack($"start {node.Name}"), fixes.Spec, node, seen)
+            );
         }
 
-        var mayBeSlow = isLate && !mayBeBooting && (registered is not null || observed.Cluster.Nodes is null);
-        var hasCluster = EtcdBootstrap.HasHappened(fixes.Spec, observed) == true || HadCluster(observed);
-        var step = (mayBeSlow, hasCluster || observed.Local.IsDayZero) switch
-        {
-            (true, _) => fixes.AfterTimeout(hasCluster),
-            (_, true) => WithLease(fixes.BringBack($"check the console and the network of {node.Name}")),
-            _ => WithLease(fixes.SuggestWithoutHistory()),
-        };
+        var mayBeRegistered = registered is not null || observed.Cluster.Nodes is null;
+        var step = SuggestForUnreachable(fixes, seen, mayBeSlow: hasTimedOut && !mayBeBooting && mayBeRegistered);
         return Create(
             node,
             NodeState.Unknown,
             $"{node.Name} does not answer at {node.Address}",
             LockOut.AddChecks(step, fixes.Spec, observed)
         );
+    }
 
-        NextStep WithLease(NextStep first) => LeasedMachine.AddStep(first, fixes.Spec, node, seen);
+    private static NextStep SuggestForUnreachable(NodeFixes fixes, NodeObservation seen, bool mayBeSlow)
+    {
+        var (spec, node, observed) = fixes;
+        var hasCluster = EtcdBootstrap.HasHappened(spec, observed) == true || HadCluster(observed);
+        if (mayBeSlow)
+        {
+            return fixes.AfterTimeout(hasCluster);
+        }
+
+        var isHistoryKnown = hasCluster || observed.Local.IsDayZero;
+        var step = isHistoryKnown ? fixes.BringBack($"check the console and the network of {node.Name}") : fixes.SuggestWithoutHistory();
+        return LeasedMachine.AddStep(step, spec, node, seen);
     }
 
     private static NodeCondition ForElsewhere(

@@ -38,6 +38,8 @@ public static class JournalReader
     internal static IEnumerable<string> LockedRuns(StateFolder folder, DateTimeOffset now) =>
         Runs(folder, now).Where(run => !File.Exists(Path.Combine(run, UnlockedMark)));
 
+    internal static string? FindLastLockedRun(StateFolder folder, DateTimeOffset now) => LockedRuns(folder, now).LastOrDefault();
+
     /// <summary>The targets on which the last run had an effect within <paramref name="recent"/>, unless it has succeeded.</summary>
     /// <param name="own">The folder of the run that asks.</param>
     internal static IReadOnlySet<string> FindTargetsInProgress(StateFolder folder, string own, DateTimeOffset now, TimeSpan recent) =>

@@ -133,7 +133,9 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
 
     private async Task<RunReport> ExecuteAsync(Proposal proposal, bool isLocked, CancellationToken cancellationToken)
     {
-        var lastRun = JournalReader.LockedRuns(Folder, Ports.Time.GetUtcNow()).TakeLast(1).Select(JournalReader.Read).FirstOrDefault();
+        var lastRun = JournalReader.FindLastLockedRun(Folder, Ports.Time.GetUtcNow()) is { } lastFolder
+            ? JournalReader.Read(lastFolder)
+            : null;
         if (isLocked && lastRun is { Finished: false } && proposal.Phases.All.Count > 0)
         {
             // The run starts even if no change is left, because the interrupted run may not have verified its changes.

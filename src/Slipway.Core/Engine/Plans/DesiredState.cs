@@ -88,6 +88,14 @@ public sealed record DesiredState
     /// <summary>Returns a copy that skips these nodes too. They stay in <see cref="Spec"/>.</summary>
     internal DesiredState Without(IReadOnlyList<NodeSpec> nodes) => this with { LeftOut = [.. LeftOut, .. nodes] };
 
+    /// <summary>Returns a copy that allows only these steps, with their targets as its scope.</summary>
+    internal DesiredState LimitTo(IReadOnlySet<(string Phase, string Target)> steps) =>
+        this with
+        {
+            Scope = steps.Select(step => step.Target).ToHashSet(),
+            Steps = steps,
+        };
+
     /// <summary>Returns a copy in which this node replaces the spec's node of the same name.</summary>
     internal DesiredState WithNode(NodeSpec node) =>
         this with

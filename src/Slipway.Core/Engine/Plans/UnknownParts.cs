@@ -33,7 +33,7 @@ public static class UnknownParts
         var seen = observed.Cluster;
         var etcdGap = seen.Gaps.Etcd ?? "no control plane lists its members";
         var kubernetesGap = seen.Gaps.Kubernetes ?? NoAnswer;
-        return seen.Gaps with { Etcd = seen.Etcd is { Count: > 0 } ? null : etcdGap, Kubernetes = seen.ApiReady ? null : kubernetesGap };
+        return seen.Gaps with { Etcd = seen.HasEtcdMembers ? null : etcdGap, Kubernetes = seen.ApiReady ? null : kubernetesGap };
     }
 
     /// <summary>

@@ -4,6 +4,7 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Leaving;
 
 /// <summary>The reasons why etcd or the Kubernetes API cannot do without a leaving control plane.</summary>
+/// <param name="state">Its departure is dead if the operator said so, or if only cluster records remain of the node.</param>
 /// <param name="spec">The spec that still contains all leaving nodes.</param>
 /// <param name="wanted">The spec without the nodes that leave permanently.</param>
 internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, ClusterSpec wanted)
@@ -30,7 +31,7 @@ internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, 
     /// <summary>Refuses while no control plane lists the etcd members. This rule applies to workers too.</summary>
     public static ChangeRefusal? MemberListUnavailable(DepartureState state)
     {
-        if (state.Cluster.Etcd is { Count: > 0 })
+        if (state.Cluster.HasEtcdMembers)
         {
             return null;
         }

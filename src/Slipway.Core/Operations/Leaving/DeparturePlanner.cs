@@ -97,17 +97,14 @@ public static class DeparturePlanner
         return node is null ? [] : [CreateAction(departure, ActionKind.Delete, $"delete the node {node.Name} from Kubernetes")];
     }
 
-    /// <summary>The etcd member to remove; null if there is none, or if it already belongs to the reinstalled machine.</summary>
+    /// <inheritdoc cref="DepartureState.EtcdMember"/>
     public static EtcdMember? FindMember(Departure departure, ObservedState observed) => new DepartureState(departure, observed).EtcdMember;
 
-    /// <summary>The Kubernetes Node object; null if there is none, or if it already belongs to the reinstalled machine.</summary>
+    /// <inheritdoc cref="DepartureState.RegisteredNode"/>
     public static KubernetesNode? FindNode(Departure departure, ObservedState observed) =>
         new DepartureState(departure, observed).RegisteredNode;
 
-    /// <summary>
-    /// True if an operator must confirm that the old machine is powered off. An unreachable validator may still run, and two validators
-    /// would then vote with the same identity.
-    /// </summary>
+    /// <inheritdoc cref="DepartureState.MustBeOff"/>
     public static bool MustBeOff(Departure departure, ObservedState observed) => new DepartureState(departure, observed).MustBeOff;
 
     /// <summary>True if the machine is in maintenance mode, regardless of its fingerprint.</summary>

@@ -191,15 +191,16 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
             return null;
         }
 
-        var departure = Departure with { IsDead = CountsAsDead };
-        return new ControlPlaneRules(state with { Departure = departure }, spec, wanted).FindRefusal();
+        // A leftover has no machine, so etcd's rules treat it as dead even though the operator has not declared it so.
+        var withLeftoverAsDead = state with { Departure = Departure with { IsDead = CountsAsDead } };
+        return new ControlPlaneRules(withLeftoverAsDead, spec, wanted).FindRefusal();
     }
 
     /// <summary>A machine joins only while etcd has a quorum, and a control plane only while every other member responds.</summary>
     private ChangeRefusal? ReplacementCannotJoin()
     {
         // A control plane that has only changed its address is a member already.
-        var isMember = Node.Role == NodeRole.ControlPlane && state.IsReinstalled;
+        var isMember = Node.Role == NodeRole.ControlPlane && state.HasRejoined;
         if (!IsReplacement || isMember)
         {
             return null;
@@ -262,7 +263,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
         }
 
         // Without a quorum, an unreachable control plane may be an old member that must stay off.
-        if (state.Cluster.Etcd is not { Count: > 0 })
+        if (!state.Cluster.HasEtcdMembers)
         {
             return new NextStep("first bring back etcd: see how with", AdvisedCommand.Status);
         }

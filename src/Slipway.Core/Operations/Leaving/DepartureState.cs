@@ -22,11 +22,14 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
     /// <summary>True if another node responds at the address. That machine must not be touched.</summary>
     public bool HasLostAddress => DataLossRules.IsCalledOtherwise(Node, Machine);
 
-    /// <summary>True if an earlier run has already configured the wiped or new machine, which must not be wiped again.</summary>
-    public bool IsReinstalled => Departure.Returns && IsConfigured && (Departure.IsDead || Observed.Local.Wiped.Contains(Node.Name));
+    /// <summary>
+    /// True if the returning node already runs at its address, and must not be wiped. Either an earlier run has configured the wiped or
+    /// new machine, or the replacement is the node's own machine, which has only changed its address.
+    /// </summary>
+    public bool HasRejoined => Departure.Returns && IsConfigured && (Departure.IsDead || Observed.Local.Wiped.Contains(Node.Name));
 
     /// <summary>True if there is a machine to drain and wipe. An unreachable machine counts, because it may still run.</summary>
-    public bool NeedsWipe => !Departure.IsDead && !IsReinstalled && !HasLostAddress && !IsBlank;
+    public bool NeedsWipe => !Departure.IsDead && !HasRejoined && !HasLostAddress && !IsBlank;
 
     /// <summary>True if the machine does not respond, although the operator has not declared it dead.</summary>
     public bool IsUnexpectedlyUnreachable => !Departure.IsDead && Machine is { Mode: NodeMode.Unreachable } && !IsBlank;
@@ -40,14 +43,17 @@ internal sealed record DepartureState(Departure Departure, ObservedState Observe
     /// <summary>True if the departure wipes a machine or removes an etcd member.</summary>
     public bool DestroysData => NeedsWipe || EtcdMember is not null;
 
-    /// <inheritdoc cref="DeparturePlanner.MustBeOff"/>
-    public bool MustBeOff => Departure.IsDead && NameRules.MayVote(Node, Observed) && !IsReinstalled;
+    /// <summary>
+    /// True if an operator must confirm that the old machine is powered off. An unreachable validator may still run, and two validators
+    /// would then vote with the same identity.
+    /// </summary>
+    public bool MustBeOff => Departure.IsDead && NameRules.MayVote(Node, Observed) && !HasRejoined;
 
-    /// <inheritdoc cref="DeparturePlanner.FindMember"/>
-    public EtcdMember? EtcdMember => IsReinstalled ? null : FindEtcdMember();
+    /// <summary>The etcd member to remove; null if there is none, or if the node has rejoined.</summary>
+    public EtcdMember? EtcdMember => HasRejoined ? null : FindEtcdMember();
 
-    /// <inheritdoc cref="DeparturePlanner.FindNode"/>
-    public KubernetesNode? RegisteredNode => IsReinstalled ? null : FindRegisteredNode();
+    /// <summary>The Kubernetes Node object of the leaving machine; null if there is none, or if the node has rejoined.</summary>
+    public KubernetesNode? RegisteredNode => HasRejoined ? null : FindRegisteredNode();
 
     /// <summary>
     /// True if the Node object is kept, with its labels, taints and cordon, for a machine that rejoins at once. Restoring them afterwards

@@ -9,7 +9,7 @@ internal static class DepartureWarnings
     public static IEnumerable<string> ResumedRun(DepartureState state)
     {
         var name = state.Node.Name;
-        if (!state.Departure.IsDead && state.IsReinstalled)
+        if (!state.Departure.IsDead && state.HasRejoined)
         {
             yield return $"an earlier run has wiped {name} and has not finished; this run continues it, and wipes nothing. To wipe "
                 + $"{name} again, repeat the command when it has succeeded, or run 'slipway node reset {name}' and 'slipway up'";

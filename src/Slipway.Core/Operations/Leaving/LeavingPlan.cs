@@ -137,7 +137,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 return isOutdatedTalosconfig || desired.Spec.Endpoint != before.Spec.Endpoint;
             }
 
-            // This phase only adds addresses to a node's firewall.
+            // Other pending changes are left to 'slipway up', except in the firewall phase, which only adds addresses to a node's firewall.
             return action.Phase == PhaseIds.Firewalls;
         }
     }

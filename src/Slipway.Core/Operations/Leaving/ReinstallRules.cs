@@ -52,18 +52,33 @@ internal static class ReinstallRules
         ObservedState predicted
     )
     {
-        var steps = actions.Select(action => (action.Phase, action.TargetKey)).ToHashSet();
-        var afterWipe = desired with { Scope = steps.Select(step => step.TargetKey).Concat(returning).ToHashSet(), Steps = steps };
         var returningNodes = desired.ActiveNodes.Where(node => returning.Contains(node.Name));
-        var stillRunning = desired with { Scope = returning.Where(IsYetToBeWiped).ToHashSet() };
-
-        var asInstall = ChangeRefusals.Find(afterWipe, predicted);
+        var asInstall = FindInstallRefusals(desired, returning, actions, predicted);
         var inPreflight = returningNodes.SelectMany(node => FindPreflightFailures(desired, node, observed, predicted));
+
+        // Only a node that still runs has a config and an image to compare with.
+        var stillRunning = desired with { Scope = returning.Where(name => IsYetToBeWiped(name, observed, predicted)).ToHashSet() };
         var asChange = ChangeRefusals.Find(stillRunning, observed).Where(refusal => !refusal.EndsWithWipe);
         var inUpgrade = FindUpgradeRefusals(stillRunning, observed);
-        return asInstall.Concat(inPreflight).Concat(asChange).Concat(inUpgrade).FirstOrDefault();
 
-        bool IsYetToBeWiped(string name) => observed.Nodes.GetValueOrDefault(name)?.Mode != predicted.Nodes.GetValueOrDefault(name)?.Mode;
+        return asInstall.Concat(inPreflight).Concat(asChange).Concat(inUpgrade).FirstOrDefault();
+    }
+
+    /// <summary>The prediction puts each machine that the run wipes into maintenance mode, and keeps the mode of all others.</summary>
+    private static bool IsYetToBeWiped(string name, ObservedState observed, ObservedState predicted) =>
+        observed.Nodes.GetValueOrDefault(name)?.Mode != predicted.Nodes.GetValueOrDefault(name)?.Mode;
+
+    /// <summary>Checks the returning nodes, and all other targets of the actions, in the cluster as it will be after the wipe.</summary>
+    private static IReadOnlyList<ChangeRefusal> FindInstallRefusals(
+        DesiredState desired,
+        IReadOnlySet<string> returning,
+        IEnumerable<PlannedAction> actions,
+        ObservedState predicted
+    )
+    {
+        var steps = actions.Select(action => (action.Phase, action.TargetKey)).ToHashSet();
+        var afterWipe = desired with { Scope = steps.Select(step => step.TargetKey).Concat(returning).ToHashSet(), Steps = steps };
+        return ChangeRefusals.Find(afterWipe, predicted);
     }
 
     /// <summary>

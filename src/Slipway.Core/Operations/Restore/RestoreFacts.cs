@@ -22,6 +22,9 @@ internal sealed record RestoreFacts
 
     /// <summary>True if the last restore has finished, and old members have not undone it.</summary>
     public bool IsLastRestoreComplete => LastRestore is { Stage: RestoreStage.Finished } last && !last.IsUndoneBy(Health.Nodes);
+
+    /// <summary>True if the request continues a restore that has already finished.</summary>
+    public bool IsAlreadyFinished(RestoreRequest request) => request.Resumes && IsLastRestoreComplete;
 }
 
 /// <summary>The nodes that are dead or in maintenance mode when a restore begins.</summary>

@@ -8,7 +8,7 @@ internal static class RestoreWarnings
     {
         if (request.Mode == RestoreMode.FinishOnly)
         {
-            return request.Resumes && facts.IsLastRestoreComplete
+            return facts.IsAlreadyFinished(request)
                 ? ["the last restore has finished: this run restores no data, and only repeats the restarts"]
                 : ["etcd runs, so nothing is wiped: this run only finishes the restore"];
         }

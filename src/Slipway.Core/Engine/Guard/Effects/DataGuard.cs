@@ -27,6 +27,8 @@ internal sealed class DataGuard(
     RunOptions options
 )
 {
+    public const string NothingChanged = "nothing was changed";
+
     private const string NotSent = "no config was sent to the machine";
     private const string NotDeleted = "no data were deleted";
 
@@ -77,16 +79,20 @@ internal sealed class DataGuard(
             action.Cost == ActionCost.Install
                 ? PendingVolumes.ForInstall(node, config)
                 : PendingVolumes.ForChange(seen, config, reboots: action.Cost == ActionCost.Reboot);
-        // After an interrupted run, the machine may have been rebooting while the plan was made. The plan then shows no disks, so the
-        // install is allowed only on disks that hold nothing but Talos.
-        var isUnseenInstall = planned is { Cost: ActionCost.Install, Machine: null };
-        var disks = PlannedDisk.ForConfig(node, seen, volumes).Where(disk => !isUnseenInstall || disk.Holds is { Length: > 0 });
+        IEnumerable<PlannedDisk> disksToCheck = PlannedDisk.ForConfig(node, seen, volumes);
+        if (planned is { Cost: ActionCost.Install, Machine: null })
+        {
+            // After an interrupted run, the machine may have been rebooting while the plan was made, so the plan shows no disks. Disks
+            // that hold nothing but Talos need no approval then; all others still do.
+            disksToCheck = disksToCheck.Where(disk => disk.Holds is { Length: > 0 });
+        }
+
         ThrowIfRefused(
             DataLossRules.FindOtherMachine(spec, node, seen)
                 ?? DataLossRules.FindOtherThanPlanned(planned, seen)
                 ?? ArrayRules.Find(node, seen)
                 ?? DataLossRules.FindForInstall(node, seen)
-                ?? FindUnapprovedLoss(action, disks),
+                ?? FindUnapprovedLoss(action, disksToCheck),
             NotSent
         );
     }
@@ -215,9 +221,9 @@ internal sealed class DataGuard(
         }
 
         // A voting validator must not be installed without this check. While etcd runs, the API is expected back, so wait.
-        if (node.Client.Votes() && latest.Cluster.Etcd is { Count: > 0 })
+        if (node.Client.Votes() && latest.Cluster.HasEtcdMembers)
         {
-            await api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
+            await api.AwaitApiAsync(cancellationToken);
         }
         else
         {

@@ -104,7 +104,7 @@ internal sealed class ConnectPhase(RunContext run) : Phase
         EtcdBootstrap.MayBeWaitingForBootstrap(run.Wanted.Spec, condition.Node, run.Facts.Snapshot());
 
     private bool IsBlankOutOfScope(NodeSpec node) =>
-        !run.Wanted.Concerns(node.Name) && run.Facts.Nodes[node.Name].IsBlank && run.Facts.Cluster.Etcd is { Count: > 0 };
+        !run.Wanted.Concerns(node.Name) && run.Facts.Nodes[node.Name].IsBlank && run.Facts.Cluster.HasEtcdMembers;
 
     private void Report(NodeCondition condition, UnreachableNodes progress)
     {

@@ -42,7 +42,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
                 async token =>
                 {
                     await nodeFacts.ObserveEtcdAsync(desired.ActiveControlPlanes, token);
-                    return latest.Cluster.Etcd is { Count: > 0 }
+                    return latest.Cluster.HasEtcdMembers
                         ? QuorumRule.FindUnwell(desired.ActiveControlPlanes, latest.Snapshot())
                         : "no control plane lists etcd's members";
                 },
@@ -122,7 +122,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
         await nodeFacts.ObserveAsync(controlPlanes, ObservationDepth.Full, cancellationToken);
         await nodeFacts.ObserveEtcdAsync(controlPlanes, cancellationToken);
         var seen = latest.Snapshot();
-        if (seen.Cluster.Etcd is { Count: > 0 })
+        if (seen.Cluster.HasEtcdMembers)
         {
             return QuorumRule.FindForReboot(controlPlanes, seen, node);
         }

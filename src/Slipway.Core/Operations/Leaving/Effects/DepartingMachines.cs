@@ -8,7 +8,7 @@ internal static class DepartingMachines
 {
     /// <summary>
     /// Pins a wiped worker to its machine's current fingerprint, so that the run reaches no other machine. The worker is recognised by its
-    /// hardware identity. Any other node is returned unchanged.
+    /// hardware identity, or by its address alone if it has neither an identity nor a fingerprint. Any other node is returned unchanged.
     /// </summary>
     public static async Task<NodeSpec> RecogniseAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
     {
@@ -25,10 +25,23 @@ internal static class DepartingMachines
 
         LocalFacts.For(readOnly).Observe();
         await KubernetesFacts.For(readOnly).ObserveAsync(cancellationToken);
+        if (NodeCondition.Decide(readOnly.Desired, node, readOnly.Facts.Snapshot()).State != NodeState.Wiped)
+        {
+            return node;
+        }
+
+        // Only a hardware identity can overrule the spec's fingerprint. If the spec has neither, the machine that responds now is
+        // trusted, and the pin only keeps the run from reaching another machine later.
         var hasIdentity = !node.Identity.IsEmpty || NodeCondition.FindFormerUuid(node, readOnly.Facts.Cluster) is not null;
-        var isWiped = NodeCondition.Decide(readOnly.Desired, node, readOnly.Facts.Snapshot()).State == NodeState.Wiped;
-        var mayPin = hasIdentity || node.MaintenanceFingerprint is null;
-        return isWiped && mayPin ? node with { MaintenanceFingerprint = machine.Fingerprint } : node;
+        if (!hasIdentity && node.MaintenanceFingerprint is not null)
+        {
+            return node;
+        }
+
+        return node with
+        {
+            MaintenanceFingerprint = machine.Fingerprint,
+        };
     }
 
     /// <summary>Returns the node with its maintenanceAddress as address if it still runs there, and otherwise unchanged.</summary>
@@ -94,7 +107,7 @@ internal static class DepartingMachines
             NodeState.Dead or NodeState.Moved or NodeState.Stranger => true,
 
             // Without a quorum, a wiped control plane can return only through an etcd restore.
-            NodeState.Wiped => condition.Node.Role == NodeRole.ControlPlane && cluster.Etcd is not { Count: > 0 },
+            NodeState.Wiped => condition.Node.Role == NodeRole.ControlPlane && !cluster.HasEtcdMembers,
             _ => false,
         };
 }

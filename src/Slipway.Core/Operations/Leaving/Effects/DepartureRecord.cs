@@ -48,7 +48,7 @@ internal static class DepartureRecord
             return null;
         }
 
-        var wanted = readOnly.Desired with { Scope = steps.Select(step => step.Target).ToHashSet(), Steps = steps };
+        var wanted = readOnly.Desired.LimitTo(steps);
         var plan = (await ClusterStatus.GatherAsync(readOnly.For(wanted), cancellationToken)).Pending;
         var phases = new RunPhases(DayZero.Phases) { Work = new(command) { AppliesSpec = true } };
         return AddTo(new Proposal(plan, phases) { Desired = wanted, Unchanged = "Nothing is left to do." }, names);
@@ -66,7 +66,7 @@ internal static class DepartureRecord
     }
 
     private static string? FindLastRun(RunContext readOnly) =>
-        JournalReader.LockedRuns(readOnly.Folder, readOnly.Ports.Time.GetUtcNow()).TakeLast(1).FirstOrDefault();
+        JournalReader.FindLastLockedRun(readOnly.Folder, readOnly.Ports.Time.GetUtcNow());
 
     private static HashSet<(string Phase, string Target)>? ReadSteps(string folder, string heading)
     {

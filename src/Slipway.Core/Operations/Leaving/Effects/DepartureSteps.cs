@@ -181,7 +181,7 @@ internal sealed class DepartureSteps(
     }
 
     /// <summary>Waits until the Kubernetes API responds, and observes its Nodes.</summary>
-    public Task ObserveKubernetesAsync(CancellationToken cancellationToken) => api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
+    public Task ObserveKubernetesAsync(CancellationToken cancellationToken) => api.AwaitApiAsync(cancellationToken);
 
     /// <summary>Deletes the Node object. Kubernetes then deletes the node's remaining pods.</summary>
     public async Task DeleteNodeAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)

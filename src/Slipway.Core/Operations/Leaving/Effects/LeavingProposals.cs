@@ -121,7 +121,7 @@ internal static class LeavingProposals
         var node = departure.Node;
         var observed = after.Facts.Snapshot();
         var isReplacement = departure.Returns && observed.Nodes[node.Name].IsBlank;
-        if (!isReplacement || observed.Cluster.Etcd is { Count: > 0 })
+        if (!isReplacement || observed.Cluster.HasEtcdMembers)
         {
             return null;
         }

@@ -157,10 +157,11 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         var stepsOfPlan = shown.Actions.Select(action => (action.Phase, action.TargetKey));
         var stepsOfLeavingNodes = phases.SelectMany(phase => Departures.Select(departure => (phase.Id, departure.Node.Name)));
         HashSet<(string Phase, string Target)> steps = [.. stepsOfPlan, .. stepsOfLeavingNodes];
-        return desired with { Scope = steps.Select(step => step.Target).ToHashSet(), Steps = steps };
+        return desired.LimitTo(steps);
     }
 
-    public static SlipwayException Refuse(ChangeRefusal refusal, string state = "nothing was changed") => DataGuard.Refuse(refusal, state);
+    public static SlipwayException Refuse(ChangeRefusal refusal, string state = DataGuard.NothingChanged) =>
+        DataGuard.Refuse(refusal, state);
 
     private static async Task<ChangeRefusal?> FindValidatorRefusalAsync(
         RunContext readOnly,

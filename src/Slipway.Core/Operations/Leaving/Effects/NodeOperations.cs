@@ -68,12 +68,14 @@ public static class NodeOperations
         var wanted = readOnly.Desired.WithNode(node);
         var leaving = new LeavingRun([Departure.ForReinstall(node)], GoesOn: true);
         var proposal = await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff: false, cancellationToken);
-        if (node == inSpec)
+        var hasNewFingerprint = node.MaintenanceFingerprint != inSpec.MaintenanceFingerprint;
+        if (!hasNewFingerprint)
         {
             return proposal;
         }
 
-        // The machine has a new fingerprint. Record that the spec's is stale, so that it does not block a resumed run.
+        // Record that the spec's fingerprint is stale, so that it does not block a resumed run. Replacing Begin loses nothing: it only
+        // records the nodes that the run wipes, and this run has no other node.
         return proposal with
         {
             Begin = () => new ResetFile(readOnly.Folder).Begin([inSpec]),

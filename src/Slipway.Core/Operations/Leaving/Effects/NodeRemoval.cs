@@ -70,8 +70,8 @@ internal sealed class NodeRemoval(SpecSource source, IReadOnlyList<string> names
     }
 
     /// <summary>
-    /// Requires an odd number of remaining control planes. Removing a dead one may leave an even number, because its member counts toward
-    /// etcd's quorum without voting.
+    /// Requires an odd number of remaining control planes. Removing a dead one may leave an even number, because a dead member raises
+    /// etcd's quorum but cannot help to reach it.
     /// </summary>
     private void CheckRemainingControlPlanes(ClusterSpec spec, List<NodeSpec> leaving)
     {

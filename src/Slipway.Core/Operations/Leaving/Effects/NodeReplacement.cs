@@ -17,8 +17,6 @@ internal sealed class NodeReplacement(
     IReadOnlyList<string> fingerprints
 )
 {
-    private const string NothingChanged = "nothing was changed";
-
     public async Task<Proposal> ProposeAsync(RunContext readOnly, CancellationToken cancellationToken)
     {
         var node = OperationInput.FindNode(readOnly, name);
@@ -31,10 +29,10 @@ internal sealed class NodeReplacement(
             return await ProposeForRunningNodeAsync(readOnly, node, isResumed: resumedTargets.Count > 0, cancellationToken);
         }
 
-        DataGuard.ThrowIfRefused(FindConflict(readOnly, node, machine), NothingChanged);
+        DataGuard.ThrowIfRefused(FindConflict(readOnly, node, machine), DataGuard.NothingChanged);
         var draft = await PutMachineInSpecAsync(readOnly.Desired.Spec, node, machine);
         var network = draft.Wanted.Spec.NetworkOf(FindSuccessor(draft.Wanted.Spec));
-        DataGuard.ThrowIfRefused(ReplacementRefusals.Find(node, network, machine.FinalAddress, machine.Seen), NothingChanged);
+        DataGuard.ThrowIfRefused(ReplacementRefusals.Find(node, network, machine.FinalAddress, machine.Seen), DataGuard.NothingChanged);
         draft = await MoveEndpointIfLostAsync(readOnly, node, machine, draft, cancellationToken);
 
         var departure = Departure.ForReplacement(FindSuccessor(source.Read(draft.Text))) with { ResumedTargets = resumedTargets };
@@ -82,8 +80,9 @@ internal sealed class NodeReplacement(
             };
         }
 
-        // A blank machine at the node's DHCP lease takes over the node's address.
         var isConfigured = seen.Mode == NodeMode.Configured;
+
+        // A blank machine at the node's DHCP lease takes over the node's address.
         var finalAddress = address == node.MaintenanceAddress && !isConfigured ? node.Address : address;
         var isMovedNode = isConfigured && DataLossRules.FindOtherMachine(readOnly.Desired.Spec, node, seen) is null;
         return new(seen, address, finalAddress, isMovedNode);

@@ -8,8 +8,6 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>Observes the cluster, refuses an unsafe restore, and builds the plan and the phases of a safe one.</summary>
 internal static class RestorePreparation
 {
-    private const string Unchanged = "nothing was changed";
-
     public static async Task<EtcdRestore> PrepareAsync(RunContext run, RestoreRequest request, CancellationToken cancellationToken)
     {
         RestoreRefusals.ThrowIfFromOtherCluster(run.Desired, request.File);
@@ -57,7 +55,10 @@ internal static class RestorePreparation
     {
         foreach (var node in run.Wanted.ActiveControlPlanes)
         {
-            DataGuard.ThrowIfRefused(DataLossRules.FindOtherMachine(run.Desired.Spec, node, run.Facts.Nodes[node.Name]), Unchanged);
+            DataGuard.ThrowIfRefused(
+                DataLossRules.FindOtherMachine(run.Desired.Spec, node, run.Facts.Nodes[node.Name]),
+                DataGuard.NothingChanged
+            );
         }
     }
 
@@ -75,7 +76,7 @@ internal static class RestorePreparation
         foreach (var node in absent.LeftBlank)
         {
             // The spec may point to a blank machine while the member of that name runs elsewhere.
-            DataGuard.ThrowIfRefused(NameRules.FindHolder(node, observed), Unchanged);
+            DataGuard.ThrowIfRefused(NameRules.FindHolder(node, observed), DataGuard.NothingChanged);
         }
 
         var spec = run.Desired.Spec;
@@ -211,7 +212,7 @@ internal static class RestorePreparation
         {
             Installs = installs,
             Dead = request.Dead,
-            WasFinished = request.Resumes && facts.IsLastRestoreComplete,
+            WasFinished = facts.IsAlreadyFinished(request),
         };
     }
 }
