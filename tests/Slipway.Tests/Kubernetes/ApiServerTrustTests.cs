@@ -27,7 +27,11 @@ public sealed class ApiServerTrustTests
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(certificate)));
         await using var server = builder.Build();
         var requests = 0;
-        server.Run(_ => Task.FromResult(Interlocked.Increment(ref requests)));
+        server.Run(_ =>
+        {
+            Interlocked.Increment(ref requests);
+            return Task.CompletedTask;
+        });
         await server.StartAsync(cancel);
         using var clusters = PatientConnector.Create();
         var cluster = clusters.Connect(Sample.Desired().Kubernetes with { Server = server.Urls.Single() });
