@@ -29,6 +29,9 @@ internal sealed class LoopbackProxy : IAsyncDisposable
     /// <summary>Returns the address to connect to for a host, <see cref="Silent"/>, or null to refuse.</summary>
     public Func<string, string?> Route { get; set; } = host => host;
 
+    /// <summary>True to answer for a closed port as microsocks and tinyproxy do. Otherwise it disconnects, as 'ssh -D' does.</summary>
+    public bool ReportsRefusal { get; init; }
+
     /// <summary>How long each connection takes to be made.</summary>
     public TimeSpan Delay { get; init; }
 
@@ -88,7 +91,16 @@ internal sealed class LoopbackProxy : IAsyncDisposable
             }
 
             using var target = new TcpClient { NoDelay = true };
-            await target.ConnectAsync(ip, port, _stop.Token);
+            try
+            {
+                await target.ConnectAsync(ip, port, _stop.Token);
+            }
+            catch (SocketException error) when (ReportsRefusal && error.SocketErrorCode == SocketError.ConnectionRefused)
+            {
+                await WriteAsync(stream, isSocks ? [5, 5, 0, 1, 0, 0, 0, 0, 0, 0] : [.. "HTTP/1.1 500 Unable to connect\r\n\r\n"u8]);
+                return;
+            }
+
             await WriteAsync(stream, isSocks ? [5, 0, 0, 1, 0, 0, 0, 0, 0, 0] : [.. "HTTP/1.1 200 OK\r\nVia: test\r\n\r\n"u8]);
             await Task.WhenAny(stream.CopyToAsync(target.GetStream(), _stop.Token), target.GetStream().CopyToAsync(stream, _stop.Token));
         }

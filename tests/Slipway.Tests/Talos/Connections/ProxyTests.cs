@@ -1,5 +1,9 @@
+using System.Net;
+using System.Net.Sockets;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Proxies;
+using Slipway.Core.Proxies.Effects;
 using Slipway.Talos.Api;
 using Slipway.Talos.Connections;
 using Slipway.Tests.Talos.Server;
@@ -54,6 +58,26 @@ public sealed class ProxyTests
 
         Assert.Equal([$"{host}:{server.Port}"], proxy.Asked);
         Assert.Single(server.Node.Calls);
+    }
+
+    [Theory]
+    [InlineData("socks5", true, true)]
+    [InlineData("socks5", false, false)]
+    [InlineData("http", true, false)]
+    public async Task An_endpoint_counts_as_refusing_only_if_the_proxy_says_so(string scheme, bool reportsRefusal, bool isRefused)
+    {
+        // The port is bound and does not listen, so it refuses connections and no other test can take it.
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var endpoint = new Uri($"https://192.0.2.11:{((IPEndPoint)closed.LocalEndPoint!).Port}");
+        await using var proxy = new LoopbackProxy { Route = _ => "127.0.0.1", ReportsRefusal = reportsRefusal };
+        var settings = ProxySettings.FromUrl(proxy.Url(scheme));
+
+        var error = await Assert.ThrowsAsync<ProxyException>(async () =>
+            await TcpDialer.ConnectAsync(endpoint.Host, endpoint.Port, settings, TestContext.Current.CancellationToken)
+        );
+
+        Assert.Equal(isRefused ? SilenceKind.Refused : SilenceKind.NoReply, EndpointSilence.From(endpoint, error).Kind);
     }
 
     [Theory]

@@ -13,6 +13,7 @@ namespace Slipway.Core.Proxies.Effects;
 public static class TcpDialer
 {
     private const byte SocksVersion = 5;
+    private const byte SocksConnectionRefused = 5;
 
     private const int LongestHeader = 16 * 1024;
 
@@ -118,7 +119,9 @@ public static class TcpDialer
 
         if (!status.StartsWith('2'))
         {
-            throw NotConnected(proxy, Excerpt.Clean(status, 80));
+            // HTTP has no status code for a refused connection. Only the reason phrase can show it, and most proxies send a generic one.
+            var reason = Excerpt.Clean(status, 80);
+            throw NotConnected(proxy, reason, isRefusedByTarget: reason.Contains("refused", StringComparison.OrdinalIgnoreCase));
         }
     }
 
@@ -148,13 +151,14 @@ public static class TcpDialer
         catch (IOException)
         {
             // 'ssh -D' sends no reply when it cannot connect.
-            throw NotConnected(proxy, "it closed the connection");
+            throw NotConnected(proxy, "it closed the connection", isRefusedByTarget: false);
         }
 
         if (reply[1] != 0)
         {
             string[] reasons = ["general failure", "not allowed", "network unreachable", "host unreachable", "connection refused"];
-            throw NotConnected(proxy, reasons.ElementAtOrDefault(reply[1] - 1) ?? $"SOCKS5 error {reply[1]}");
+            var reason = reasons.ElementAtOrDefault(reply[1] - 1) ?? $"SOCKS5 error {reply[1]}";
+            throw NotConnected(proxy, reason, isRefusedByTarget: reply[1] == SocksConnectionRefused);
         }
 
         // The address and port that the proxy connects from are of no use, but come before the tunnel.
@@ -223,10 +227,6 @@ public static class TcpDialer
             proxy.User.Length > 0 ? $"{proxy} rejects the user or password" : $"{proxy} needs a login: add USER:PASSWORD@ to its URL"
         );
 
-    private static ProxyException NotConnected(ProxyServer proxy, string reason) =>
-        new(ProxyFailure.Target, $"{proxy} did not connect: {reason}")
-        {
-            // HTTP has no status code for a refused connection, so only the reason that the proxy gives can show it.
-            IsRefusedByTarget = reason.Contains("refused", StringComparison.OrdinalIgnoreCase),
-        };
+    private static ProxyException NotConnected(ProxyServer proxy, string reason, bool isRefusedByTarget) =>
+        new(ProxyFailure.Target, $"{proxy} did not connect: {reason}") { IsRefusedByTarget = isRefusedByTarget };
 }
