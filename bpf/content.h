@@ -48,8 +48,9 @@ enum repair_tag {
 	REPAIR_HIGHEST_WINDOW_INDEX = 9,
 	REPAIR_ORPHAN = 10,
 	REPAIR_ANCESTOR_HASHES = 11,
-	REPAIR_NEWER_FIRST = 12,
-	REPAIR_NEWER_LAST = 14,
+	REPAIR_PARENT_AND_FEC_SET_COUNT = 12,
+	REPAIR_FEC_SET_ROOT = 13,
+	REPAIR_WINDOW_INDEX_FOR_BLOCK_ID = 14,
 };
 
 #define REPAIR_RECIPIENT_OFFSET    100
@@ -58,7 +59,7 @@ enum repair_tag {
 #define REPAIR_SHRED_REQUEST_BYTES 160 /* the header, a slot and a shred index */
 
 #define TRANSACTION_MIN_BYTES 36  /* not counting signatures */
-#define TRANSACTION_NOT_COUNT 128 /* from this value on, the first byte is not a plain signature count */
+#define SIGNATURE_COUNT_LIMIT 128 /* from this value on, the first byte is not a plain signature count */
 
 /* RFC 9000, sections 14.1 and 17.2. */
 #define QUIC_LONG_HEADER_BIT   0x80
@@ -192,7 +193,7 @@ static __always_inline int check_serve_repair(const struct packet *p, const stru
 	case REPAIR_ANCESTOR_HASHES:
 		REQUIRE(n == REPAIR_SLOT_REQUEST_BYTES, SLW_REPAIR_SIZE);
 		break;
-	case REPAIR_NEWER_FIRST ... REPAIR_NEWER_LAST: /* only the common header is checked */
+	case REPAIR_PARENT_AND_FEC_SET_COUNT ... REPAIR_WINDOW_INDEX_FOR_BLOCK_ID: /* only the common header is checked */
 		REQUIRE(is_between(n, REPAIR_HEADER_BYTES, PAYLOAD_MAX), SLW_REPAIR_SIZE);
 		break;
 	default:
@@ -212,7 +213,7 @@ static __always_inline int check_transaction(const struct packet *p, const __u8 
 	REQUIRE_READABLE(p, payload, 1);
 	signatures = payload[0];
 	REQUIRE(signatures > 0, SLW_TRANSACTION);
-	REQUIRE(n >= TRANSACTION_MIN_BYTES + SIGNATURE_BYTES * signatures || signatures >= TRANSACTION_NOT_COUNT, SLW_TRANSACTION);
+	REQUIRE(n >= TRANSACTION_MIN_BYTES + SIGNATURE_BYTES * signatures || signatures >= SIGNATURE_COUNT_LIMIT, SLW_TRANSACTION);
 	return SLW_ACCEPTED;
 }
 
