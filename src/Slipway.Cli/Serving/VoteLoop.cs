@@ -146,7 +146,7 @@ internal sealed class VoteLoop(
         else if (isFirstStep && !cluster.HasKeys)
         {
             var text = $"This daemon has no keys of the cluster, so it cannot see the votes of {name} or fail over. Run one with the keys.";
-            Watch.TellAside(new(NewsKind.NeedsPerson, name, text));
+            Watch.ReportDaemonProblem(new(NewsKind.NeedsPerson, name, text));
         }
 
         _lastFailoverMode = validator.Failover;
@@ -159,7 +159,9 @@ internal sealed class VoteLoop(
         if (isSpecBroken && !_wasSpecBroken)
         {
             var text = $"The daemon cannot load its spec, and watches {name} by the last good one for less than a day.";
-            Watch.TellAside(new ValidatorNews(NewsKind.NeedsPerson, name, text).With(new("to see why, run", AdvisedCommand.Validate)));
+            Watch.ReportDaemonProblem(
+                new ValidatorNews(NewsKind.NeedsPerson, name, text).With(new("to see why, run", AdvisedCommand.Validate))
+            );
         }
 
         _wasSpecBroken = isSpecBroken;
@@ -179,7 +181,7 @@ internal sealed class VoteLoop(
     }
 
     private void CallPerson(string name, string reason) =>
-        Watch.TellAside(
+        Watch.ReportDaemonProblem(
             new ValidatorNews(NewsKind.NeedsPerson, name, $"{name} needs a person: {reason}.").With(SwitchHint.SeeStatus(name))
         );
 

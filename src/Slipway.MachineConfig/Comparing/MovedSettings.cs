@@ -17,7 +17,7 @@ internal static class MovedSettings
     {
         var values = changes
             .Where(CanMove)
-            .GroupBy(changed => (IsLegacy(changed.Change), changed.Change.Kind))
+            .GroupBy(changed => (changed.Change.IsInLegacyDocument, changed.Change.Kind))
             .ToDictionary(side => side.Key, side => side.SelectMany(Values).ToHashSet(StringComparer.Ordinal));
         return
         [
@@ -34,13 +34,11 @@ internal static class MovedSettings
     /// <summary>A mistake in the network cuts the node off: all of its changes are shown.</summary>
     public static bool CanMove(ChangedNode changed) =>
         changed is { Node: not null, Change: var change }
-        && (IsLegacy(change) ? !change.Path.StartsWith("machine.network", StringComparison.Ordinal) : change.Path.Length == 0);
+        && (change.IsInLegacyDocument ? !change.Path.StartsWith("machine.network", StringComparison.Ordinal) : change.Path.Length == 0);
 
     /// <summary>Settings removed from v1alpha1 reappear in documents, and the other way round.</summary>
     public static (bool IsLegacy, ChangeKind Kind) Opposite(ConfigChange change) =>
-        (!IsLegacy(change), change.Kind == ChangeKind.Added ? ChangeKind.Removed : ChangeKind.Added);
-
-    public static bool IsLegacy(ConfigChange change) => change.Document == ConfigDocument.LegacyKind;
+        (!change.IsInLegacyDocument, change.Kind == ChangeKind.Added ? ChangeKind.Removed : ChangeKind.Added);
 
     /// <summary>The values in a node, each with as much of its path as is needed to tell it from others.</summary>
     private static IEnumerable<string> Values(ChangedNode changed) => Values(changed.Node!, "", changed.Change.Path.Split('.')[^1]);

@@ -22,7 +22,7 @@ internal static class UnmovedSettings
 
     public static IReadOnlyList<ChangedNode> Mark(IReadOnlyList<ChangedNode> changes)
     {
-        var sides = changes.Where(CanMove).ToLookup(changed => (IsLegacy(changed.Change), changed.Change.Kind));
+        var sides = changes.Where(CanMove).ToLookup(changed => (changed.Change.IsInLegacyDocument, changed.Change.Kind));
         var values = sides
             .Where(side => sides.Contains(Opposite(side.First().Change)))
             .ToDictionary(side => side.Key, side => ListValues(side));
@@ -40,7 +40,7 @@ internal static class UnmovedSettings
         foreach (var changed in side)
         {
             // The name of a document is a setting in v1alpha1.
-            if (!IsLegacy(changed.Change))
+            if (!changed.Change.IsInLegacyDocument)
             {
                 values.Add(changed.Change.DocumentKind);
                 values.UnionWith(changed.Change.DocumentName?.Split('/') ?? []);
@@ -77,7 +77,7 @@ internal static class UnmovedSettings
     /// <summary>A copy of the changed value without the chosen settings and without empty ones; null when nothing is left.</summary>
     private static YamlNode? Remove(ChangedNode changed, Func<string, bool> isChosen)
     {
-        string[] path = IsLegacy(changed.Change) ? ["", .. changed.Change.Path.Split('.')] : ["", changed.Change.DocumentKind];
+        string[] path = changed.Change.IsInLegacyDocument ? ["", .. changed.Change.Path.Split('.')] : ["", changed.Change.DocumentKind];
         return Copy(changed.Node!, path[^2], path[^1]);
 
         YamlNode? Copy(YamlNode node, string parent, string key)

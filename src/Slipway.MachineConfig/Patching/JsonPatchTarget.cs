@@ -178,7 +178,7 @@ internal sealed class JsonPatchTarget(YamlNode root, MapEdits edits)
 
         if (index < 0)
         {
-            index = index + count;
+            index += count;
         }
 
         return index >= 0 && index < count ? index : null;

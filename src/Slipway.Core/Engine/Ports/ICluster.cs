@@ -5,7 +5,7 @@ using Slipway.Core.Access;
 namespace Slipway.Core.Ports;
 
 /// <summary>The Kubernetes API of one cluster. Calls fail with a <see cref="SlipwayException"/>.</summary>
-/// <remarks>A cancelled call throws <see cref="OperationCanceledException"/>. Any other exception counts as a failure.</remarks>
+/// <remarks>A cancelled call should throw <see cref="OperationCanceledException"/>, and not report an interruption itself.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICluster : INodeWork, ILeases, IPods, IDisposable
 {

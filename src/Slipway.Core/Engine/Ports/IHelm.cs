@@ -4,7 +4,7 @@ using Slipway.Core.Access;
 namespace Slipway.Core.Ports;
 
 /// <summary>The helm program. Calls fail with a <see cref="Core.Failures.SlipwayException"/> that shows helm's whole stderr.</summary>
-/// <remarks>A cancelled call throws <see cref="OperationCanceledException"/>. Any other exception counts as a failure.</remarks>
+/// <remarks>A cancelled call should throw <see cref="OperationCanceledException"/>, and not report an interruption itself.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IHelm
 {

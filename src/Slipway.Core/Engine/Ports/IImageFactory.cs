@@ -1,7 +1,7 @@
 namespace Slipway.Core.Ports;
 
 /// <summary>Makes installer images of schematics that it was told.</summary>
-/// <remarks>A cancelled call throws <see cref="OperationCanceledException"/>. Any other exception counts as a failure.</remarks>
+/// <remarks>A cancelled call should throw <see cref="OperationCanceledException"/>, and not report an interruption itself.</remarks>
 public interface IImageFactory
 {
     /// <summary>Tells it a schematic; may be repeated.</summary>

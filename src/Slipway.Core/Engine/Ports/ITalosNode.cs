@@ -8,7 +8,7 @@ namespace Slipway.Core.Ports;
 /// One Talos node, reached at its own address. Every call has a deadline of its own and fails with a
 /// <see cref="Core.Failures.SlipwayException"/> that names the node and the reason.
 /// </summary>
-/// <remarks>A cancelled call throws <see cref="OperationCanceledException"/>. Any other exception counts as a failure.</remarks>
+/// <remarks>A cancelled call should throw <see cref="OperationCanceledException"/>, and not report an interruption itself.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITalosNode : INodeServices
 {

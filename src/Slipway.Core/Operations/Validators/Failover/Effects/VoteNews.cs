@@ -38,7 +38,7 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
     public bool HasReported => _reportedAt is not null;
 
     /// <summary>Reports a problem of the daemon itself. A fault of the validator is reported again afterwards.</summary>
-    public void TellAside(ValidatorNews news)
+    public void ReportDaemonProblem(ValidatorNews news)
     {
         if (_reported != Summary.Healthy)
         {

@@ -76,8 +76,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         return usualInterval;
     }
 
-    /// <inheritdoc cref="VoteNews.TellAside"/>
-    public void TellAside(ValidatorNews news) => _news.TellAside(news);
+    /// <inheritdoc cref="VoteNews.ReportDaemonProblem"/>
+    public void ReportDaemonProblem(ValidatorNews news) => _news.ReportDaemonProblem(news);
 
     private void TrackVotes(List<SetView>? sets, Moment polledAt)
     {
