@@ -46,8 +46,6 @@ internal static class KeylessCheck
         {
             Checked = conditions.Select(one => one.Condition.Description).ToHashSet(),
             NotChecked = LeftOut,
-            // Helm's release was not read, so its absence says nothing. The conditions above judge Cilium's agents.
-            MissingNetwork = null,
         };
 
         bool IsUnreadConfig(UnknownPart part) => part.Node is { } name && observed.Nodes[name].Mode == NodeMode.Configured;

@@ -209,9 +209,11 @@ public sealed record ClusterStatus
         var desired = run.Wanted;
         await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
         var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot());
-        return From(run, observed, Planner.Plan(desired, observed));
+        var status = From(run, observed, Planner.Plan(desired, observed));
+        return status with { MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster) };
     }
 
+    /// <summary>Creates a status without <see cref="MissingNetwork"/>, which only a caller that has read the Helm release knows.</summary>
     internal static ClusterStatus From(RunContext run, ObservedState observed, Plan pending)
     {
         var desired = run.Wanted;
@@ -229,7 +231,6 @@ public sealed record ClusterStatus
             HasLeaderlessEtcd =
                 observed.Cluster is { Etcd: null, EtcdNodes: { } answers } && answers.Any(answer => answer.Status is { LeaderId: null }),
             UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
-            MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster),
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
             Nodes = [.. desired.ActiveNodes.Select(node => DescribeNode(node, conditions[node.Name], observed))],
             Etcd = voters?.Select(member => member.Hostname).Order(StringComparer.Ordinal).ToList(),
