@@ -78,7 +78,7 @@ public sealed class ObserveSwitch
     public bool MayHaveFilters => _change.MayHaveFilters;
 
     public Proposal Proposal =>
-        new(_change.Plan, new RunPhases { Work = MayHaveFilters ? new($"xdp mode {ModeName}") : null })
+        new(_change.Plan, new RunPhases { Work = MayHaveFilters ? new(FilterModeOperation.FormatCommand(_mode)) : null })
         {
             Unchanged = MayHaveFilters ? Unchanged : "No node has a filter that is on.",
         };

@@ -64,7 +64,11 @@ public static class FilterModeOperation
             ])
             {
                 AlwaysRuns = true,
-                Work = new($"xdp mode {name}") { AppliesSpec = true, Undoes = ["xdp mode observe", "xdp mode off"] },
+                Work = new(FormatCommand(mode))
+                {
+                    AppliesSpec = true,
+                    Undoes = [FormatCommand(FilterMode.Observe), FormatCommand(FilterMode.Off)],
+                },
             };
             return new Proposal(plan, phases)
             {
@@ -75,6 +79,9 @@ public static class FilterModeOperation
                 Notes = spec.Daemon.Policy == DaemonPolicy.Observe ? [] : [DaemonGoesOn],
             };
         };
+
+    /// <summary>Formats the command that sets a mode. The daemon's holds are stored under this text, so it must not change.</summary>
+    internal static string FormatCommand(FilterMode mode) => $"xdp mode {mode.ToString().ToLowerInvariant()}";
 
     private static PhaseDefinition Phase(IReadOnlyList<NodeSpec> nodes, NodeRole role) =>
         new(
