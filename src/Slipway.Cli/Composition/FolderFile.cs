@@ -58,17 +58,21 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
         IEnumerable<string?> parts = spec is null
             ? []
             : [spec.Configs.ControlPlane, spec.Configs.Worker, spec.Xdp.Stake?.File, .. spec.AllPatches.Select(patch => patch.Path)];
-        // Files far below that git has already belong to the rest of the repository, such as its test data.
-        var others = ListNearby(folder).Union(await GitFiles.ListUntrackedAsync(folder, cancellationToken)).Except([specFile]);
-        IEnumerable<FolderFile> files =
+        List<FolderFile> used =
         [
             .. ReadAll([spec?.SecretsFile], FileUse.Secrets),
             .. ReadAll(parts, FileUse.PartOfSpec),
             .. ReadAll(keys, FileUse.Key),
-            .. ReadAll(others.Order(StringComparer.Ordinal), FileUse.None)
-                .Where(file => file.HasSecret || (file.IsEncrypted && file.Folder == folder)),
         ];
-        return [.. files.DistinctBy(file => file.Path)];
+
+        // Deeply nested files that git already tracks belong to the rest of the repository, such as its test data.
+        var untracked = await GitFiles.ListUntrackedAsync(folder, cancellationToken);
+        var otherPaths = ListNearby(folder).Union(untracked).Except([specFile, .. used.Select(file => file.Path)]);
+        var others = ReadAll(otherPaths.Order(StringComparer.Ordinal), FileUse.None)
+            .Where(file => file.HasSecret || (file.IsEncrypted && file.Folder == folder));
+
+        // A link may point to a file that is already listed.
+        return [.. used.Concat(others).DistinctBy(file => file.Path)];
 
         IEnumerable<FolderFile> ReadAll(IEnumerable<string?> paths, FileUse use) =>
             paths.OfType<string>().Distinct().Select(path => TryRead(UserPaths.Resolve(path, folder), use)).OfType<FolderFile>();
