@@ -45,9 +45,13 @@ as_minutes() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
 # stage NAME COMMAND...: runs it in a subshell, and prints its times. A failure ends the run, unless keep_going stands before it.
 stage() (measure_stage "$@")
 
+# measure_stage NAME COMMAND...: sets the stage_* variables for the stage's subshell. They are global, because the exit trap reads them
+# after this function has returned, and count_tests reads them from within COMMAND.
 measure_stage() {
-  stage_name=$1 began=$SECONDS stage_shell=$BASHPID
-  say "[$(as_minutes "$began")] $1 ..."
+  stage_name=$1
+  stage_began=$SECONDS
+  stage_shell=$BASHPID
+  say "[$(as_minutes "$stage_began")] $1 ..."
   touch "$RESULTS/unfinished/$1"
   trap 'end_stage $?' EXIT
   # Without these, bash would tell end_stage of a success after a signal.
@@ -62,13 +66,13 @@ measure_stage() {
 end_stage() {
   # The stage has outlived its run, and the results may be those of the next run by now.
   kill -0 $$ 2>/dev/null || return 0
-  local outcome wall=$((SECONDS - began)) cpu=$(($(count_ticks) / 100))
+  local outcome wall=$((SECONDS - stage_began)) cpu=$(($(count_ticks) / 100))
   case "$1" in
     0) outcome=ended; rm "$RESULTS/unfinished/$stage_name" ;;
     130 | 143) outcome="was stopped" ;;
     *) outcome=failed ;;
   esac
-  echo "$stage_name $began $wall $cpu" >>"$RESULTS/stages"
+  echo "$stage_name $stage_began $wall $cpu" >>"$RESULTS/stages"
   say "[$(as_minutes "$SECONDS")] $stage_name $outcome after $(as_minutes "$wall"), and took $(as_minutes "$cpu") of CPU time"
 }
 
