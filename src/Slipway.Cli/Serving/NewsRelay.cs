@@ -13,25 +13,29 @@ internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, T
     private (ValidatorNews News, Moment Since)? _held;
 
     /// <summary>
-    /// This daemon has told of a silence while it was cut off. The leader may have seen none, and would not tell its end.
+    /// True if this daemon reported a fault while it was cut off. The leader may not have seen that fault, and would not report its end.
     /// </summary>
     private bool _owesEnd;
 
     public void Pass(ValidatorNews news, DaemonRole role)
     {
-        if (role == DaemonRole.Standby && !(_owesEnd && news.Kind == NewsKind.ResumedVoting))
+        var endsFault = news.Kind is NewsKind.ResumedVoting or NewsKind.WellAgain;
+        if (role == DaemonRole.Standby && !(_owesEnd && endsFault))
         {
             _held = (news, new Moment(time));
             return;
         }
 
         _held = null;
-        _owesEnd = news.Kind switch
+        if (endsFault)
         {
-            NewsKind.StoppedVoting or NewsKind.NeedsPerson => role == DaemonRole.CutOff,
-            NewsKind.ResumedVoting => false,
-            _ => _owesEnd,
-        };
+            _owesEnd = false;
+        }
+        else if (news.Kind is NewsKind.StoppedVoting or NewsKind.NeedsPerson or NewsKind.CannotFailOver)
+        {
+            _owesEnd = role == DaemonRole.CutOff;
+        }
+
         send(news);
     }
 

@@ -26,6 +26,22 @@ public sealed class NewsRelayTests
     }
 
     [Theory]
+    [InlineData("CannotFailOver", "CutOff", "fault well")]
+    [InlineData("NeedsPerson", "CutOff", "fault well")]
+    [InlineData("CannotFailOver", "Leader", "fault")]
+    [InlineData("NeedsPerson", "Standby", "")]
+    public void A_standby_reports_the_end_of_a_fault_only_if_it_reported_the_fault_while_cut_off(string kind, string role, string sent)
+    {
+        Relay.Pass(new(Enum.Parse<NewsKind>(kind), "main", "fault"), Enum.Parse<DaemonRole>(role));
+        Relay.Pass(new(NewsKind.WellAgain, "main", "well"), DaemonRole.Standby);
+
+        Relay.Pass(new(NewsKind.CannotFailOver, "main", "later fault"), DaemonRole.Standby);
+        Relay.Pass(new(NewsKind.WellAgain, "main", "later well"), DaemonRole.Standby);
+
+        Assert.Equal(sent, string.Join(' ', _sent));
+    }
+
+    [Theory]
     [InlineData(80, 1)]
     [InlineData(101, 0)]
     public void A_new_leader_sends_once_what_a_dead_one_may_have_missed(int seconds, int sent)
