@@ -7,13 +7,11 @@ using Slipway.Cli.Output;
 using Slipway.Cli.Serving;
 using Slipway.Core.Daemon;
 using Slipway.Core.Daemon.Effects;
-using Slipway.Core.Files;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -223,10 +221,9 @@ internal sealed class ServeManifestCommand : SlipwayCommand
 
     private static string WriteFromFileOption(DaemonFile file)
     {
-        var stored = File.Exists(file.Source) ? RegularFile.ReadText(file.Source) : null;
-        if (stored is not null && SopsFile.IsEncrypted(stored))
+        if (file.Ciphertext is { } ciphertext)
         {
-            return $"--from-file={file.Key}=<({Sops.WriteDecryptCommand(file.Source, stored)})";
+            return $"--from-file={file.Key}=<({Sops.WriteDecryptCommand(file.Source, ciphertext)})";
         }
 
         return ShellText.Quote($"--from-file={file.Key}={file.Source}");

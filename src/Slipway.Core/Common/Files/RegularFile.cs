@@ -17,9 +17,12 @@ public static partial class RegularFile
 
     /// <exception cref="IOException">It is not there, not a regular file, or too large.</exception>
     /// <exception cref="UnauthorizedAccessException">It may not be read.</exception>
-    public static string ReadText(string path, int most = LargestText)
+    public static string ReadText(string path, int most = LargestText) => Decode(ReadBytes(path, most));
+
+    /// <summary>Decodes a file's content as UTF-8, unless a byte order mark names another encoding.</summary>
+    internal static string Decode(byte[] content)
     {
-        using var reader = new StreamReader(new MemoryStream(ReadBytes(path, most)), Encoding.UTF8);
+        using var reader = new StreamReader(new MemoryStream(content), Encoding.UTF8);
         return reader.ReadToEnd();
     }
 

@@ -10,7 +10,11 @@ namespace Slipway.Core.Daemon;
 /// <param name="Key">Its name in the ConfigMap or the Secret.</param>
 /// <param name="Source">Its full path on this machine.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DaemonFile(string Path, string Key, string Source, ReadOnlyMemory<byte> Content, bool IsSecret);
+public sealed record DaemonFile(string Path, string Key, string Source, ReadOnlyMemory<byte> Content, bool IsSecret)
+{
+    /// <summary>The stored text that was decrypted into <see cref="Content"/>; null if the file was not decrypted.</summary>
+    internal string? Ciphertext { get; init; }
+}
 
 /// <summary>
 /// The Kubernetes objects that run 'slipway serve' in its own cluster. Unless it only observes by service accounts, the daemon signs

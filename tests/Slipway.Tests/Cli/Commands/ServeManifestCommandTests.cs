@@ -82,6 +82,21 @@ public sealed class ServeManifestCommandTests
     }
 
     [Fact]
+    public async Task An_encrypted_file_of_a_chart_stays_encrypted_in_the_Secret_and_in_the_hint()
+    {
+        const string Encrypted = "password: ENC[AES256_GCM,data:AA==,type:str]\nsops: {}\n";
+        using var folder = new CommandFolder($"{CommandFolder.Spec}\ncilium: {{chart: {{folder: chart}}}}\n");
+        PrivateFiles.Write(folder.At("chart/Chart.yaml"), "name: cilium\n");
+        PrivateFiles.Write(folder.At("chart/login.yaml"), Encrypted);
+
+        var withSecrets = await folder.Run([.. s_manifest, "--with-secrets"]);
+        var withoutSecrets = await folder.Run(s_manifest);
+
+        Assert.Equal(Encoding.UTF8.GetBytes(Encrypted), Mount(withSecrets)["chart/login.yaml"]);
+        Assert.Contains($"--from-file=chart_login.yaml={folder.At("chart/login.yaml")}", withoutSecrets.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_keys_the_pods_get_service_accounts_and_no_key()
     {
         using var folder = new CommandFolder($"{CommandFolder.Spec}\npatches: {{controlPlane: [{Core.Daemon.ReaderAccounts.Patch}]}}\n");

@@ -118,11 +118,14 @@ public sealed class SopsTests : IDisposable
         Assert.Contains("install sops", withoutProgram.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_pods_of_the_daemon_get_decrypted_secrets()
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    public async Task The_pods_of_the_daemon_get_decrypted_secrets(string encoding)
     {
         await EncryptAsync();
         var plain = Convert.ToBase64String(Encoding.UTF8.GetBytes(await ShellAsync($"sops decrypt {Encrypted}")));
+        await File.WriteAllTextAsync(_folder.At(Encrypted), _folder.Read(Encrypted), Encoding.GetEncoding(encoding), Cancel);
 
         var with = await RunAsync("serve manifest --image r.example/slipway:1 --with-secrets");
         var without = await RunAsync("serve manifest --image r.example/slipway:1");

@@ -53,7 +53,7 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
         [
             .. from file in files
             let path = Path.GetRelativePath(root, file.Source)
-            select new DaemonFile(path, ChooseKey(path, keys), file.Source, file.Content, file.IsSecret),
+            select new DaemonFile(path, ChooseKey(path, keys), file.Source, file.Content, file.IsSecret) { Ciphertext = file.Ciphertext },
         ];
     }
 
@@ -121,12 +121,12 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
         try
         {
             var content = RegularFile.ReadBytes(source);
-            var text = Encoding.UTF8.GetString(content).TrimStart('\uFEFF');
+            var text = RegularFile.Decode(content);
             var isOfChart =
                 spec.Cilium.Chart.Kind == ChartSourceKind.Folder && UserPaths.IsBelow(folder.Resolve(spec.Cilium.Chart.Location), source);
             // The pods have neither sops nor its key.
             return folder.Sops is { } sops && SopsFile.IsEncrypted(text) && !isOfChart
-                ? new(source, Encoding.UTF8.GetBytes(sops(source, text, [])), IsSecret: true)
+                ? new(source, Encoding.UTF8.GetBytes(sops(source, text, [])), IsSecret: true, Ciphertext: text)
                 : Classify(source, content, isSecret);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -166,5 +166,5 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     private BadInputException CreateError(string message, string expected, string hint) =>
         new([Diagnostic.ForFile(folder.File, message, expected, hint)]);
 
-    private sealed record SourceFile(string Source, byte[] Content, bool IsSecret);
+    private sealed record SourceFile(string Source, byte[] Content, bool IsSecret, string? Ciphertext = null);
 }
