@@ -3,78 +3,8 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Upgrades;
-using static Slipway.EndToEnd.Tests.Rehearse.ServeTests;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
-
-/// <summary>The watching daemon beside a cluster that runs, while only its spec changes.</summary>
-[Collection(nameof(StandingCluster))]
-public sealed class ServedSpecTests(StandingCluster cluster)
-{
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    [Fact]
-    [Trait("Needs", "procps")]
-    public async Task It_tells_drift_while_there_is_some_and_is_not_ready_while_the_spec_cannot_be_read()
-    {
-        var spec = Path.Combine(cluster.Folder, "watched.yaml");
-        var good = await File.ReadAllTextAsync(Path.Combine(cluster.Folder, "cluster.yaml"), Cancel);
-        await File.WriteAllTextAsync(spec, good, Cancel);
-        var (listen, password) = (DaemonAddress.Next(), $"Z{Guid.NewGuid():N}");
-        using var http = new HttpClient { BaseAddress = new Uri($"http://{listen}") };
-        // As a service of systemd, in a folder where somebody else left settings that never end.
-        using var folder = new TemporaryFolder();
-        File.CreateSymbolicLink(folder.At("systemd"), "/bin/sh");
-        using (var pipe = Process.Start("mkfifo", folder.At("appsettings.json")))
-        {
-            await pipe.WaitForExitAsync(Cancel);
-        }
-
-        using var daemon = SlipwayProcess.Launch(
-            new() { Program = folder.At("systemd"), Folder = folder.Path },
-            "-c",
-            "\"$0\" \"$@\"; exit $?",
-            SlipwayProcess.Program,
-            "serve",
-            "-f",
-            spec,
-            "--interval",
-            "1s",
-            "--listen",
-            listen
-        );
-        var log = daemon.StandardOutput.ReadToEndAsync(Cancel);
-        _ = daemon.StandardError.ReadToEndAsync(Cancel);
-
-        await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
-        await File.WriteAllTextAsync(spec, good.Replace("mtu: 9000", "mtu: 8000", StringComparison.Ordinal), Cancel);
-        await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 6", StringComparison.Ordinal));
-        await File.WriteAllTextAsync(spec, $"{good}patches: {{all: [{{machine: {{mistyped:{password}}}}}]}}\n", Cancel);
-        await UntilAsync(http, "readyz", text => text.Contains("'slipway validate' shows it", StringComparison.Ordinal));
-        using (var refused = await http.GetAsync("readyz", Cancel))
-        {
-            var shown = await refused.Content.ReadAsStringAsync(Cancel) + await http.GetStringAsync("", Cancel);
-            Assert.DoesNotContain(password, shown, StringComparison.Ordinal);
-        }
-
-        await File.WriteAllTextAsync(spec, good, Cancel);
-        await UntilAsync(http, "readyz", text => text == "ok");
-        await UntilAsync(http, "metrics", text => text.Contains("slipway_node_ready{node=\"w1\"} 1", StringComparison.Ordinal));
-        Assert.Contains("\nslipway_simulated 1\n", await http.GetStringAsync("metrics", Cancel), StringComparison.Ordinal);
-        await File.WriteAllTextAsync(spec, good.Replace("secrets.yaml", "lost.yaml", StringComparison.Ordinal), Cancel);
-        await UntilAsync(http, "readyz", text => text.Contains("lost.yaml does not exist", StringComparison.Ordinal));
-        Assert.DoesNotContain("slipway_node_ready{", await http.GetStringAsync("metrics", Cancel), StringComparison.Ordinal);
-        using var stop = Process.Start("pkill", ["-P", $"{daemon.Id}"]);
-        await daemon.WaitForExitAsync(Cancel);
-
-        Assert.Equal(0, daemon.ExitCode);
-        Assert.DoesNotContain(password, await log, StringComparison.Ordinal);
-        Assert.Contains("differs from the spec: w1: change 1 setting of the machine config", await log, StringComparison.Ordinal);
-        Assert.All((await log).Split('\n', StringSplitOptions.RemoveEmptyEntries), line =>
-            Assert.StartsWith("{\"Timestamp\":", line, StringComparison.Ordinal)
-        );
-    }
-}
 
 /// <summary>The daemon beside a cluster that changes. These tests mostly wait, so they must not queue behind the shared cluster.</summary>
 public sealed class ServeTests
@@ -99,13 +29,13 @@ public sealed class ServeTests
         var log = daemon.StandardOutput.ReadToEndAsync(Cancel);
         try
         {
-            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
+            await http.UntilAsync("metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
 
             // The first check has opened the watches, and their start causes a second one.
-            await UntilAsync(http, "metrics", text => Checks(text) >= 2);
+            await http.UntilAsync("metrics", text => Checks(text) >= 2);
 
             await new UpgradeLab(lab).KubectlAsync("-n", "kube-system", "patch", "cm/cilium-config", "-p", "data: {enable-policy: never}");
-            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"edited\"} 1", StringComparison.Ordinal));
+            await http.UntilAsync("metrics", text => text.Contains("slipway_drift{kind=\"edited\"} 1", StringComparison.Ordinal));
 
             // A colleague with another spec changes a worker's config and a value of the chart.
             const string Chart = "  chart: {standIn: true}";
@@ -119,25 +49,25 @@ public sealed class ServeTests
             var up = await lab.UpAsync();
             Assert.True(up.ExitCode == 0, up.Error);
 
-            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 2", StringComparison.Ordinal));
+            await http.UntilAsync("metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 2", StringComparison.Ordinal));
 
             // The daemon gets that spec too, and then another version of its patch.
             File.Copy(Path.Combine(lab.Folder, "cluster.yaml"), Path.Combine(lab.Folder, "new.yaml"));
             File.Move(Path.Combine(lab.Folder, "new.yaml"), Path.Combine(lab.Folder, "watched.yaml"), overwrite: true);
-            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
+            await http.UntilAsync("metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
             await File.WriteAllTextAsync(Path.Combine(lab.Folder, "label.yaml"), "machine: {nodeLabels: {rack: r8}}\n", Cancel);
-            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 1", StringComparison.Ordinal));
+            await http.UntilAsync("metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 1", StringComparison.Ordinal));
 
             // This changes nothing but the node's config.
             Assert.Equal(0, (await lab.UpAsync()).ExitCode);
-            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
+            await http.UntilAsync("metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
 
             var checks = Checks(await http.GetStringAsync("metrics", Cancel));
             await SignalAsync("HUP");
-            await UntilAsync(http, "metrics", text => Checks(text) > checks);
+            await http.UntilAsync("metrics", text => Checks(text) > checks);
 
             await lab.WipeAsync(1, Cancel);
-            await UntilAsync(http, "metrics", text => text.Contains("slipway_node_ready{node=\"w1\"} 0", StringComparison.Ordinal));
+            await http.UntilAsync("metrics", text => text.Contains("slipway_node_ready{node=\"w1\"} 0", StringComparison.Ordinal));
         }
         finally
         {
@@ -193,7 +123,7 @@ public sealed class ServeTests
 
         Assert.Contains("repairing: CiliumClusterwideNetworkPolicy/", await log, StringComparison.Ordinal);
 
-        Task MetricAsync(string line) => UntilAsync(http, "metrics", text => Regex.IsMatch(text, $"\n{line}"));
+        Task MetricAsync(string line) => http.UntilAsync("metrics", text => Regex.IsMatch(text, $"\n{line}"));
 
         async Task<string> RunAsync(params string[] words)
         {
@@ -215,26 +145,4 @@ public sealed class ServeTests
             .Split('\n')
             .Where(line => line.StartsWith("slipway_checks_total ", StringComparison.Ordinal))
             .Sum(line => int.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
-
-    internal static async Task UntilAsync(HttpClient http, string path, Func<string, bool> holds)
-    {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        patience.CancelAfter(SlipwayProcess.Patience);
-        var last = "";
-        while (!holds(last))
-        {
-            Assert.False(patience.IsCancellationRequested, $"/{path} still says: {last}");
-            try
-            {
-                using var answer = await http.GetAsync(path, Cancel);
-                last = await answer.Content.ReadAsStringAsync(Cancel);
-            }
-            catch (HttpRequestException error)
-            {
-                last = error.Message;
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(200), Cancel);
-        }
-    }
 }
