@@ -128,6 +128,22 @@ public sealed class NodeOperationsTests : RunTests
         Assert.Equal("no such module", (await proposal.Preview!(Cancel))?.Found);
     }
 
+    [Theory]
+    [InlineData("w1")]
+    [InlineData("cp2")]
+    public async Task The_preview_of_a_reinstall_sends_no_config_to_a_blank_machine(string name)
+    {
+        var machine = Fake.Nodes[name];
+        machine.Config = null;
+        machine.EtcdMember = false;
+        machine.ConfigProblem = "was asked";
+
+        var proposal = await ProposeAsync(NodeOperations.Reprovision(name));
+
+        Assert.Null(proposal.Refusal);
+        Assert.Null(await proposal.Preview!(Cancel));
+    }
+
     [Fact]
     public async Task A_possible_holder_is_not_wiped_if_the_spec_gives_it_no_spare()
     {
