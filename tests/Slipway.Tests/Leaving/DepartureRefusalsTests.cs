@@ -241,7 +241,13 @@ public sealed class DepartureRefusalsTests
 
         // The image is the wanted one, so only GRUB's missing kernel argument causes the upgrade.
         var schematic = NodeImage.Select(Spec, Reset("w1").Node).SchematicId;
-        var boot = new BootObservation { Uki = false, Cmdline = "pti=on slab_nomerge", SchematicId = schematic, SecureBoot = true };
+        var boot = new BootObservation
+        {
+            Uki = false,
+            Cmdline = "pti=on slab_nomerge",
+            SchematicId = schematic,
+            SecureBoot = true,
+        };
         _machines["w1"] = _machines["w1"] with { Talos = talos, Boot = boot };
 
         Assert.Contains("would remove Secure Boot", RefuseReinstall("w1"));
