@@ -1,3 +1,4 @@
+using Slipway.Core.Journal;
 using Slipway.Core.Operating;
 
 namespace Slipway.Core.Daemon;
@@ -23,14 +24,14 @@ public sealed partial class Repairer
             return null;
         }
 
-        var review = new Review(check, seen.Pending, observed, TrackSpec(desired), debounce, now)
+        var review = new Review(desired, check.Folder, seen.Pending, observed, TrackSpec(desired), debounce, now)
         {
             Gap = RepairBlocks.FindGap(desired, seen.Pending, observed),
             Record = new DaemonRecord { Pause = State.Pause, Failures = State.Failures },
         };
-        review = await LoadRecordAsync(review, seen.ApiReady, leads, cancellationToken);
+        review = await LoadRecordAsync(check, review, seen.ApiReady, leads, cancellationToken);
 
-        var blank = await ReviewBlankAsync(review, leads, cancellationToken);
+        var blank = await ReviewBlankAsync(check, review, leads, cancellationToken);
         if (blank.Due is { } reinstall)
         {
             return DecideReinstall(review, blank, reinstall);
@@ -57,11 +58,17 @@ public sealed partial class Repairer
     }
 
     /// <summary>Reads and reconciles the daemon's record. Only the leader writes it back. An error blocks all repairs.</summary>
-    private async Task<Review> LoadRecordAsync(Review review, bool isApiReady, bool leads, CancellationToken cancellationToken)
+    private async Task<Review> LoadRecordAsync(
+        RunContext check,
+        Review review,
+        bool isApiReady,
+        bool leads,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            var records = DaemonRecords.For(review.Check);
+            var records = DaemonRecords.For(check);
             if (!isApiReady)
             {
                 return review;
@@ -85,7 +92,7 @@ public sealed partial class Repairer
     private DaemonRecord Reconcile(DaemonRecord record, Review review)
     {
         var checksum = review.Spec.Checksum;
-        var folder = review.Check.Folder;
+        var folder = review.Folder;
         record = review.Spec.HoldIfOutdated(record, review.Now);
         if (record.Applied?.Checksum == checksum)
         {
@@ -104,7 +111,7 @@ public sealed partial class Repairer
         }
 
         // Learn what is applied even during a pause or the debounce, because manual edits may follow immediately.
-        record = _inForce.Learn(record, review.Check.Desired, review.Pending);
+        record = _inForce.Learn(record, review.Desired, review.Pending);
         var isActive = record.Spec == checksum && record.Pause is null;
         return isActive ? RepairHistory.Review(record, review.Pending, review.Now) : record;
     }
@@ -119,7 +126,7 @@ public sealed partial class Repairer
     private DueRun? DecideRepair(Review review, BlankNodes blank)
     {
         var process = new DaemonProcess(_inForce, Hold, CanHandOver);
-        var choice = new RepairChoice(review.Check.Desired, review.Observed, review.Pending, review.Record, review.Now, process);
+        var choice = new RepairChoice(review.Desired, review.Observed, review.Pending, review.Record, review.Now, process);
         var isCoolingDown = choice.IsDue && review.Now < _cooldownEnds;
         var state = review.CreateState() with
         {
@@ -156,7 +163,8 @@ public sealed partial class Repairer
 
     /// <summary>The inputs of one decision.</summary>
     private sealed record Review(
-        RunContext Check,
+        DesiredState Desired,
+        StateFolder Folder,
         Plan Pending,
         ObservedState Observed,
         OwnSpec Spec,
@@ -181,7 +189,7 @@ public sealed partial class Repairer
         public RepairState CreateState() =>
             new()
             {
-                Policy = Check.Desired.Spec.Daemon.Policy,
+                Policy = Desired.Spec.Daemon.Policy,
                 Pause = Record.Pause,
                 Failures = Record.Failures,
             };

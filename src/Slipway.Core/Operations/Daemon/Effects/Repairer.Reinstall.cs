@@ -7,13 +7,12 @@ namespace Slipway.Core.Daemon;
 public sealed partial class Repairer
 {
     /// <summary>Publishes the plans that wait for approval, and finds a reinstall that may run.</summary>
-    private async Task<BlankNodes> ReviewBlankAsync(Review review, bool leads, CancellationToken cancellationToken)
+    private async Task<BlankNodes> ReviewBlankAsync(RunContext check, Review review, bool leads, CancellationToken cancellationToken)
     {
-        var check = review.Check;
         var spec = check.Desired.Spec;
         var now = time.GetUtcNow();
         var blank = spec.Nodes.Where(node => check.Facts.Nodes.GetValueOrDefault(node.Name)?.IsBlank == true).ToList();
-        var reinstalls = await FindReinstallsAsync(review, blank, cancellationToken);
+        var reinstalls = await FindReinstallsAsync(check, review, blank, cancellationToken);
         var nodes = new BlankNodes(reinstalls, review.Record, spec, now);
         if (leads && check.Facts.Cluster.ApiReady && nodes.ChangesRecord)
         {
@@ -31,6 +30,7 @@ public sealed partial class Repairer
     }
 
     private async Task<IReadOnlyList<Reinstall>> FindReinstallsAsync(
+        RunContext check,
         Review review,
         List<NodeSpec> blank,
         CancellationToken cancellationToken
@@ -41,7 +41,7 @@ public sealed partial class Repairer
             return [];
         }
 
-        if (review.Check.Desired.Spec.Daemon.Policy != DaemonPolicy.Manage)
+        if (review.Desired.Spec.Daemon.Policy != DaemonPolicy.Manage)
         {
             return [.. blank.Select(node => new Reinstall.Refused(node.Name, "needs 'slipway reprovision', or daemon.policy: manage"))];
         }
@@ -56,7 +56,7 @@ public sealed partial class Repairer
             return [.. blank.Select(node => new Reinstall.Unseen(node.Name, gap))];
         }
 
-        return await PlanReinstallsAsync(review.Check, blank, review.Record, cancellationToken);
+        return await PlanReinstallsAsync(check, blank, review.Record, cancellationToken);
     }
 
     private async Task<IReadOnlyList<Reinstall>> PlanReinstallsAsync(

@@ -4,7 +4,7 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Failover.Effects;
 
 /// <summary>Asks each client of a validator for its <see cref="Pulse"/>, and adds the responses to the tally.</summary>
-internal sealed class PulsePoll(ValidatorSpec validator, RunContext readOnly, VoteTally tally, TimeProvider time)
+internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, PolicySpec policies, VoteTally tally, TimeProvider time)
 {
     private const int TimeoutSeconds = 3;
 
@@ -23,7 +23,7 @@ internal sealed class PulsePoll(ValidatorSpec validator, RunContext readOnly, Vo
     {
         try
         {
-            var deployed = await readOnly.Kubernetes.ValidatorsAsync(cancellationToken);
+            var deployed = await kubernetes.ValidatorsAsync(cancellationToken);
             return [.. deployed.Where(set => set.Pair == validator.Name)];
         }
         catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
@@ -98,11 +98,11 @@ internal sealed class PulsePoll(ValidatorSpec validator, RunContext readOnly, Vo
     /// <returns>Null if the client does not respond.</returns>
     private async Task<Pulse?> ReadPulseAsync(SetView set, CancellationToken cancellationToken)
     {
-        var shell = ClientShell.ForWitness(readOnly.Kubernetes, set, TimeoutSeconds);
+        var shell = ClientShell.ForWitness(kubernetes, set, TimeoutSeconds);
         await shell.ReadPodAsync(cancellationToken);
 
         // The slot is requested before the last vote. Otherwise a slow response would look like missing votes.
-        var rpc = new ValidatorRpc(shell, readOnly.Desired.Spec.Policies, time);
+        var rpc = new ValidatorRpc(shell, policies, time);
         var accountQuestion = RpcQuestion.Account(validator.VoteAccount);
         var answers = await rpc.AskAllAsync([RpcQuestion.Epoch, accountQuestion, RpcQuestion.Identity], cancellationToken);
         var epoch = answers.Read(RpcQuestion.Epoch).Value;

@@ -48,7 +48,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     /// <exception cref="SlipwayException">A Kubernetes request failed. The next call continues.</exception>
     public async Task<TimeSpan> StepAsync(ValidatorSpec validator, OperationRunner runner, bool leads, CancellationToken cancellationToken)
     {
-        var poll = new PulsePoll(validator, runner.ReadOnlyContext(), _tally, time);
+        var readOnly = runner.ReadOnlyContext();
+        var poll = new PulsePoll(validator, readOnly.Kubernetes, readOnly.Desired.Spec.Policies, _tally, time);
         var began = new Moment(time);
         var (sets, asked) = await time.AskAsync(() => poll.RunAsync(cancellationToken));
         TrackVotes(sets, began);

@@ -6,12 +6,20 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Operating;
 
 /// <summary>Chooses the target of a switch without --to: the target of a killed switch, or else the best spare.</summary>
-internal sealed class DefaultTarget(RunContext run, ValidatorSpec validator)
+internal sealed class DefaultTarget(
+    ValidatorSpec validator,
+    PairAccess pairs,
+    SwitchWaits waits,
+    SwitchHistory history,
+    StateFolder folder,
+    TimeProvider time
+)
 {
     /// <summary>The file in a switch's journal folder that names the validator and the target.</summary>
     private const string TargetFile = "switch-target";
 
-    private readonly PairAccess _pairs = PairAccess.For(run);
+    public static DefaultTarget For(RunContext run, ValidatorSpec validator) =>
+        new(validator, PairAccess.For(run), SwitchWaits.For(run), new SwitchHistory(run.Kubernetes), run.Folder, run.Ports.Time);
 
     /// <summary>Stores the target for <see cref="FindUnfinished"/>.</summary>
     public static void Remember(EffectRecorder effects, SwitchRequest request) =>
@@ -51,7 +59,7 @@ internal sealed class DefaultTarget(RunContext run, ValidatorSpec validator)
     /// </summary>
     public string? FindUnfinished()
     {
-        var lastRun = JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(other => !JournalReader.IsFailover(other));
+        var lastRun = JournalReader.Runs(folder, time.GetUtcNow()).LastOrDefault(other => !JournalReader.IsFailover(other));
         if (lastRun is null)
         {
             return null;
@@ -79,7 +87,7 @@ internal sealed class DefaultTarget(RunContext run, ValidatorSpec validator)
             return false;
         }
 
-        var last = await new SwitchHistory(run.Kubernetes).FindLastAsync(validator, cancellationToken);
+        var last = await history.FindLastAsync(validator, cancellationToken);
         if (last is null || !last.IsOpenFailoverTo(node))
         {
             return false;
@@ -88,7 +96,7 @@ internal sealed class DefaultTarget(RunContext run, ValidatorSpec validator)
         try
         {
             // The failover may still be running, and its first vote takes a few seconds.
-            await SwitchWaits.For(run).AwaitVotesAsync(pair, node, failsFast: true, cancellationToken);
+            await waits.AwaitVotesAsync(pair, node, failsFast: true, cancellationToken);
             return false;
         }
         catch (SlipwayException error) when (error.Kind is SwitchFault.CannotVote)
@@ -113,10 +121,10 @@ internal sealed class DefaultTarget(RunContext run, ValidatorSpec validator)
             return null;
         }
 
-        var status = await _pairs.FindRpc(pair, holder.Node).IdentifyAsync(cancellationToken);
+        var status = await pairs.FindRpc(pair, holder.Node).IdentifyAsync(cancellationToken);
         return status.Hangs ? holder.Node : null;
     }
 
     private async Task<bool> IsReadyAsync(PairObservation pair, string node, CancellationToken cancellationToken) =>
-        pair.On(node) is { Identity: not null } member && await _pairs.IsReadyAsync(pair, member, cancellationToken);
+        pair.On(node) is { Identity: not null } member && await pairs.IsReadyAsync(pair, member, cancellationToken);
 }

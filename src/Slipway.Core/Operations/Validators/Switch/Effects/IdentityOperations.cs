@@ -5,7 +5,11 @@ internal static class IdentityOperations
 {
     /// <inheritdoc cref="SwitchPlanner"/>
     public static Operation Switch(ValidatorSpec validator, string? to, bool switchedOff) =>
-        (readOnly, cancellationToken) => new SwitchPlanner(readOnly, validator, to, switchedOff).ProposeAsync(cancellationToken);
+        async (readOnly, cancellationToken) =>
+        {
+            await KubernetesFacts.For(readOnly).RequireAsync(cancellationToken);
+            return await SwitchPlanner.For(readOnly, validator, to, switchedOff).ProposeAsync(cancellationToken);
+        };
 
     public static RunPhases Phases(
         string title,

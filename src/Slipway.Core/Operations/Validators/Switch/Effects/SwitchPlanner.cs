@@ -6,18 +6,41 @@ namespace Slipway.Core.Operating;
 /// <summary>Plans one 'slipway validator switch': observes the pair, chooses the target, and refuses an unsafe switch.</summary>
 /// <param name="to">The node from --to; null lets <see cref="DefaultTarget"/> choose.</param>
 /// <param name="switchedOff">True if the operator has confirmed that the unreachable machines are powered off.</param>
-internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, string? to, bool switchedOff)
+internal sealed class SwitchPlanner(
+    ValidatorSpec validator,
+    string? to,
+    bool switchedOff,
+    DesiredState desired,
+    FactStore facts,
+    ITalosFleet fleet,
+    PairAccess pairs,
+    SwitchWaits waits,
+    DefaultTarget defaultTarget,
+    RunClock clock
+)
 {
     /// <summary>How long to wait for a response from a machine that the operator says is powered off.</summary>
     private static readonly TimeSpan s_probeTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly PairAccess _pairs = PairAccess.For(run);
-    private readonly DefaultTarget _defaultTarget = new(run, validator);
     private readonly Dictionary<string, Task<bool>> _talosProbes = [];
 
+    public static SwitchPlanner For(RunContext run, ValidatorSpec validator, string? to, bool switchedOff) =>
+        new(
+            validator,
+            to,
+            switchedOff,
+            run.Wanted,
+            run.Facts,
+            run.Ports.Fleet,
+            PairAccess.For(run),
+            SwitchWaits.For(run),
+            DefaultTarget.For(run, validator),
+            run.Clock
+        );
+
+    /// <summary>Plans the switch. The facts about Kubernetes must have been gathered.</summary>
     public async Task<Proposal> ProposeAsync(CancellationToken cancellationToken)
     {
-        await KubernetesFacts.For(run).RequireAsync(cancellationToken);
         var pair = await ObserveAsync(cancellationToken);
         var target = await ChooseTargetAsync(pair, cancellationToken);
         var silent = FindSilentMembers(pair, target);
@@ -30,7 +53,7 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
         {
             EndsSilent = true,
             Silent = silent,
-            PlannedAt = run.Clock.Now,
+            PlannedAt = clock.Now,
             Alternatives = MayChangeTarget(pair, target.Node) ? [.. validator.Nodes.Except(poweredOff)] : [],
             SwitchedOff = poweredOff,
             IsTargetStuck = target.IsStuck,
@@ -50,14 +73,14 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
             _talosProbes.Add(node, ProbeTalosAsync(node, cancellationToken));
         }
 
-        var pair = await _pairs.ObserveAsync(validator, new() { Suspects = suspects, AsksEndingPods = true }, cancellationToken);
+        var pair = await pairs.ObserveAsync(validator, new() { Suspects = suspects, AsksEndingPods = true }, cancellationToken);
         await Task.WhenAll(_talosProbes.Values);
         return pair;
     }
 
     private async Task<Target> ChooseTargetAsync(PairObservation pair, CancellationToken cancellationToken)
     {
-        var node = to ?? await _defaultTarget.ChooseAsync(pair, cancellationToken);
+        var node = to ?? await defaultTarget.ChooseAsync(pair, cancellationToken);
         if (pair.Voter is { } holder)
         {
             // A stuck holder takes the identity again instead of waiting for a spare that is down.
@@ -84,7 +107,7 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
             return true;
         }
 
-        var status = await _pairs.FindRpc(pair, holder.Node).AskStatusAsync(cancellationToken);
+        var status = await pairs.FindRpc(pair, holder.Node).AskStatusAsync(cancellationToken);
 
         // With two holders, the failures are explained: a client exits when it sees its duplicate.
         return status.IsStuck || (status.IsStarting && pair.Rival is null && PodTrouble.HasFailedRepeatedly(holder.Pod));
@@ -110,18 +133,18 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
         }
 
         // A client counts as absent until it has opened its sockets, and it may have begun to respond since the pair was observed.
-        var status = await _pairs.FindRpc(pair, target).IdentifyAsync(cancellationToken);
+        var status = await pairs.FindRpc(pair, target).IdentifyAsync(cancellationToken);
         return status.IsStarting || status.State == ValidatorState.Absent || status.Identity is not null;
     }
 
     private async Task<bool> IsHungSpareAsync(PairObservation pair, string node, CancellationToken cancellationToken) =>
-        Handover.IsSilentSpare(pair, pair.On(node)) && (await _pairs.FindRpc(pair, node).IdentifyAsync(cancellationToken)).Hangs;
+        Handover.IsSilentSpare(pair, pair.On(node)) && (await pairs.FindRpc(pair, node).IdentifyAsync(cancellationToken)).Hangs;
 
     /// <summary>Checks whether the node that catches up first may take the identity instead of the target.</summary>
     private bool MayChangeTarget(PairObservation pair, string target)
     {
         var lacksSingleHolder = pair.Voter is null || pair.Rival is not null;
-        return to is null && lacksSingleHolder && _defaultTarget.FindUnfinished() != target;
+        return to is null && lacksSingleHolder && defaultTarget.FindUnfinished() != target;
     }
 
     /// <summary>Lists the unresponsive members that the switch has to terminate, because they may have the identity.</summary>
@@ -175,10 +198,9 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
     }
 
     private async Task<bool> SeesNewVotesAsync(PairObservation pair, string witness, CancellationToken cancellationToken) =>
-        pair.On(witness) is { IsLevel: true } && await SwitchWaits.For(run).KeepsVotingAsync(pair, witness, cancellationToken) == true;
+        pair.On(witness) is { IsLevel: true } && await waits.KeepsVotingAsync(pair, witness, cancellationToken) == true;
 
-    private bool HasLostHeartbeat(string node) =>
-        KubeletSigns.IsUnheard(run.Facts.Cluster.Nodes!.FirstOrDefault(known => known.Name == node));
+    private bool HasLostHeartbeat(string node) => KubeletSigns.IsUnheard(facts.Cluster.Nodes!.FirstOrDefault(known => known.Name == node));
 
     private SlipwayException? FindTargetRefusal(PairObservation pair, string target)
     {
@@ -192,7 +214,7 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
             return SwitchFailures.Stopped(validator.Name, target);
         }
 
-        if (taker.IsOutOfReach && run.Facts.Cluster.Nodes!.All(node => node.Name != target || node.IsLost))
+        if (taker.IsOutOfReach && facts.Cluster.Nodes!.All(node => node.Name != target || node.IsLost))
         {
             return new(FailureReason.Unsafe, $"{target} cannot take the identity of {validator.Name}: the node is not ready")
             {
@@ -214,11 +236,11 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
         var hasNothingToDo = IsSettled(pair, request.Target) && !request.IsTargetStuck;
         var phases = IdentityOperations.Phases(
             "Switch the identity",
-            actions: hasNothingToDo ? [] : [new SwitchDescription(pair, request).CreateAction(run.Options.Drain.RestartWindow)],
+            actions: hasNothingToDo ? [] : [new SwitchDescription(pair, request).CreateAction(clock.Options.Drain.RestartWindow)],
             act: (approvedRun, token) => IdentitySwitch.For(approvedRun).MoveAsync(request, token),
             begin: effects => DefaultTarget.Remember(effects, request)
         );
-        return new Proposal(new Plan(phases.Plan(run.Wanted, run.Facts.Snapshot()), []), phases)
+        return new Proposal(new Plan(phases.Plan(desired, facts.Snapshot()), []), phases)
         {
             Unchanged = $"{request.Target} is the holder of {validator.Name} already.",
             Refusal = refusal,
@@ -238,12 +260,12 @@ internal sealed class SwitchPlanner(RunContext run, ValidatorSpec validator, str
     /// <summary>Checks whether a machine responds on the Talos API. The timeout is short, because nobody votes during it.</summary>
     private async Task<bool> ProbeTalosAsync(string name, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(s_probeTimeout, run.Ports.Time);
+        using var deadline = new CancellationTokenSource(s_probeTimeout, clock.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            return run.Desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } node
-                && await run.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Stage, linked.Token) is { Mode: NodeMode.Configured };
+            return desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } node
+                && await fleet.Node(node).ObserveAsync(ObservationDepth.Stage, linked.Token) is { Mode: NodeMode.Configured };
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException && deadline.IsCancellationRequested)
         {
