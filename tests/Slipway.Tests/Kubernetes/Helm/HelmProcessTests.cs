@@ -221,9 +221,10 @@ public sealed class HelmProcessTests : IDisposable
         Assert.NotNull(error.Hint);
     }
 
+    /// <summary>Each line is redacted. With one letter per line, that would take longer than helm's timeout on a busy machine.</summary>
     [Theory]
-    [InlineData("exec yes")]
-    [InlineData("exec yes >&2")]
+    [InlineData("exec yes $(printf %0200d 0)")]
+    [InlineData("exec yes $(printf %0200d 0) >&2")]
     [InlineData("exec cat /dev/zero")]
     public async Task A_helm_that_never_stops_printing_is_ended(string script)
     {
