@@ -10,7 +10,9 @@ public sealed class ReproducibleBuildTests
         . "$SLIPWAY_ROOT/.ci/release.sh"
         clone_working_tree "$PWD/far/away"
         export SLIPWAY="$1/slipway/slipway" RunAnalyzers=false UseSharedCompilation=false MSBUILDDISABLENODEREUSE=1
-        far/away/clone/image/build.sh --to again.tar
+        BUILD_FOLDER="$PWD" far/away/clone/image/build.sh --to again.tar
+        # On a busy machine, MSBuild can leave a task host behind.
+        grep -lszxF "BUILD_FOLDER=$PWD" /proc/[0-9]*/environ | cut -d / -f 3 | xargs -r kill || true
         """;
 
     [Fact]
