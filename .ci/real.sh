@@ -8,7 +8,7 @@ case "$*" in
   "" | "--cilium newest") versions=() ;;
   "--cilium 1.16") versions=(--cilium 1.16) ;;
   -h | --help) echo "$usage" && exit ;;
-  *) die "$usage" "docs/acceptance.md says what it does" ;;
+  *) die "$usage" "see 'The acceptance run' in docs/reference/compatibility.md" ;;
 esac
 
 # talosctl takes the network's first address for this computer, and numbers the machines from the second.

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Proves Slipway on blank Talos machines, whose disks it overwrites. It needs no other file of the repository: see docs/acceptance.md.
+# Tests Slipway on blank Talos machines, and overwrites their disks. It needs no other file of the repository.
+# See "The acceptance run" in docs/reference/compatibility.md.
 set -euo pipefail
 
 usage() {

@@ -1,6 +1,6 @@
 # Five machines of your own: three control planes behind a virtual IP, and a voting validator with a spare on bonded public links.
-# It also has the daemon's repairs, and the access that scheduled backups of etcd need.
-# Take addresses, identities, serial numbers and fingerprints from 'slipway init'.
+# The spec also lets the daemon repair drift, and grants the Talos API access that scheduled etcd backups need.
+# Replace the addresses, hardware identities, serial numbers and fingerprints with those that 'slipway init' reports.
 name: solana
 endpoint: https://10.0.0.10:6443
 talos: {version: v1.13.14}
@@ -11,7 +11,7 @@ network:
   operatorCIDRs: [10.0.1.0/24]
   privateCIDRs: [10.0.0.0/24]
   virtualIP: 10.0.0.10
-  mtu: 9000 # of the private network
+  mtu: 9000 # the MTU of the private network
 policies:
   audit: false
   gossip: 8000-8030
@@ -34,7 +34,8 @@ profiles:
     client: agave
     cpus: {housekeeping: "0-1,32-33", network: "2-3,34-35", workload: "4-31,36-63", isolation: interrupts, governor: performance}
     nic: {queues: 4}
-    # An installer that has the packet filter. Remove these two keys, and 'slipway extension installer' builds and names yours.
+    # A placeholder for an installer image with the XDP filter. Remove these two keys and run 'slipway extension installer',
+    # which builds your own image and adds it to the spec.
     installer: registry.example/installer:v1.13.14
     extensions: [example/slipway-xdp]
 
@@ -97,7 +98,7 @@ validators:
   - name: main
     image: registry.example/agave:v4.5.0
     cluster: mainnet
-    knownValidators: # Anza's list
+    knownValidators: # the list that Anza publishes
       - 7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2
       - GdnSyH3YtwcxFvQrVVJMm1JhTS4QVX7MFsX56uJLUfiZ
       - DE1bawNcRJB9rVm3buyMVfr8mBEoyyu73NBovf2oXJsJ
@@ -105,4 +106,4 @@ validators:
     voteAccount: YourVoteAccount1111111111111111111111111111
     nodes: [worker1, worker2]
     variables: {RUST_LOG: info}
-    variablesFrom: [metrics] # a Secret with SOLANA_METRICS_CONFIG
+    variablesFrom: [metrics] # a Secret that contains SOLANA_METRICS_CONFIG

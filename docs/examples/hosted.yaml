@@ -1,25 +1,25 @@
 # Five rented machines with public /31 addresses and a private VLAN: three control planes, and a voting mainnet validator with a spare.
 # The validator runs Jito's build with BAM.
-# Take addresses, identities, serial numbers and fingerprints from 'slipway init'.
+# Replace the addresses, hardware identities, serial numbers and fingerprints with those that 'slipway init' reports.
 name: solana
-endpoint: https://api.solana.example.org:6443 # a DNS name for the three control planes
+endpoint: https://api.solana.example.org:6443 # a DNS name that resolves to the three control planes
 talos: {version: v1.13.14}
 kubernetes: {version: v1.36.4}
 cilium: {version: v1.20.6, hostRouting: auto}
 maintenanceWindows: ["Tue-Thu 09:00-15:00 UTC"]
 network:
   operatorCIDRs: [192.0.2.0/24]
-  mtu: 1400 # of the VLAN; the public links keep 1500
+  mtu: 1400 # the MTU of the VLAN; the public links keep 1500
   tunnel: vxlan
 policies:
   audit: false
-  hostFirewall: true # closes the control planes' public addresses too
+  hostFirewall: true # enables Talos' ingress firewall on all nodes, including the control planes
   gossip: 8000-8030
 xdp:
   mode: guard
   stake: {rpc: "http://127.0.0.1:8899"}
 patches:
-  # For scheduled backups of etcd: Talos issues their certificate, and its firewall lets pods reach the Talos API.
+  # For scheduled etcd backups: Talos issues a certificate to the backup pods, and its firewall allows pods to reach the Talos API.
   controlPlane:
     - machine:
         features:
@@ -35,7 +35,8 @@ profiles:
     client: agave
     cpus: {housekeeping: "0-1,32-33", network: "2-3,34-35", workload: "4-31,36-63", isolation: interrupts, governor: performance}
     nic: {queues: 4}
-    # An installer that has the packet filter. Remove these two keys, and 'slipway extension installer' builds and names yours.
+    # A placeholder for an installer image with the XDP filter. Remove these two keys and run 'slipway extension installer',
+    # which builds your own image and adds it to the spec.
     installer: registry.example/installer:v1.13.14
     extensions: [example/slipway-xdp]
 
@@ -90,10 +91,10 @@ nodes:
 validators:
   - name: main
     image: registry.example/jito:v4.5.0-jito
-    cluster: mainnet # also gives the keys of Jito's programs
+    cluster: mainnet # also selects the addresses of Jito's on-chain programs
     voteAccount: YourVoteAccount1111111111111111111111111111
     nodes: [worker1, worker2]
-    knownValidators: # Anza's list
+    knownValidators: # the list that Anza publishes
       - 7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2
       - GdnSyH3YtwcxFvQrVVJMm1JhTS4QVX7MFsX56uJLUfiZ
       - DE1bawNcRJB9rVm3buyMVfr8mBEoyyu73NBovf2oXJsJ
@@ -104,7 +105,7 @@ validators:
       --block-engine-url https://frankfurt.mainnet.block-engine.jito.wtf
       --shred-receiver-address 203.0.113.201:1002 # take your region's from Jito's documentation
     nodeArguments:
-      worker2: | # the spare stands in another region
+      worker2: | # the spare is in another region
         --bam-url http://amsterdam.mainnet.bam.jito.wtf
         --block-engine-url https://amsterdam.mainnet.block-engine.jito.wtf
         --shred-receiver-address 203.0.113.202:1002

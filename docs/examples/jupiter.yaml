@@ -1,21 +1,22 @@
-# A mainnet validator with a spare and the Jupiter API, on five machines at one switch that carries jumbo frames. './run' builds it.
-# Cilium replaces kube-proxy, routes natively and answers by DSR. Hubble, with relay and UI, needs no key.
-# The network is private, and your router routes one public address to each worker. datacenter.yaml has public links instead.
-# Take addresses, identities, serial numbers and fingerprints from 'slipway init'.
+# A mainnet validator with a spare and the Jupiter API, on five machines that share a switch with jumbo frames.
+# './run' builds this cluster on simulated machines.
+# Cilium replaces kube-proxy, and uses native routing with direct server return (DSR). Hubble, its relay and its UI are on by default.
+# The network is private, and your router routes one public address to each worker. For public links, see datacenter.yaml.
+# Replace the addresses, hardware identities, serial numbers and fingerprints with those that 'slipway init' reports.
 name: solana
 endpoint: https://10.0.0.10:6443
 talos: {version: v1.12.12}
-kubernetes: {version: v1.30.14} # the newest that Cilium 1.16 was tested with
+kubernetes: {version: v1.30.14} # the newest minor version that Cilium 1.16 was tested with
 cilium:
-  version: v1.16.19 # neither gets fixes any more; 'slipway init' writes current versions
-  masquerade: none # no NAT on the nodes: your router needs routes to the pods, and does NAT for them
+  version: v1.16.19 # Cilium 1.16 and Kubernetes 1.30 no longer receive fixes; 'slipway init' writes current versions
+  masquerade: none # no masquerading on the nodes: your router needs routes to the pod range, and must do NAT for it
 network:
   operatorCIDRs: [10.0.1.0/24]
   virtualIP: 10.0.0.10
   tunnel: none # native routing and DSR
   mtu: 9000
 policies:
-  audit: false # enforced: only Jupiter's pods reach the RPC
+  audit: false # network policies are enforced, so only Jupiter's pods can reach the RPC
   gossip: 8000-8030
 xdp:
   mode: enforce
@@ -28,11 +29,12 @@ profiles:
       housekeeping: "0-1,32-33"
       network: "2-3,34-35"
       workload: "4-31,36-63"
-      forOtherPods: 8 # Jupiter's; the validator gets 46
+      forOtherPods: 8 # reserved for Jupiter; the validator gets 46 CPUs
       isolation: interrupts
       governor: performance
     nic: {queues: 4}
-    # An installer with the packet filter. Remove these two keys, and 'slipway extension installer --push REGISTRY/NAME' builds yours.
+    # A placeholder for an installer image with the XDP filter. To build your own image, remove these two keys and run
+    # 'slipway extension installer --push REGISTRY/NAME'.
     installer: registry.example/installer:v1.12.12
     extensions: [example/slipway-xdp]
 
@@ -43,12 +45,12 @@ validators:
     voteAccount: YourVoteAccount1111111111111111111111111111
     nodes: [worker1, worker2]
     nodeArguments: {worker1: --bind-address 203.0.113.21, worker2: --bind-address 203.0.113.22}
-    knownValidators: # Anza's list
+    knownValidators: # the list that Anza publishes
       - 7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2
       - GdnSyH3YtwcxFvQrVVJMm1JhTS4QVX7MFsX56uJLUfiZ
       - DE1bawNcRJB9rVm3buyMVfr8mBEoyyu73NBovf2oXJsJ
       - CakcnaRDHka2gXyfbEd2d3xsvkJkqsLw2akB3zsN1D2S
-    memory: 640Gi # of 768, which leaves room for Jupiter
+    memory: 640Gi # the machine has 768 GiB, so this leaves room for Jupiter
     rpcService: true
 
 nodes:
@@ -95,7 +97,7 @@ nodes:
     interface: {name: enp1s0f0np0, addresses: [10.0.0.22/24, 203.0.113.22/32], gateway: 10.0.0.1}
 
 patches:
-  # Talos creates Jupiter's objects together with the cluster. Change them with kubectl afterwards.
+  # Talos creates Jupiter's objects when it bootstraps the cluster. To change them later, use kubectl.
   controlPlane:
     - cluster:
         inlineManifests:
@@ -128,7 +130,7 @@ patches:
                       - name: api
                         image: registry.example/jupiter-swap-api:v6
                         env:
-                          # By this alone Jupiter polls, which loads the validator. The manual's page on Jupiter adds Geyser.
+                          # With only RPC_URL, Jupiter polls the validator, which adds load. In production, also use Geyser.
                           - {name: RPC_URL, value: "http://main-rpc.validators.svc.cluster.local:8899"}
                           - {name: TOTAL_THREAD_COUNT, value: "8"}
                         readinessProbe: {tcpSocket: {port: 8080}}

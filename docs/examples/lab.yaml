@@ -1,6 +1,6 @@
 # Two machines on one public network with DHCP: a control plane, and a validator that follows testnet without voting.
-# Policies stay in audit mode and the packet filter is off, so 'slipway up' needs no installer of your own.
-# Take addresses, serial numbers and the fingerprint from 'slipway init'.
+# Network policies stay in audit mode. The XDP filter is off, so you do not need to build an installer image.
+# Replace the addresses, serial numbers and fingerprint with those that 'slipway init' reports.
 name: lab
 endpoint: https://203.0.113.11:6443
 allowSingleEndpoint: true
@@ -38,7 +38,7 @@ validators:
     image: registry.example/agave:v4.5.0
     cluster: testnet
     nodes: [worker1]
-    knownValidators: # Anza's list
+    knownValidators: # the list that Anza publishes
       - 5D1fNXzvv5NjV1ysLjirC4WY92RNsVH18vjmcszZd8on
       - dDzy5SR3AXdYWVqbDEkVFdvSPCtS9ihF5kJkHCtXoFs
       - Ft5fbkqNa76vnsjYNwjDZUXoTWpP7VYm3mtsaQckQADN

@@ -36,4 +36,4 @@ copy() {
 }
 
 # Only what a page links to is copied besides: somebody who has tried an example in place has a secrets.yaml beside it.
-for page in README.md docs/*.md docs/reference/*.md talos-patches/[0-9]*.yaml; do copy "$page"; done
+for page in README.md docs/*.md docs/*/*.md talos-patches/[0-9]*.yaml; do copy "$page"; done

@@ -203,8 +203,8 @@ internal sealed partial class PairGame
             _story.Fault("the daemon and the status disagree about a short halt");
         }
 
-        await NeedTextAsync("docs/cluster-restart.md", 80);
-        await NeedOutputAsync(["validator", "status"], "docs/cluster-restart.md");
+        await NeedTextAsync("docs/how-to/join-a-cluster-restart.md", 80);
+        await NeedOutputAsync(["validator", "status"], "docs/how-to/join-a-cluster-restart.md");
 
         // The chain goes on with a much later slot, and the first vote takes a moment.
         Mend();

@@ -1,4 +1,4 @@
-# The Jupiter API beside a validator named main. Set your image, and apply this file with kubectl: see ../../jupiter.md.
+# The Jupiter API for a validator named main. Set your image first. See ../../how-to/enforce-network-policies.md#connect-jupiter.
 apiVersion: v1
 kind: Namespace
 metadata: {name: jupiter}
@@ -26,7 +26,7 @@ spec:
         - name: api
           image: registry.example/jupiter-swap-api:v6
           env:
-            # By this alone Jupiter polls, which loads the validator. The manual's page on Jupiter adds Geyser.
+            # With only RPC_URL, Jupiter polls the validator, which adds load. In production, also use Geyser.
             - {name: RPC_URL, value: "http://main-rpc.validators.svc.cluster.local:8899"}
             - {name: TOTAL_THREAD_COUNT, value: "8"}
           readinessProbe: {tcpSocket: {port: 8080}}

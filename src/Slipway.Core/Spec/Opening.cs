@@ -28,7 +28,7 @@ internal sealed record Opening(string Name, string Protocol, PortRange? Ports, I
         Cluster = "cluster",
         Everybody = "everybody";
 
-    /// <summary>docs/policies.md has the source of each port.</summary>
+    /// <summary>docs/reference/network-policies.md has the source of each port.</summary>
     public static IReadOnlyDictionary<string, OpeningPreset> Presets { get; } =
         new SortedDictionary<string, OpeningPreset>(StringComparer.Ordinal)
         {

@@ -17,6 +17,8 @@ public sealed class ReadmeTests : IDisposable
 {
     private const string Init = "slipway init NODES";
 
+    private const string NewClusterPage = "getting-started/new-cluster.md";
+
     private readonly TemporaryFolder _folder = new();
 
     private readonly StringBuilder _printed = new();
@@ -74,7 +76,9 @@ public sealed class ReadmeTests : IDisposable
         RehearseAsync(
             async init =>
             {
-                await ShellAsync(ReadSteps("day-0.md").Select(step => Approve(step.Text.Replace(Init, init, StringComparison.Ordinal))));
+                await ShellAsync(
+                    ReadSteps(NewClusterPage).Select(step => Approve(step.Text.Replace(Init, init, StringComparison.Ordinal)))
+                );
 
                 Assert.Matches("policies are enforced +audit mode", $"{_printed}");
                 Assert.Matches(@":1\.20\.\S+ 1400 true$", await DescribeCiliumAsync());
@@ -91,7 +95,7 @@ public sealed class ReadmeTests : IDisposable
             var login = $"export TALOSCONFIG={Lab}/.slipway/solana/talosconfig";
             File.CreateSymbolicLink(_folder.At("talosctl"), Tools.FindTalosctl());
 
-            var built = await ShellAsync(ReadScript("day-0.md"));
+            var built = await ShellAsync(ReadScript(NewClusterPage));
             Assert.Matches("The XDP program handles packets +passed", built.Out);
             Assert.Matches(@"\nworker1 +observe +\S+ +driver", await SlipwayAsync("xdp", "status"));
 
@@ -100,13 +104,13 @@ public sealed class ReadmeTests : IDisposable
                 $"talosctl reset -n {worker2} --graceful=false --reboot --wait=false --system-labels-to-wipe STATE,EPHEMERAL",
                 $"until talosctl get disks --insecure -n {worker2}; do sleep 0.2; done",
             ]);
-            var back = await ShellAsync([.. ReadScript("bring-a-node-back.md"), "slipway plan --detailed-exitcode"]);
+            var back = await ShellAsync([.. ReadScript("how-to/reprovision-a-node.md"), "slipway plan --detailed-exitcode"]);
             Assert.Matches("(?s)worker2 was wiped.*slipway reprovision worker2", back.Out);
 
             await ShellAsync([
                 login,
                 "mkdir ../no-spec; cd ../no-spec",
-                .. ReadScript("beside-talosctl.md"),
+                .. ReadScript("how-to/use-with-talosctl.md"),
                 "grep -r vm.swappiness solana/patches",
             ]);
 
@@ -121,7 +125,7 @@ public sealed class ReadmeTests : IDisposable
         RehearseAsync(async init =>
         {
             var holders = new List<string>();
-            foreach (var step in ReadSteps("mainnet.md"))
+            foreach (var step in ReadSteps("how-to/run-a-mainnet-validator.md"))
             {
                 await (step.IsEdit ? EditAsync(step.Text.Split('\n')) : RunAsync(step.Text.Replace(Init, init, StringComparison.Ordinal)));
                 if (Regex.IsMatch(step.Text, "^slipway (up --identity|validator switch)"))
@@ -152,7 +156,9 @@ public sealed class ReadmeTests : IDisposable
                 var useKey = $"export SLIPWAY_SOPS={sops.Program}";
                 await ShellAsync([
                     "rm -f agent filter.o; git init -q",
-                    .. ReadSteps("day-0.md").SkipLast(1).Select(step => Approve(step.Text.Replace(Init, init, StringComparison.Ordinal))),
+                    .. ReadSteps(NewClusterPage)
+                        .SkipLast(1)
+                        .Select(step => Approve(step.Text.Replace(Init, init, StringComparison.Ordinal))),
                     "echo 'machine: {nodeLabels: {changed: once}}' > label.yaml",
                     "echo 'patches: {controlPlane: [label.yaml]}' >> cluster.yaml",
                     "slipway up --yes",
@@ -160,7 +166,7 @@ public sealed class ReadmeTests : IDisposable
                 var key = (await File.ReadAllLinesAsync(Path.Combine(Lab, "secrets.yaml"), Cancel))[^1].Split(' ')[^1];
                 Assert.Contains("former/configs/cp1.yaml", (await ShellAsync([$"grep -rlF {key} ."])).Out, StringComparison.Ordinal);
 
-                await ShellAsync([useKey, .. ReadSteps("ci.md").Select(step => Approve(step.Text))]);
+                await ShellAsync([useKey, .. ReadSteps("how-to/run-in-ci.md").Select(step => Approve(step.Text))]);
 
                 Assert.Empty((await ShellAsync([$"grep -rlF {key} . || test $? = 1"])).Out);
                 Assert.Equal(".gitignore\n.sops.yaml\ncluster.yaml\nlabel.yaml\nsecrets.yaml\n", (await ShellAsync(["git ls-files"])).Out);

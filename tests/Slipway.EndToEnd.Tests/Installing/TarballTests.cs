@@ -37,7 +37,7 @@ public sealed partial class TarballTests
         );
         await Release.RunAsync(
             folder,
-            "cd \"$1\"; ls README.md docs/mainnet.md docs/reference/commands.md docs/examples/lab.yaml",
+            "cd \"$1\"; ls README.md docs/how-to/run-a-mainnet-validator.md docs/reference/commands.md docs/examples/lab.yaml",
             installed
         );
         await Release.RunAsync(folder, "bin/slipway extension check \"$1/slipway-xdp.tar\"; \"$1/slipway-probe\" --help", installed);

@@ -19,7 +19,7 @@ public sealed class RotatedCaTests
         await ExpectAsync(0, lab.UpAsync());
         var (plane, worker) = (lab.Host.Nodes[0].Address, lab.Host.Nodes[1].Address);
 
-        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "recovery.md"), Cancel);
+        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "how-to/back-up-and-restore.md"), Cancel);
         var blocks = Regex
             .Matches(page, "(?s)```sh\n(.*?)```")
             .Select(block => Regex.Replace(block.Groups[1].Value, @"192\.0\.2\.[\d.,]+|solana", word => word.Value switch

@@ -24,7 +24,7 @@ public sealed class UnwellClusterTests
             var run = await lab.SlipwayAsync([.. command.Split(' '), "-o", "json", "--request-timeout", "20s"]);
             var said = $"{command}: {run.Out}{run.Error}";
             Assert.Contains("--request-timeout", said, StringComparison.Ordinal);
-            Assert.DoesNotMatch("no quorum|etcd restore|--dead|--bootstrap-etcd|recover", said);
+            Assert.DoesNotMatch("no quorum|etcd restore|--dead|--bootstrap-etcd|recover|start-over|rotate-leaked-keys", said);
             if (command is "status" or "doctor")
             {
                 Assert.Contains("failed: error formatting XFS", said, StringComparison.Ordinal);

@@ -11,7 +11,7 @@ using Slipway.Rehearsal.Commands;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
-/// <summary>The spec of docs/hosted-machines.md, read from the page.</summary>
+/// <summary>Tests the spec in the first YAML block of docs/how-to/prepare-rented-machines.md.</summary>
 public sealed class HostedMachinesTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("slipway-hosted-");
@@ -69,7 +69,7 @@ public sealed class HostedMachinesTests : IDisposable
     }
 
     private static string ReadSpec() =>
-        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "hosted-machines.md")).Split("```")[1]["yaml\n".Length..];
+        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "how-to/prepare-rented-machines.md")).Split("```yaml\n")[1].Split("```")[0];
 
     private async Task<RehearsalSession> StartAsync(VirtualClock clock, CancellationToken cancellationToken)
     {

@@ -1,11 +1,12 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
 
 namespace Slipway.EndToEnd.Tests.Upgrades;
 
-/// <summary>This story runs the steps of docs/cluster-restart.md on a rehearsed pair whose chain has halted.</summary>
+/// <summary>Runs the steps of docs/how-to/join-a-cluster-restart.md on a rehearsed pair whose chain has halted.</summary>
 public sealed class ClusterRestartTests
 {
     private const string Pair = """
@@ -24,8 +25,8 @@ public sealed class ClusterRestartTests
     [Fact]
     public async Task The_page_brings_the_holder_back_with_its_identity_while_no_slot_passes()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "cluster-restart.md"), Cancel);
-        var steps = page.Replace("worker", "w", StringComparison.Ordinal).Split("\n## ");
+        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "how-to/join-a-cluster-restart.md"), Cancel);
+        var sections = page.Replace("worker", "w", StringComparison.Ordinal).Split("\n## ");
         Fault[] faults = [Order(Misconfiguration.ChainHalts), Order(Misconfiguration.ChainResumes)];
         await using var lab = new UpgradeLab(await Lab.StartAsync(1, 2, faults, Cancel));
         var spec = lab.Lab.Host.ClusterYaml() + Pair;
@@ -36,13 +37,13 @@ public sealed class ClusterRestartTests
         await RunAsync("up --yes");
 
         lab.Lab.Host.BeginPhase(nameof(Misconfiguration.ChainHalts));
-        await FollowAsync(steps[1]);
+        await FollowAsync("1. ");
         var status = (await RunAsync("status")).ReplaceLineEndings(" ");
         Assert.Contains("to start it, run 'slipway validator start main'", status, StringComparison.Ordinal);
         Assert.Contains("matches the spec, but", status, StringComparison.Ordinal);
 
-        await FollowAsync(steps[2]);
-        await FollowAsync(steps[3]);
+        await FollowAsync("2. ");
+        await FollowAsync("3. ");
         await RunAsync("validator restart w1 --yes");
         var refusal = await RunAsync("validator switch main --yes", exitCode: 7);
         Assert.Contains("while the Solana cluster stands still", refusal, StringComparison.Ordinal);
@@ -50,18 +51,20 @@ public sealed class ClusterRestartTests
         Assert.Equal(["holder supermajority", "spare supermajority"], reports.Select(one => $"{one!["role"]} {one["startStage"]}"));
 
         lab.Lab.Host.BeginPhase(nameof(Misconfiguration.ChainResumes));
-        await FollowAsync(steps[4]);
+        await FollowAsync("4. ");
+        await FollowAsync("Verify the result");
         Assert.DoesNotContain(
             "--wait-for-supermajority=",
             await lab.KubectlAsync("get", "pods", "-n", "validators", "-o", "json"),
             StringComparison.Ordinal
         );
 
-        async Task FollowAsync(string step)
+        async Task FollowAsync(string heading)
         {
-            var arguments = step.Split("\n\n").FirstOrDefault(block => block.StartsWith("    arguments:", StringComparison.Ordinal));
+            var step = sections.Single(section => section.StartsWith(heading, StringComparison.Ordinal));
+            var arguments = Regex.Match(step, @"(?m)^    arguments:(\n      - .+)+").Value;
             await lab.Lab.ChangeSpecAsync(_ => $"{spec}{arguments}\n", Cancel);
-            var commands = step.Split("\n    slipway ")[1..].Select(rest => rest.Split('\n')[0]).ToList();
+            var commands = step.Split("\n$ slipway ")[1..].Select(rest => rest.Split('\n')[0]).ToList();
             Assert.NotEmpty(commands);
             foreach (var command in commands)
             {

@@ -2,17 +2,20 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Tests.Architecture;
 
-/// <summary>src/README.md tells where to add something.</summary>
+/// <summary>The architecture overview and the contributing guide name files and directories below src.</summary>
 public sealed partial class HouseGuideTests
 {
     private static readonly string s_sources = Path.Combine(SourceTree.Root, "src");
 
-    [Fact]
-    public void Every_file_and_folder_that_it_names_is_there()
+    [Theory]
+    [InlineData("src/README.md", "Slipway.Core/Checks/Troubles/LogTroubles.cs")]
+    [InlineData(".github/CONTRIBUTING.md", "Slipway.Core/Common/Timing/Asked.cs")]
+    public void Every_path_that_a_page_names_exists(string page, string expectedPath)
     {
-        var named = Named().Matches(File.ReadAllText(Path.Combine(s_sources, "README.md"))).Select(match => match.Groups[1].Value).ToList();
+        var text = File.ReadAllText(Path.Combine(SourceTree.Root, page));
+        var named = Named().Matches(text).Select(match => match.Groups[1].Value).ToList();
 
-        Assert.Contains("Slipway.Core/Checks/Troubles/LogTroubles.cs", named);
+        Assert.Contains(expectedPath, named);
         Assert.All(named, path => Assert.True(Path.Exists(Path.Combine(s_sources, path)), $"{path} is not there"));
     }
 

@@ -20,6 +20,23 @@ public sealed partial class MarkdownTests
     }
 
     [Fact]
+    public void Every_page_that_the_program_or_an_alert_names_exists()
+    {
+        var sources = Path.Combine(SourceTree.Root, "src");
+        var alerts = Path.Combine(sources, "Slipway.Cli", "Monitoring", "prometheus", "rules.yaml");
+        var files = SourceTree.Files(sources).Select(file => Path.Combine(sources, file)).Append(alerts);
+        var links = (
+            from file in files
+            from match in ManualPage().Matches(File.ReadAllText(file))
+            select (File: file, Link: match.Value)
+        ).ToList();
+        var readme = Path.Combine(SourceTree.Root, "README.md");
+
+        Assert.Contains(links, found => found.Link.Contains('#', StringComparison.Ordinal));
+        AssertNone(links.Where(found => !Resolves(readme, found.Link)).Select(found => $"{Name(found.File)}: {found.Link}"));
+    }
+
+    [Fact]
     public void The_index_of_the_manual_links_every_page()
     {
         var linked = Links(Path.Combine(SourceTree.Root, "docs", "README.md"))
@@ -47,6 +64,8 @@ public sealed partial class MarkdownTests
     [InlineData("    slipway talosconfig --renw", false)]
     [InlineData("    slipway up \\\n      --quick", false)]
     [InlineData("```\nslipway xdp mode loud\n```", false)]
+    [InlineData("1. Run:\n\n   ```console\n   $ slipway up\n   $ slipway status\n   ```", true)]
+    [InlineData("1. Run:\n\n   ```console\n   $ slipway etcd snapshot\n   ```", false)]
     [InlineData("Run `slipway etcd\nsave etcd.db`.", false)]
     [InlineData("Run `plan --detailed`.", false)]
     public void A_wrong_command_line_is_found(string markdown, bool isRight) =>
@@ -110,9 +129,13 @@ public sealed partial class MarkdownTests
 
     private static void AssertNone(IEnumerable<string> problems) => Assert.True(!problems.Any(), string.Join('\n', problems));
 
-    /// <summary>A fenced block, or indented lines after an empty one.</summary>
-    [GeneratedRegex(@"^```[\s\S]*?^```|(?<=\A|\n\n)(?:    .*(?:\n|\z))+", RegexOptions.Multiline)]
+    /// <summary>A fenced block, which is indented inside a list item, or indented lines after an empty one.</summary>
+    [GeneratedRegex(@"^ *```[\s\S]*?^ *```|(?<=\A|\n\n)(?:    .*(?:\n|\z))+", RegexOptions.Multiline)]
     private static partial Regex CodeBlock();
+
+    /// <summary>The path of one of our pages. Another project's page follows its repository's name and a colon.</summary>
+    [GeneratedRegex(@"(?<!/[\w-]+: )\bdocs/[\w/-]+\.md(?:#[\w-]+)?")]
+    private static partial Regex ManualPage();
 
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex CodeSpan();

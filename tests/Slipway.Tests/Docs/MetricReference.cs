@@ -20,7 +20,7 @@ internal static partial class MetricReference
 
         string[] columns = ["metric", "type", "meaning"];
         return new Page("Metrics and alerts")
-            .Add("[Watch a cluster](../serve.md#alerts-and-dashboards) shows how to get these into Prometheus.")
+            .Add("[Run the daemon](../how-to/run-the-daemon.md#set-up-alerts-and-dashboards) shows how to get these into Prometheus.")
             .Add("## Alerts")
             .Add("A word in capitals, such as NODE, stands for a label or the value of the alert.")
             .AddTable(["alert", "severity", "means", "what to do", "fires when"], MonitoringFilesTests.Rules().Select(DescribeAlert))

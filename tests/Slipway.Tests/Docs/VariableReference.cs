@@ -17,7 +17,10 @@ internal static partial class VariableReference
             "as `--request-timeout`, such as `1m`: the time for one answer of a node or of Kubernetes; else 10 s for most. Connecting "
                 + "to a node gets half of it; calls to Kubernetes never get less than by default."
         ),
-        ("SLIPWAY_WEBHOOK_URL", "URL of the [webhook](../failover.md#get-messages) of `serve`, unless `--webhook-file` is given"),
+        (
+            "SLIPWAY_WEBHOOK_URL",
+            "URL of the [webhook](../how-to/switch-and-fail-over.md#send-notifications) of `serve`, unless `--webhook-file` is given"
+        ),
         ("SLIPWAY_HELM", $"path of helm; {Search}"),
         ("SLIPWAY_SOPS", $"path of sops; {Search}"),
         ("SLIPWAY_KUBECTL", $"path of kubectl, for `hubble ui`; {Search}"),
@@ -27,7 +30,11 @@ internal static partial class VariableReference
         ("SLIPWAY_REHEARSE_DEATH", "`intended:N` or `effected:N`: a rehearsal kills itself before or after the Nth change of a run"),
         ("TALOSCONFIG", "path of your talosconfig, as for talosctl"),
         ("TALOS_HOME", "folder of the talosconfig `config` when `TALOSCONFIG` is not set; else `~/.talos`. A relative path is ignored."),
-        ("HTTPS_PROXY", "[proxy](../node-network.md#through-a-bastion) for the Talos API, Kubernetes and helm; or `https_proxy`"),
+        (
+            "HTTPS_PROXY",
+            "[proxy](../how-to/configure-node-networks.md#connect-through-a-bastion) for the Talos API, Kubernetes and helm; "
+                + "or `https_proxy`"
+        ),
         ("NO_PROXY", "hosts, domains and networks that bypass the proxy; or `no_proxy`"),
         ("DOCKER_CONFIG", "folder of the `config.json` with logins for `extension push`; else `~/.docker`"),
         ("REGISTRY_AUTH_FILE", "podman's file with logins, for registries that docker's file lacks"),

@@ -106,7 +106,10 @@ public sealed class VersionTableTests
     public void Only_generated_pages_spell_the_range_of_known_versions()
     {
         var (sources, docs) = (Path.Combine(SourceTree.Root, "src"), Path.Combine(SourceTree.Root, "docs"));
-        var files = SourceTree.Files(sources).Select(file => Path.Combine(sources, file)).Concat(Directory.GetFiles(docs, "*.md"));
+        var writtenPages = Directory
+            .GetFiles(docs, "*.md", SearchOption.AllDirectories)
+            .Where(page => Path.GetFileName(page) is not ("cluster-yaml.md" or "commands.md"));
+        var files = SourceTree.Files(sources).Select(file => Path.Combine(sources, file)).Concat(writtenPages);
 
         Assert.Empty(
             from file in files

@@ -3,7 +3,7 @@ namespace Slipway.Core.Failures;
 /// <summary>The advice for a cluster that has another CA than its secrets file.</summary>
 internal static class CaRotation
 {
-    public const string Manual = "see \"After a key has leaked\" in docs/recovery.md";
+    public const string Manual = "see docs/how-to/back-up-and-restore.md#rotate-leaked-keys";
 
     public const string LeftOut = $"if 'talosctl rotate-ca' has left this node out, it still trusts the former CA ({Manual})";
 

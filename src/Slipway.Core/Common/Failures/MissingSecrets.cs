@@ -8,6 +8,6 @@ internal static class MissingSecrets
             new ManualStep.RestoreSecrets(),
             "copy the cluster's secrets file here, or set its path in the spec (secrets). If the file is lost, "
                 + "'slipway import --talosconfig TALOSCONFIG --dir NEW_DIRECTORY' reads the secrets from a running cluster "
-                + "(see \"Recover a lost secrets file\" in docs/recovery.md)"
+                + "(see docs/how-to/regain-access.md#recover-a-lost-secrets-file)"
         );
 }

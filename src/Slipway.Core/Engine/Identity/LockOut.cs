@@ -20,7 +20,7 @@ internal static class LockOut
 
         return step.After(
             $"{Check}, and that its address is still in network.operatorCIDRs ({string.Join(", ", spec.Network.OperatorCidrs)}): "
-                + "see \"Regain access\" in docs/troubleshooting.md"
+                + "see docs/how-to/regain-access.md"
         );
     }
 }

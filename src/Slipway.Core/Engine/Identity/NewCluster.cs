@@ -73,8 +73,7 @@ internal static class NewCluster
         {
             return RestoreRecorded(spec, observed)
                 .Append(
-                    $"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} "
-                        + "(see \"Start over\" in docs/recovery.md)"
+                    $"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} " + "(see docs/how-to/start-over.md)"
                 );
         }
 

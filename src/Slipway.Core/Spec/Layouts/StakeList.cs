@@ -150,7 +150,7 @@ public static class StakeList
     }
 
     private static Diagnostic Finding(PatchSource file, string message) =>
-        Diagnostic.AtLine(file.Name, 1, 1, message, Expected, "docs/packet-filter.md has a command that creates the list");
+        Diagnostic.AtLine(file.Name, 1, 1, message, Expected, "to create the list, see docs/how-to/enable-the-xdp-filter.md");
 
     private static string Write(SortedDictionary<string, ulong> stakes)
     {

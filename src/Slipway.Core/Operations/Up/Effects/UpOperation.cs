@@ -12,7 +12,7 @@ public static class UpOperation
 {
     private const string BootstrapIgnored =
         "warning: --bootstrap-etcd has no effect, because this cluster's etcd was bootstrapped already; to build an empty cluster, first "
-        + "reset all machines (see \"Start over\" in docs/recovery.md)";
+        + "reset all machines (see docs/how-to/start-over.md)";
 
     public static RunPhases Phases { get; } =
         new(DayZero.Phases)

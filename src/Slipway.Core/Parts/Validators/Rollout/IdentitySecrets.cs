@@ -68,7 +68,7 @@ internal static class IdentitySecrets
                 : Refuse(
                     $"{ValidatorObjects.SecretOf(validator)} holds {present}, and is never overwritten",
                     "the key that the Secret holds",
-                    "name the right file, or leave out --identity. 'The identity key' in docs/validators.md says how to replace a key"
+                    "name the right file, or leave out --identity. To replace a key, see docs/reference/validators.md#the-identity-key"
                 );
         }
 

@@ -79,11 +79,12 @@ internal static class ValidatorRoles
             { StoppedOnPurpose: true } => new("to start it, run", AdvisedCommand.StartValidator(report.Node)),
             { ClusterHalted: true, Starting: false } => NextStep.Do(
                 new ManualStep.Wait(),
-                "if a restart of the Solana cluster is announced, follow docs/cluster-restart.md"
+                "if a restart of the Solana cluster is announced, follow docs/how-to/join-a-cluster-restart.md"
             ),
             { LacksOwnBlock: true, Pair: null } => new("if that lasts, give it an identity without stake until it has caught up"),
             { Role: Holder, AccountIdentity: { } next } when next != report.Identity => new(
-                $"its vote account names the new identity {next}; to finish the change, see docs/switching.md#change-the-identity"
+                $"its vote account names the new identity {next}; to finish the change, "
+                    + "see docs/how-to/switch-and-fail-over.md#change-the-identity"
             ),
             _ => null,
         };

@@ -78,7 +78,9 @@ internal static class SwitchFailures
             Kind = SwitchFault.CannotVote,
             Node = node,
             Found = $"its validator {reason}",
-            Step = NextStep.Retry("run the same command again when the cluster goes on; docs/cluster-restart.md says what works meanwhile"),
+            Step = NextStep.Retry(
+                "run the same command again when the cluster goes on; " + "docs/how-to/join-a-cluster-restart.md says what works meanwhile"
+            ),
         };
 
     public static void ThrowIfWrongKey(PairObservation pair, PairMember target)

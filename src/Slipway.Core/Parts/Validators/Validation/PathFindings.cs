@@ -93,7 +93,7 @@ internal static class PathFindings
                 option,
                 $"'{path}' is on a data disk, which Talos mounts noexec from 1.14 on: a plugin's library there does not load",
                 "the library in the image or in an emptyDir",
-                "let an init container copy the library and its config into an emptyDir, as docs/validators.md shows"
+                "let an init container copy the library and its config into an emptyDir, as docs/reference/validators.md shows"
             )
             : null;
 }

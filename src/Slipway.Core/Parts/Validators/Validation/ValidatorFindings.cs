@@ -151,7 +151,7 @@ public static class ValidatorFindings
         {
             return (
                 "Slipway writes no manifest for Firedancer, which needs a config file of its own",
-                "docs/validators.md says what a pod of your own needs for it"
+                "docs/reference/validators.md says what a pod of your own needs for it"
             );
         }
 
