@@ -77,39 +77,19 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     public static NodeCondition Decide(ClusterSpec spec, NodeSpec node, ObservedState observed)
     {
         var machine = observed.Nodes.GetValueOrDefault(node.Name)?.Machine;
-        var other = machine is null ? null : FindForeignMark(spec, node, machine, observed.Cluster);
-        if (machine is { Mode: NodeMode.Configured } && other is null)
+        var foreignMark = machine is null ? null : FindForeignMark(spec, node, machine, observed.Cluster);
+        if (machine is { Mode: NodeMode.Configured } && foreignMark is null)
         {
             return observed.Cluster.StaleMembers.Contains(node.Name) ? ForStaleMember(node) : new(node, NodeState.Running);
         }
 
-        var fixes = new NodeFixes(spec, node, observed);
-        var condition = machine switch
-        {
-            null => Create(node, NodeState.Unknown, $"{node.Name} was not asked", NextStep.Run(AdvisedCommand.Status)),
-            { IsBlank: true } when other is null => ForBlank(spec, node, observed, fixes),
-            _ when FindNewAddress(spec, node, observed) is { } address => ForElsewhere(node, address, other, observed, fixes),
-            _ when other is not null => ForOtherMachine(machine, other, fixes),
-            { Failure.IsOfOtherCluster: true } when !observed.Local.HasSecrets => Create(
-                node,
-                NodeState.Stranger,
-                $"{spec.SecretsFile} does not exist, but the machine at {node.Address} belongs to a cluster",
-                MissingSecrets.Step
-            ),
-            { Failure.IsOfOtherCluster: true } => Create(
-                node,
-                NodeState.Stranger,
-                $"the machine at {node.Address} belongs to another cluster",
-                fixes.WayOut.After($"check the secrets file and the address of {node.Name}")
-            ),
-            { IsSilent: true } => ForSilent(node, machine, observed, fixes),
-            _ => Create(node, NodeState.Unknown, machine.Failure!.Message, "check the machine's console, its address and the secrets file"),
-        };
-        var hasQuorum = observed.Cluster.HasEtcdMembers;
+        var condition = DiagnoseNotRunning(new NodeFixes(spec, node, observed), machine, foreignMark);
+        var isAddressTaken = machine?.Mode == NodeMode.Configured;
+        var clusterWorksWithoutNode = node.Role == NodeRole.Worker || observed.Cluster.HasEtcdMembers;
         return condition with
         {
             IsSilent = machine is { IsSilent: true },
-            CanBeSpared = condition.IsMissing && machine?.Mode != NodeMode.Configured && (node.Role == NodeRole.Worker || hasQuorum),
+            CanBeSpared = condition.IsMissing && !isAddressTaken && clusterWorksWithoutNode,
         };
     }
 
@@ -142,6 +122,45 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     /// <summary>The UUID of the machine that Kubernetes last saw as this node.</summary>
     public static string? FindFormerUuid(NodeSpec node, ClusterObservation cluster) =>
         NameRules.FindUuid(cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name)?.SystemUuid);
+
+    /// <param name="machine">The machine at the node's address in the spec; null if it was not asked.</param>
+    /// <param name="foreignMark">Shows that this machine is not the node's; null if nothing does.</param>
+    private static NodeCondition DiagnoseNotRunning(NodeFixes fixes, NodeObservation? machine, IdentityMismatch? foreignMark)
+    {
+        var (spec, node, observed) = fixes;
+        if (machine is null)
+        {
+            return Create(node, NodeState.Unknown, $"{node.Name} was not asked", NextStep.Run(AdvisedCommand.Status));
+        }
+
+        if (machine.IsBlank && foreignMark is null)
+        {
+            return ForBlank(spec, node, observed, fixes);
+        }
+
+        if (FindNewAddress(spec, node, observed) is { } address)
+        {
+            return ForElsewhere(node, address, foreignMark, observed, fixes);
+        }
+
+        if (foreignMark is not null)
+        {
+            return ForOtherMachine(machine, foreignMark, fixes);
+        }
+
+        // The machine is neither configured nor blank, so the request to it has failed.
+        if (machine is { Failure.IsOfOtherCluster: true })
+        {
+            return ForOtherCluster(fixes);
+        }
+
+        if (machine.IsSilent)
+        {
+            return ForSilent(node, machine, observed, fixes);
+        }
+
+        return Create(node, NodeState.Unknown, machine.Failure!.Message, "check the machine's console, its address and the secrets file");
+    }
 
     /// <summary>Another hostname alone proves nothing, because a machine may have joined under a name of its own.</summary>
     private static bool RunsAsOtherNode(ClusterSpec spec, NodeSpec node, NodeObservation machine, ClusterObservation cluster)
@@ -192,6 +211,19 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     {
         var advice = EtcdAdvice.ForStaleMember(node.Name);
         return Create(node, NodeState.StaleMember, advice.Cause, advice.Step) with { CanBeSpared = true };
+    }
+
+    private static NodeCondition ForOtherCluster(NodeFixes fixes)
+    {
+        var (spec, node, observed) = fixes;
+        if (!observed.Local.HasSecrets)
+        {
+            var cause = $"{spec.SecretsFile} does not exist, but the machine at {node.Address} belongs to a cluster";
+            return Create(node, NodeState.Stranger, cause, MissingSecrets.Step);
+        }
+
+        var step = fixes.WayOut.After($"check the secrets file and the address of {node.Name}");
+        return Create(node, NodeState.Stranger, $"the machine at {node.Address} belongs to another cluster", step);
     }
 
     private static NodeCondition ForOtherMachine(NodeObservation machine, IdentityMismatch mark, NodeFixes fixes)
@@ -308,7 +340,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     private static NodeCondition ForElsewhere(
         NodeSpec node,
         string address,
-        IdentityMismatch? other,
+        IdentityMismatch? foreignMark,
         ObservedState observed,
         NodeFixes fixes
     )
@@ -319,7 +351,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             return Create(node, NodeState.Stranger, replaced, fixes.AcceptSuccessor(address));
         }
 
-        var responder = other is null ? "nothing" : "another machine";
+        var responder = foreignMark is null ? "nothing" : "another machine";
         var moved = $"{node.Name} runs at {address}, and {responder} answers at {node.Address}, its address in the spec";
         return Create(node, NodeState.Moved, moved, fixes.FollowTo(address));
     }

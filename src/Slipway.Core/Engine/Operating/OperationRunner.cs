@@ -136,15 +136,19 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         var lastRun = JournalReader.FindLastLockedRun(Folder, Ports.Time.GetUtcNow()) is { } lastFolder
             ? JournalReader.Read(lastFolder)
             : null;
-        if (isLocked && lastRun is { Finished: false } && proposal.Phases.All.Count > 0)
-        {
-            // The run starts even if no change is left, because the interrupted run may not have verified its changes.
-            var step = lastRun.Unfinished is [var line, ..] ? $" during: {line.Target}: {line.Text}" : "";
-            Note($"the last run was interrupted{step}; continuing from the current state");
-        }
-        else if (proposal.Plan.IsEmpty && !proposal.Phases.AlwaysRuns)
+        var resumesInterruptedRun = isLocked && lastRun is { Finished: false } && proposal.Phases.All.Count > 0;
+        var hasNothingToDo = proposal.Plan.IsEmpty && !proposal.Phases.AlwaysRuns;
+
+        // An interrupted run is resumed even if no change is left, because it may not have verified its changes.
+        if (hasNothingToDo && !resumesInterruptedRun)
         {
             return new PhaseRunner(ReadOnlyContext(), proposal.Phases).Report(Ports.Time.GetUtcNow(), TimeSpan.Zero);
+        }
+
+        if (resumesInterruptedRun)
+        {
+            var step = lastRun!.Unfinished is [var line, ..] ? $" during: {line.Target}: {line.Text}" : "";
+            Note($"the last run was interrupted{step}; continuing from the current state");
         }
 
         if (isLocked && !IsRescue)

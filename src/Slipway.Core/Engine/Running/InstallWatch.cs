@@ -16,8 +16,8 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     /// </summary>
     private static readonly TimeSpan s_handover = TimeSpan.FromSeconds(20);
 
-    /// <summary>Events of the past that are asked for: a failure is among the last.</summary>
-    private const int Past = 50;
+    /// <summary>The number of past events and log lines to request. A failure is among the last ones.</summary>
+    private const int TailEvents = 50;
 
     private readonly ConcurrentDictionary<string, string> _failures = [];
     private readonly ConcurrentDictionary<string, string> _installerLines = [];
@@ -82,7 +82,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         followers.ForEach(follower => follower.Stop.Dispose());
     }
 
-    private void Start(NodeSpec node, TimeSpan patience, TaskCompletionSource opened)
+    private void Start(NodeSpec node, TimeSpan reopenFor, TaskCompletionSource opened)
     {
         lock (_gate)
         {
@@ -94,7 +94,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
             }
 
             var stop = new CancellationTokenSource();
-            _followers.Add((stop, FollowAsync(node, patience, opened, stop.Token)));
+            _followers.Add((stop, FollowAsync(node, reopenFor, opened, stop.Token)));
         }
     }
 
@@ -115,43 +115,56 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         }
     }
 
-    /// <param name="patience">How long a stream that ends is opened again.</param>
-    private async Task FollowAsync(NodeSpec node, TimeSpan patience, TaskCompletionSource opened, CancellationToken cancellationToken)
+    /// <param name="reopenFor">For this long, a stream that ends is opened again.</param>
+    private async Task FollowAsync(NodeSpec node, TimeSpan reopenFor, TaskCompletionSource opened, CancellationToken cancellationToken)
     {
         var started = clock.Now;
         var backoff = clock.StartBackoff();
         do
         {
-            using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var kernelLog = Task.CompletedTask;
-            await UntilEndAsync(async () =>
-            {
-                var isFirst = true;
-                await foreach (var happened in fleet.Node(node).EventsAsync(Past, ended.Token))
-                {
-                    if (isFirst)
-                    {
-                        isFirst = false;
-                        kernelLog = UntilEndAsync(() => ReadKernelLogAsync(node, ended.Token));
-                        opened.TrySetResult();
-                    }
+            await FollowOneStreamAsync(node, opened, cancellationToken);
+            await IgnoreStreamEndAsync(() => backoff.WaitAsync(cancellationToken));
+        } while (TryContinueFollowing(node, started.IsWithin(reopenFor), cancellationToken));
+    }
 
-                    if (happened.InstallFailure is { } failure)
-                    {
-                        _failures[node.Name] = Excerpt.Clean(failure, 800);
-                    }
+    /// <summary>Reads the node's events until their stream ends. From the first event on, it also reads the kernel log.</summary>
+    /// <param name="opened">Is completed at the first event, or when the stream ends without one.</param>
+    private async Task FollowOneStreamAsync(NodeSpec node, TaskCompletionSource opened, CancellationToken cancellationToken)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task? kernelLog = null;
+        try
+        {
+            await foreach (var happened in fleet.Node(node).EventsAsync(TailEvents, ended.Token))
+            {
+                if (kernelLog is null)
+                {
+                    kernelLog = IgnoreStreamEndAsync(() => ReadKernelLogAsync(node, ended.Token));
+                    opened.TrySetResult();
                 }
-            });
-            opened.TrySetResult();
-            await ended.CancelAsync();
+
+                if (happened.InstallFailure is { } failure)
+                {
+                    _failures[node.Name] = Excerpt.Clean(failure, 800);
+                }
+            }
+        }
+        catch (Exception error) when (IsStreamEnd(error))
+        {
+            // The caller decides whether to open another stream.
+        }
+
+        opened.TrySetResult();
+        await ended.CancelAsync();
+        if (kernelLog is not null)
+        {
             await kernelLog;
-            await UntilEndAsync(() => backoff.WaitAsync(cancellationToken));
-        } while (TryContinueFollowing(node, started.IsWithin(patience), cancellationToken));
+        }
     }
 
     private async Task ReadKernelLogAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        await foreach (var line in fleet.Node(node).LogAsync(service: null, Past, follow: true, cancellationToken))
+        await foreach (var line in fleet.Node(node).LogAsync(service: null, TailEvents, follow: true, cancellationToken))
         {
             if (KernelLine.FindPullFailure(line) is { } failure)
             {
@@ -172,16 +185,18 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         }
     }
 
-    /// <summary>A stream ends with its connection, and the wait for the node tells what became of the node.</summary>
-    private static async Task UntilEndAsync(Func<Task> read)
+    private static async Task IgnoreStreamEndAsync(Func<Task> read)
     {
         try
         {
             await read();
         }
-        catch (Exception error) when (error is SlipwayException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception error) when (IsStreamEnd(error))
         {
-            // Nothing more can be heard on this one.
+            // There is nothing more to read.
         }
     }
+
+    /// <summary>A stream ends with its connection. That is no failure here, because the wait for the node reports its state.</summary>
+    private static bool IsStreamEnd(Exception error) => error is SlipwayException or OperationCanceledException or ObjectDisposedException;
 }

@@ -26,19 +26,17 @@ internal sealed class ConnectPhase(RunContext run) : Phase
         }
 
         run.LateWorkers = [.. conditions.Where(MayBeWaitingForBootstrap).Select(condition => condition.Node)];
-        var skipped = conditions
-            .Where(condition => condition.CanBeSpared && (IsUnanswered(condition) || IsSkipped(condition)))
-            .Where(condition => !MayBeWaitingForBootstrap(condition))
-            .ToList();
-        if (skipped.FindAll(condition => run.Wanted.Concerns(condition.Node.Name)) is [_, ..] wanted)
+        var dispensable = conditions.Where(CanContinueWithout).ToList();
+        var dispensableInScope = dispensable.FindAll(condition => run.Wanted.Concerns(condition.Node.Name));
+        if (dispensableInScope.Count > 0)
         {
-            run.Log.Notice(SkippedNodes.Notice(wanted), warning: true);
-            run.Skipped = SkippedNodes.CreateError(wanted, run.Wanted, run.Facts.Snapshot());
+            run.Log.Notice(SkippedNodes.Notice(dispensableInScope), warning: true);
+            run.Skipped = SkippedNodes.CreateError(dispensableInScope, run.Wanted, run.Facts.Snapshot());
         }
 
         // A run that is limited to some nodes does not wait for other nodes to be installed.
-        var others = conditions.Where(condition => IsBlankOutOfScope(condition.Node));
-        run.LeaveOut([.. skipped.Union(others).Select(condition => condition.Node)]);
+        var blankOutOfScope = conditions.Where(condition => IsBlankOutOfScope(condition.Node));
+        run.LeaveOut([.. dispensable.Union(blankOutOfScope).Select(condition => condition.Node)]);
         FingerprintGate.For(run).ThrowIfUnproven(run.Wanted.ActiveNodes);
     }
 
@@ -88,16 +86,30 @@ internal sealed class ConnectPhase(RunContext run) : Phase
     private bool AreAllRunning() =>
         NodeCondition.DecideAll(run.Wanted, run.Facts.Snapshot()).All(condition => condition.State == NodeState.Running);
 
+    private bool CanContinueWithout(NodeCondition condition) =>
+        condition.CanBeSpared && (IsUnanswered(condition) || IsSkipped(condition)) && !MayBeWaitingForBootstrap(condition);
+
     private bool IsSkipped(NodeCondition condition) => SkippedNodes.IsSkipped(run.Wanted, condition);
 
     /// <summary>True if the node is unreachable, or failed in a way that may pass, such as a proxy that cannot connect.</summary>
     private static bool IsUnanswered(NodeCondition condition) => condition.IsSilent || condition.State == NodeState.Unknown;
 
-    /// <summary>True if the run waits for the node. The pending changes of an unreachable node are unknown.</summary>
-    private bool IsAwaited(NodeCondition condition) =>
-        IsUnanswered(condition)
-        && !MayBeWaitingForBootstrap(condition)
-        && (!condition.CanBeSpared || (condition.State == NodeState.Unknown && run.Wanted.Concerns(condition.Node.Name)));
+    /// <summary>True if this phase keeps waiting for the node to respond.</summary>
+    private bool IsAwaited(NodeCondition condition)
+    {
+        if (!IsUnanswered(condition) || MayBeWaitingForBootstrap(condition))
+        {
+            return false;
+        }
+
+        if (!condition.CanBeSpared)
+        {
+            return true;
+        }
+
+        // A node in the run's scope may have pending changes, so it is awaited until it is known to be down.
+        return condition.State == NodeState.Unknown && run.Wanted.Concerns(condition.Node.Name);
+    }
 
     /// <summary>Such a worker stays in the run, which waits for it after the bootstrap.</summary>
     private bool MayBeWaitingForBootstrap(NodeCondition condition) =>

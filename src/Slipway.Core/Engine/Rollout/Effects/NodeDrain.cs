@@ -80,16 +80,15 @@ internal sealed class NodeDrain(
         foreach (var node in others.Where(node => latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true }).ToList())
         {
             // If several nodes went down together, those that still need the change are finished first.
-            if (!next.Any(other => latest.Cluster.NodeFor(other) is { IsCordonedByUs: true }))
+            var hasInterruptedNext = next.Any(other => latest.Cluster.NodeFor(other) is { IsCordonedByUs: true });
+            if (!hasInterruptedNext)
             {
                 await AwaitReadyAsync(node, cancellationToken);
             }
 
-            if (
-                latest.Cluster.NodeFor(node) is { Ready: true }
-                && approved?.Actions.Any(action => action.Target == node.Name) != false
-                && BootLosses.FindHeld(node, latest.Snapshot()) is null
-            )
+            var isReady = latest.Cluster.NodeFor(node) is { Ready: true };
+            var isInApprovedPlan = approved is null || approved.Actions.Any(action => action.Target == node.Name);
+            if (isReady && isInApprovedPlan && BootLosses.FindHeld(node, latest.Snapshot()) is null)
             {
                 await UncordonAsync(node, cancellationToken);
             }
@@ -128,24 +127,13 @@ internal sealed class NodeDrain(
         await effects.StepAsync(node.Name, "evict the node's pods", () =>
             EvictAsync(node, name, leaving.Except(validatorPods), block: null, cancellationToken)
         );
-        IAsyncDisposable? block;
-        try
-        {
-            // The validator's idle time may have passed meanwhile.
-            await validators.AwaitTurnAsync(node, cancellationToken);
-            block = await validators.BlockSwitchesAsync(node, cancellationToken);
-        }
-        catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
-        {
-            await UncordonAsync(node, cancellationToken);
-            throw;
-        }
 
-        await using var untilEvicted = block;
+        // EvictAsync lifts the block as soon as the eviction is granted. This scope lifts it in every other case.
+        await using var switchBlock = await BlockSwitchesOrUncordonAsync(node, cancellationToken);
         if (validatorPods.Count > 0)
         {
             await effects.StepAsync(node.Name, "evict the node's validator", () =>
-                EvictAsync(node, name, validatorPods, block, cancellationToken)
+                EvictAsync(node, name, validatorPods, switchBlock, cancellationToken)
             );
         }
     }
@@ -157,6 +145,22 @@ internal sealed class NodeDrain(
                 CallApiAsync(token => kubernetes.UncordonAsync(latest.Cluster.NodeFor(node)?.Name ?? node.Name, token), cancellationToken)
             )
             : Task.CompletedTask;
+
+    /// <summary>Blocks identity switches until the result is disposed. Uncordons the node if its validator may not be stopped.</summary>
+    private async Task<IAsyncDisposable?> BlockSwitchesOrUncordonAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // The validator's idle time may have passed while the other pods were evicted.
+            await validators.AwaitTurnAsync(node, cancellationToken);
+            return await validators.BlockSwitchesAsync(node, cancellationToken);
+        }
+        catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+        {
+            await UncordonAsync(node, cancellationToken);
+            throw;
+        }
+    }
 
     private Task AwaitReadyAsync(NodeSpec node, CancellationToken cancellationToken) =>
         clock.RetryUntilAsync(
@@ -215,20 +219,20 @@ internal sealed class NodeDrain(
     {
         if (ShouldDrain && latest.Cluster.NodeFor(node) is null)
         {
-            await clock.RetryUntilAsync(clock.Options.CheckupTime, FindAsync, Unknown, cancellationToken);
+            await clock.RetryUntilAsync(clock.Options.CheckupTime, ExplainMissingNodeAsync, NotRegistered, cancellationToken);
         }
 
         return ShouldDrain ? latest.Cluster.NodeFor(node)?.Name : null;
 
-        async Task<string?> FindAsync(CancellationToken token)
+        async Task<string?> ExplainMissingNodeAsync(CancellationToken token)
         {
-            await CallApiAsync(_ => Task.CompletedTask, token);
+            await RefreshNodesAsync(token);
             return latest.Cluster.NodeFor(node) is null && !latest.Blank.Contains(node.Name)
                 ? $"Kubernetes has no node with the name {node.Name} or the address {node.Address}"
                 : null;
         }
 
-        SlipwayException Unknown(string reason) =>
+        SlipwayException NotRegistered(string reason) =>
             new(FailureReason.Unsafe, $"{node.Name} ({node.Address}) cannot be drained: {reason}")
             {
                 Node = node.Name,
@@ -335,6 +339,9 @@ internal sealed class NodeDrain(
             };
         }
     }
+
+    /// <summary>Updates the Kubernetes nodes in the facts. Every API call does that, so no further request is needed.</summary>
+    private Task RefreshNodesAsync(CancellationToken cancellationToken) => CallApiAsync(_ => Task.CompletedTask, cancellationToken);
 
     private void ThrowIfRefused(NodeSpec node, IReadOnlyList<NodePod> leaving, string consequence)
     {

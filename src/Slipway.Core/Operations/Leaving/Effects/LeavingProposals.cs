@@ -80,32 +80,34 @@ internal static class LeavingProposals
 
     private static Proposal ProposeRun(RunContext before, RunContext after, LeavingRun leaving, LeavingPlan plan)
     {
-        var shown = leaving.Complete(plan.Plan);
-        var wipedNames = shown
-            .Actions.Where(action => action.Phase == DeparturePlanner.ResetId)
-            .Select(action => action.Target)
-            .ToHashSet();
-        var wiped = leaving.Departures.Select(departure => departure.Node).Where(node => wipedNames.Contains(node.Name)).ToList();
-        var wanted = WithoutFingerprints(after.Desired, wiped);
+        var planWithSpecEdit = leaving.Complete(plan.Plan);
+        var wiped = ListWipedNodes(leaving, planWithSpecEdit);
+        var withoutStaleFingerprints = WithoutFingerprints(after.Desired, wiped);
         var refusal = DepartingMachines.FindRefusal(after, before.Desired.Spec, leaving.Departures, plan.Refusal)
-            ?? ConfigDryRun.FindUntested(shown.Actions, before.Options);
-        var limited = leaving.Limit(wanted, shown);
-        var proposal = new Proposal(shown, leaving.CreatePhases(wanted.Spec, before.Desired.Spec))
+            ?? ConfigDryRun.FindUntested(planWithSpecEdit.Actions, before.Options);
+        var scopeOfRun = leaving.Limit(withoutStaleFingerprints, planWithSpecEdit);
+        var proposal = new Proposal(planWithSpecEdit, leaving.CreatePhases(withoutStaleFingerprints.Spec, before.Desired.Spec))
         {
-            Desired = limited,
+            Desired = scopeOfRun,
             Unchanged = refusal is null ? "Nothing is left to do." : "Nothing can be done yet.",
             Refusal = refusal,
             Begin = () => new ResetFile(before.Folder).Begin(wiped),
         };
-        if (shown.IsEmpty || leaving.Departures is not [{ Returns: true } returning])
+        if (planWithSpecEdit.IsEmpty || leaving.Departures is not [{ Returns: true } returning])
         {
             return proposal;
         }
 
         return proposal with
         {
-            Preview = token => new ReinstallCheck(after.WithFacts(limited)).PreviewAsync(returning.Node, shown, token),
+            Preview = token => new ReinstallCheck(after.WithFacts(scopeOfRun)).PreviewAsync(returning.Node, planWithSpecEdit, token),
         };
+    }
+
+    private static List<NodeSpec> ListWipedNodes(LeavingRun leaving, Plan plan)
+    {
+        var names = plan.Actions.Where(action => action.Phase == DeparturePlanner.ResetId).Select(action => action.Target).ToHashSet();
+        return [.. leaving.Departures.Select(departure => departure.Node).Where(node => names.Contains(node.Name))];
     }
 
     /// <summary>A wiped machine has a new fingerprint, so the run must not expect the one in the spec.</summary>

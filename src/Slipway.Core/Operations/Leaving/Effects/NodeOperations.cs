@@ -25,15 +25,20 @@ public static class NodeOperations
     /// <param name="hasFingerprint">True if the command gives the machine's fingerprint. No other fingerprint is then accepted.</param>
     internal static Operation Reprovision(string name, bool hasFingerprint)
     {
+        // A command may plan again, and --yes approves each plan. This variable outlives one plan, so that later plans can be compared.
         bool? firstPlanWipes = null;
         return async (readOnly, cancellationToken) =>
         {
             var proposal = await ProposeReinstallAsync(readOnly, name, hasFingerprint, cancellationToken);
-
-            // A command may plan again, and --yes approves each plan. Somebody else may have installed the machine since the first.
             var wipes = proposal.Plan.Actions.Any(action => action.Phase == DeparturePlanner.ResetId);
             firstPlanWipes ??= wipes;
-            return wipes && firstPlanWipes == false ? proposal with { Refusal = InstalledMeanwhile(name) } : proposal;
+            var wasInstalledMeanwhile = wipes && !firstPlanWipes.Value;
+            if (wasInstalledMeanwhile)
+            {
+                return proposal with { Refusal = InstalledMeanwhile(name) };
+            }
+
+            return proposal;
         };
     }
 
@@ -59,28 +64,30 @@ public static class NodeOperations
     private static async Task<Proposal> ProposeReinstallAsync(
         RunContext readOnly,
         string name,
-        bool hasFingerprint,
+        bool isFingerprintGiven,
         CancellationToken cancellationToken
     )
     {
         var inSpec = OperationInput.FindNode(readOnly, name);
-        var node = hasFingerprint ? inSpec : await DepartingMachines.RecogniseAsync(readOnly, inSpec, cancellationToken);
+        var node = isFingerprintGiven ? inSpec : await DepartingMachines.RecogniseAsync(readOnly, inSpec, cancellationToken);
         var wanted = readOnly.Desired.WithNode(node);
         var leaving = new LeavingRun([Departure.ForReinstall(node)], GoesOn: true);
         var proposal = await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff: false, cancellationToken);
-        var hasNewFingerprint = node.MaintenanceFingerprint != inSpec.MaintenanceFingerprint;
-        if (!hasNewFingerprint)
+        var wasPinnedToBlankMachine = node.MaintenanceFingerprint != inSpec.MaintenanceFingerprint;
+        if (!wasPinnedToBlankMachine)
         {
             return proposal;
         }
 
-        // Record that the spec's fingerprint is stale, so that it does not block a resumed run. Replacing Begin loses nothing: it only
-        // records the nodes that the run wipes, and this run has no other node.
+        // Replacing Begin loses nothing: it only records the nodes that the run wipes, and this run has no other node.
         return proposal with
         {
-            Begin = () => new ResetFile(readOnly.Folder).Begin([inSpec]),
+            Begin = () => RecordStaleFingerprint(readOnly, inSpec),
         };
     }
+
+    /// <summary>Records that the node's fingerprint in the spec is stale, so that it does not block a resumed run.</summary>
+    private static void RecordStaleFingerprint(RunContext run, NodeSpec inSpec) => new ResetFile(run.Folder).Begin([inSpec]);
 
     private static SlipwayException InstalledMeanwhile(string name) =>
         LeavingRun.Refuse(

@@ -42,36 +42,42 @@ public static class ConfigPlanner
     /// <summary>Adds the sources that a new or changed Talos firewall allows, once for all nodes with the same rules.</summary>
     private static IEnumerable<PlannedAction> WithFirewall(DesiredState desired, IEnumerable<PlannedAction> actions)
     {
-        var told = new Dictionary<string, string>(StringComparer.Ordinal);
-        var spec = desired.Spec;
+        var firstNodeByRules = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var action in actions)
         {
-            var isNew = action.Cost == ActionCost.Install || action.Changes.Any(FirewallAccess.IsChangedBy);
-            if (!isNew || desired.Configs.GetValueOrDefault(action.Target) is not { } config)
-            {
-                yield return action;
-                continue;
-            }
-
-            if (FirewallAccess.Read(spec, config.Reveal()) is not { } access)
-            {
-                yield return action.Changes.Any(FirewallAccess.IsEndedBy)
-                    ? action with
-                    {
-                        Consequences = [.. action.Consequences, FirewallAccess.Ended],
-                    }
-                    : action;
-                continue;
-            }
-
-            var rows = access.Describe(spec);
-            var first = told.TryGetValue(string.Join('\n', rows), out var other) ? other : null;
-            told.TryAdd(string.Join('\n', rows), action.Target);
-            yield return action with
-            {
-                Consequences = [.. action.Consequences, .. first is null ? rows : [$"Talos' firewall lets in the same as on {first}"]],
-            };
+            var lines = DescribeFirewall(desired, action, firstNodeByRules);
+            yield return lines.Count == 0 ? action : action with { Consequences = [.. action.Consequences, .. lines] };
         }
+    }
+
+    /// <param name="firstNodeByRules">The node on which each set of rules was listed. Rules that are listed now are added.</param>
+    /// <returns>The lines to add to the action's consequences; none if it does not affect a firewall.</returns>
+    private static IReadOnlyList<string> DescribeFirewall(
+        DesiredState desired,
+        PlannedAction action,
+        Dictionary<string, string> firstNodeByRules
+    )
+    {
+        var mayAffectFirewall = action.Cost == ActionCost.Install || action.Changes.Any(FirewallAccess.IsChangedBy);
+        if (!mayAffectFirewall || desired.Configs.GetValueOrDefault(action.Target) is not { } config)
+        {
+            return [];
+        }
+
+        if (FirewallAccess.Read(desired.Spec, config.Reveal()) is not { } access)
+        {
+            return action.Changes.Any(FirewallAccess.IsEndedBy) ? [FirewallAccess.Ended] : [];
+        }
+
+        var lines = access.Describe(desired.Spec);
+        var rules = string.Join('\n', lines);
+        if (firstNodeByRules.TryGetValue(rules, out var firstNode))
+        {
+            return [$"Talos' firewall lets in the same as on {firstNode}"];
+        }
+
+        firstNodeByRules.Add(rules, action.Target);
+        return lines;
     }
 
     private static PlannedAction? ForNode(DesiredState desired, NodeSpec node, NodeObservation seen) =>

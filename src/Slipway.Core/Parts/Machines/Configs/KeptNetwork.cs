@@ -21,19 +21,24 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     /// <summary>Begins each line that names an address of the key.</summary>
     private const string Holds = "# holds ";
 
-    /// <summary>Goes by the config that the node runs: the spec may have changes that were never tested.</summary>
+    /// <summary>There is nothing to write to META, and nothing to report.</summary>
+    private static KeptNetwork None => new();
+
+    /// <summary>Uses the config that the node runs, because the spec may have changes that were never tested.</summary>
     public static KeptNetwork Find(NodeSpec node, NodeObservation? seen)
     {
         if (seen is not { Mode: NodeMode.Configured } || (seen.ActiveConfig ?? seen.Config) is not { } config)
         {
-            return new();
+            return None;
         }
 
         var network = Read(config, node);
         var needed = FindNeeded(network, node, seen);
-        if (needed.TrueForAll(link => link is { Live.IsPhysical: true, Config: { Dhcp4: true, Addresses: [], Routes: [] } }))
+
+        // In maintenance mode, Talos runs DHCP on physical links by itself.
+        if (needed.TrueForAll(IsPlainDhcp))
         {
-            return new();
+            return None;
         }
 
         // Only this platform reads the key (Talos: runtime/v1alpha1/platform/metal/metal.go).
@@ -43,24 +48,12 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
             return new(Gap: $"META keeps a network only with talos.platform=metal, and its kernel has {Clean(found)}");
         }
 
-        if (seen.NetworkKey is { } other && !IsOurs(other))
+        if (seen.NetworkKey is { } key && !IsOurs(key))
         {
-            return needed.TrueForAll(link => link.Config.Addresses.Any(own => other.Contains($"{own}", StringComparison.Ordinal)))
-                ? new(Summary: "META has its address already, in a key that Slipway did not write; that key stays")
-                : new(Gap: "META has another network in key 0x0a, which Slipway did not write and does not replace");
+            return ForForeignKey(needed, key);
         }
 
-        var kept = needed.FindAll(link => NetworkKey.CanDescribe(link.Live, seen));
-        var lost = needed.Except(kept).Select(link => Clean(link.Live.Name)).ToList();
-        var gap = lost.Count == 0 ? null : $"Slipway keeps only NICs, bonds and VLANs in META, and not {string.Join(", ", lost)}";
-        var parts = kept.SelectMany(link => Describe(link.Config)).ToList();
-        return kept.Count == 0
-            ? new(Gap: gap)
-            : new(
-                string.Join('\n', [Mark, .. parts.Select(part => Holds + part), NetworkKey.Write(kept, network, seen)]),
-                $"its network is written to META first, and stays until it is installed again: {string.Join(", ", parts)}",
-                gap
-            );
+        return ForOwnKey(needed, network, seen);
     }
 
     /// <summary>Deletes Slipway's key on each node that has a config, or gets one in this run.</summary>
@@ -73,6 +66,38 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
         ];
 
     public static bool IsOurs(string? key) => key?.StartsWith(Mark, StringComparison.Ordinal) == true;
+
+    private static bool IsPlainDhcp(KeptLink link) => link is { Live.IsPhysical: true, Config: { Dhcp4: true, Addresses: [], Routes: [] } };
+
+    /// <summary>Checks whether a key that Slipway must not replace has an address for each needed link.</summary>
+    private static KeptNetwork ForForeignKey(List<KeptLink> needed, string key)
+    {
+        if (needed.TrueForAll(link => link.Config.Addresses.Any(own => key.Contains($"{own}", StringComparison.Ordinal))))
+        {
+            return new(Summary: "META has its address already, in a key that Slipway did not write; that key stays");
+        }
+
+        return new(Gap: "META has another network in key 0x0a, which Slipway did not write and does not replace");
+    }
+
+    /// <summary>Builds a key from the links that it can describe, and reports the other links as a gap.</summary>
+    private static KeptNetwork ForOwnKey(List<KeptLink> needed, NodeNetwork network, NodeObservation seen)
+    {
+        var kept = needed.FindAll(link => NetworkKey.CanDescribe(link.Live, seen));
+        var lost = needed.Except(kept).Select(link => Clean(link.Live.Name)).ToList();
+        var gap = lost.Count == 0 ? null : $"Slipway keeps only NICs, bonds and VLANs in META, and not {string.Join(", ", lost)}";
+        if (kept.Count == 0)
+        {
+            return new(Gap: gap);
+        }
+
+        var addresses = kept.SelectMany(link => Describe(link.Config)).ToList();
+        return new(
+            Key: string.Join('\n', [Mark, .. addresses.Select(address => Holds + address), NetworkKey.Write(kept, network, seen)]),
+            Summary: $"its network is written to META first, and stays until it is installed again: {string.Join(", ", addresses)}",
+            Gap: gap
+        );
+    }
 
     /// <summary>
     /// Kubelet and etcd may have chosen an address that only the key has, and after its removal the new one may not answer before a reboot.

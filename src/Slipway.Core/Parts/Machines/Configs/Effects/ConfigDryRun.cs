@@ -57,7 +57,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
     public async Task RunAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         var refusals = new ConcurrentDictionary<string, SlipwayException>();
-        await Parallel.ForEachAsync(Due(nodes), clock.Parallel(cancellationToken), async (node, token) =>
+        await Parallel.ForEachAsync(SelectTestable(nodes), clock.Parallel(cancellationToken), async (node, token) =>
         {
             try
             {
@@ -81,20 +81,28 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
         }
     }
 
-    private IEnumerable<NodeSpec> Due(IReadOnlyList<NodeSpec> nodes)
+    /// <summary>Selects the nodes that are to get a config, and that can test it now.</summary>
+    private IEnumerable<NodeSpec> SelectTestable(IReadOnlyList<NodeSpec> nodes)
     {
-        var seen = latest.Snapshot();
-        var due = ConfigPlanner
-            .ControlPlanes(desired, seen)
-            .Concat(ConfigPlanner.Workers(desired, seen))
+        var observed = latest.Snapshot();
+        var gettingConfig = ConfigPlanner
+            .ControlPlanes(desired, observed)
+            .Concat(ConfigPlanner.Workers(desired, observed))
             .Select(action => action.Target)
             .ToHashSet();
         return nodes.Where(node =>
-            due.Contains(node.Name)
-            && seen.Nodes[node.Name] is { ActiveConfig: null } found
-            && (found.Mode == NodeMode.Maintenance || found.Talos == desired.Spec.TalosOf(node))
+            gettingConfig.Contains(node.Name)
+            && RunsSavedConfig(observed.Nodes[node.Name])
+            && RunsTargetVersionOrIsBlank(node, observed.Nodes[node.Name])
         );
     }
+
+    /// <summary>Any other active config may be on trial. A dry run would end that trial, and Talos would never roll it back.</summary>
+    private static bool RunsSavedConfig(NodeObservation seen) => seen is { ActiveConfig: null };
+
+    /// <summary>A node that is upgraded first cannot tell whether its next Talos version accepts the config.</summary>
+    private bool RunsTargetVersionOrIsBlank(NodeSpec node, NodeObservation seen) =>
+        seen.Mode == NodeMode.Maintenance || seen.Talos == desired.Spec.TalosOf(node);
 
     private async Task AskAsync(NodeSpec node, CancellationToken cancellationToken)
     {

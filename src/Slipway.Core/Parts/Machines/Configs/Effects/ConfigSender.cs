@@ -11,30 +11,33 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, I
 {
     public static ConfigSender For(RunContext run) => new(run.Ports.Fleet, NodeConnector.For(run), run.Facts, run.Log, run.Clock);
 
-    /// <summary>The node's response; null when the answer was lost but the node has the config.</summary>
-    /// <param name="apply">How, at the first attempt and at any other.</param>
+    /// <param name="nodeMode">The mode of the node before the first attempt.</param>
+    /// <param name="applyMode">Is used in every attempt, unless the node is in maintenance mode.</param>
+    /// <returns>The node's response; null if the response was lost but the node has the config.</returns>
     public async Task<ApplyOutcome?> SendAsync(
         NodeSpec node,
         Sensitive config,
-        NodeMode mode,
-        ApplyMode apply,
+        NodeMode nodeMode,
+        ApplyMode applyMode,
         CancellationToken cancellationToken
     )
     {
+        // A resend depends on the node's mode at that time, so HasArrivedAsync updates this variable for the next ApplyAsync.
+        var lastSeenMode = nodeMode;
         ApplyOutcome? outcome = null;
         await Resend.UntilArrivedAsync(ApplyAsync, HasArrivedAsync, error => Lost(node, error));
         return outcome;
 
         async Task ApplyAsync()
         {
-            var isBlank = mode == NodeMode.Maintenance;
+            var isBlank = lastSeenMode == NodeMode.Maintenance;
             var request = new ApplyRequest(
                 config,
-                isBlank ? ApplyMode.Auto : apply,
+                isBlank ? ApplyMode.Auto : applyMode,
                 isBlank,
                 Fingerprint: latest.Nodes[node.Name].Fingerprint
             );
-            // Not cancelled by Ctrl-C: a config that is half-way on the wire is the one thing nobody wants.
+            // Ctrl-C does not cancel this call, because it would then be unknown whether the config arrived.
             outcome = await fleet.Node(node).ApplyConfigurationAsync(request, CancellationToken.None);
         }
 
@@ -44,16 +47,16 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, I
             log.Notice($"{node.Name}: lost the connection while sending the config ({cause}); checking whether it arrived", warning: true);
             await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
             var seen = await connector.AwaitAnswerAsync(node, "the node reports whether the config arrived", cancellationToken);
-            mode = seen.Mode;
-            return !Needs(seen, config, apply);
+            lastSeenMode = seen.Mode;
+            return !Needs(seen, config, applyMode);
         }
     }
 
     /// <summary>A staged config is only saved; any other is in force as well.</summary>
-    private static bool Needs(NodeObservation seen, Sensitive config, ApplyMode apply) =>
+    private static bool Needs(NodeObservation seen, Sensitive config, ApplyMode applyMode) =>
         seen.Mode == NodeMode.Maintenance
         || Differs(seen.Config, config)
-        || (apply != ApplyMode.Staged && Differs(seen.ActiveConfig, config));
+        || (applyMode != ApplyMode.Staged && Differs(seen.ActiveConfig, config));
 
     private static bool Differs(Sensitive? has, Sensitive wanted) =>
         has is not null && ConfigDiff.Between(has.Reveal(), wanted.Reveal()).Count > 0;
