@@ -39,7 +39,7 @@ internal sealed class VoteLoop(
     private FailoverMode? _lastFailoverMode;
     private (int Count, Moment? Last) _errors;
     private bool _wasSpecBroken;
-    private (int, bool)? _signs;
+    private ClientHealth? _lastHealth;
     private volatile bool _isActing;
 
     /// <summary>The token of the leadership term in which the current step began. It is null on a standby.</summary>
@@ -78,7 +78,7 @@ internal sealed class VoteLoop(
             ReportFailoverMode(validator);
             ReportBrokenSpec(validator.Name);
             var pause = cluster.HasKeys ? await StepAsync(validator, lease, cancellationToken) : s_retry;
-            RenewPage();
+            RefreshStatusPageIfHealthChanged();
             await Task.Delay(pause, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -123,15 +123,16 @@ internal sealed class VoteLoop(
         }
     }
 
-    /// <summary>No watch of Kubernetes reports a change of the clients.</summary>
-    private void RenewPage()
+    /// <summary>Requests a new check of the validators, because no Kubernetes watch reports a change of their clients.</summary>
+    private void RefreshStatusPageIfHealthChanged()
     {
-        if (_signs is { } before && before != Watch.Signs)
+        var health = Watch.Health;
+        if (_lastHealth is not null && _lastHealth != health)
         {
             watcher.ReportValidators();
         }
 
-        _signs = Watch.Signs;
+        _lastHealth = health;
     }
 
     /// <summary>Reports the mode at the first step and after each change. A daemon without keys warns once instead.</summary>

@@ -98,12 +98,17 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
             return AccountIdentity;
         }
 
-        var former = LastIdentity ?? Members.FirstOrDefault(RunsWithGivenKey)?.Identity;
-        return former is not null && Members.Any(member => member.Identity == former || member.SecretKey == former)
-            ? former
-            : AccountIdentity;
+        var previousIdentity = LastIdentity ?? Members.FirstOrDefault(RunsWithKeyFromSecret)?.Identity;
+        if (previousIdentity is null)
+        {
+            return AccountIdentity;
+        }
 
-        static bool RunsWithGivenKey(PairMember member) =>
+        var isPreviousStillInUse = Members.Any(member => member.Identity == previousIdentity || member.SecretKey == previousIdentity);
+        return isPreviousStillInUse ? previousIdentity : AccountIdentity;
+
+        // The Secret may have changed since the client read it, so any key counts that the member has not made for itself.
+        static bool RunsWithKeyFromSecret(PairMember member) =>
             member is { Record.State: HolderRecord.Holder or HolderRecord.Released, Identity: { } key }
             && (key == member.SecretKey || (member.UnstakedKey is not null && key != member.UnstakedKey));
     }

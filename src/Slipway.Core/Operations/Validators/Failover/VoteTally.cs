@@ -114,8 +114,17 @@ internal sealed class VoteTally
             return new(pulse, replayed);
         }
 
-        var withoutVote = last?.Pulse.LastVote == pulse.LastVote ? last.WithoutVote + replayed : Math.Min(pulse.SlotsSinceVote, replayed);
-        var stalled = last?.Pulse.Slot == pulse.Slot ? last.Stalled + replayedByFastest : 0;
+        // A new vote restarts the count. Of the slots just replayed, only those after that vote count.
+        var replayedAfterVote = Math.Min(pulse.SlotsSinceVote, replayed);
+        if (last is null)
+        {
+            return new(pulse, replayed, WithoutVote: replayedAfterVote);
+        }
+
+        var sawNewVote = pulse.LastVote != last.Pulse.LastVote;
+        var withoutVote = sawNewVote ? replayedAfterVote : last.WithoutVote + replayed;
+        var hasMoved = pulse.Slot != last.Pulse.Slot;
+        var stalled = hasMoved ? 0 : last.Stalled + replayedByFastest;
         return new(pulse, replayed, withoutVote, stalled);
     }
 

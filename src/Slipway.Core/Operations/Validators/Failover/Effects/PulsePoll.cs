@@ -57,26 +57,44 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
     )
     {
         var firstRound = Task.WhenAll(requests.Values);
-        while (await Task.WhenAny(firstRound, Task.Delay(FastInterval, time, requestToken)) != firstRound)
+        while (!await FinishesWithinIntervalAsync(firstRound, requestToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var responder = requests.Keys.FirstOrDefault(set => requests[set].IsCompleted);
-            if (responder is null || await requests[responder] is not { IsHolder: false } sparePulse)
+            if (await FindRespondingSpareAsync(requests) is not { } spare)
             {
                 continue;
             }
 
-            tally.Add(new Dictionary<string, Pulse> { [responder.Node] = sparePulse });
+            tally.Add(new Dictionary<string, Pulse> { [spare.Set.Node] = spare.Pulse });
             if (tally.IsSilent)
             {
                 return true;
             }
 
-            requests[responder] = ReadPulseAsync(responder, requestToken);
-            await requests[responder];
+            // The new request is only completed here. The next pass, or the caller, reads its result from the entry.
+            requests[spare.Set] = ReadPulseAsync(spare.Set, requestToken);
+            await requests[spare.Set];
         }
 
         return false;
+    }
+
+    private async Task<bool> FinishesWithinIntervalAsync(Task round, CancellationToken cancellationToken)
+    {
+        var interval = Task.Delay(FastInterval, time, cancellationToken);
+        return await Task.WhenAny(round, interval) == round;
+    }
+
+    /// <returns>The first client whose request has completed; null if there is none, or if it did not respond as a spare.</returns>
+    private static async Task<(SetView Set, Pulse Pulse)?> FindRespondingSpareAsync(Dictionary<SetView, Task<Pulse?>> requests)
+    {
+        var responder = requests.Keys.FirstOrDefault(set => requests[set].IsCompleted);
+        if (responder is null || await requests[responder] is not { IsHolder: false } pulse)
+        {
+            return null;
+        }
+
+        return (responder, pulse);
     }
 
     /// <returns>The latest pulse of each node that has responded.</returns>

@@ -35,7 +35,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     public Func<IReadOnlyList<ValidatorReport>> ListReports { get; init; } = () => [];
 
     /// <summary>Changes when a client stops responding, lags or returns, and when the votes stop or resume.</summary>
-    public (int Following, bool IsSuspect) Signs => (_tally.Pulses.Keys.Count(node => !_tally.Lags(node)), _tally.IsSuspect);
+    public ClientHealth Health => new(_tally.Pulses.Keys.Count(node => !_tally.Lags(node)), _tally.IsSuspect);
 
     private RecordWatch Records => field ??= new(_news.ReportAction);
 
@@ -68,7 +68,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         }
 
         var outcome = await ObserveAndActAsync(validator, runner, sets, leads, cancellationToken);
-        if (outcome == ObservationOutcome.Outdated)
+        if (outcome == ObservationOutcome.ObserveAgain)
         {
             _schedule.RequestObservation();
             return PulsePoll.FastInterval;
@@ -141,7 +141,10 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var wasBackingOff = _backoff.Current is not null;
         var mayAttempt = leads && validator.Failover != FailoverMode.Off && !wasBackingOff;
         var isUrgent = mayAttempt && _tally.IsSuspect;
-        if (!isUrgent && !await TryBeginObservationAsync(validator, readOnly, leads, cancellationToken))
+
+        // An urgent observation bypasses the schedule, so it starts no new interval.
+        var isDue = isUrgent || await TryBeginObservationAsync(validator, readOnly, leads, cancellationToken);
+        if (!isDue)
         {
             return ObservationOutcome.NotDue;
         }
@@ -149,16 +152,19 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var pairs = PairAccess.For(readOnly);
         var (pair, asked) = await time.AskAsync(() => ObserveAsync(validator, pairs, sets, cancellationToken));
         _backoff.ResetIfNodeReturned(pair);
+
+        // A backoff has made mayAttempt false. If that backoff has ended since, the next step decides again, and may fail over.
         var hasBackoffEnded = _backoff.Current is null && wasBackingOff;
         if (hasBackoffEnded)
         {
-            return ObservationOutcome.Outdated;
+            return ObservationOutcome.ObserveAgain;
         }
 
         var attempt = new FailoverAttempt(validator, runner, pairs, readOnly.Kubernetes, fence, _news.ReportAction);
-        if (mayAttempt && await TryFailOverAsync(attempt, pair, cancellationToken))
+        var hasSwitchRun = mayAttempt && await TryFailOverAsync(attempt, pair, cancellationToken);
+        if (hasSwitchRun)
         {
-            return ObservationOutcome.Outdated;
+            return ObservationOutcome.ObserveAgain;
         }
 
         await ReportStateAsync(validator, readOnly, pair, asked, leads, cancellationToken);
@@ -196,7 +202,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     {
         var (term, _) = await readOnly.Kubernetes.ReadTermAsync(validator, cancellationToken);
         var holders = _tally.Pulses.Values.Count(pulse => pulse.IsHolder);
-        var triggers = new ObservationTriggers(Signs.Following, _tally.IsSuspect, IsWorking, leads, term, holders);
+        var triggers = new ObservationTriggers(Health.NodesKeepingUp, _tally.IsSuspect, IsWorking, leads, term, holders);
         return _schedule.TryBegin(triggers, isHealthy: _news.IsCalm);
     }
 
@@ -299,6 +305,11 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         Reported,
 
         /// <summary>A switch has run or the backoff has ended, so the pair must be observed again immediately.</summary>
-        Outdated,
+        ObserveAgain,
     }
 }
+
+/// <summary>Summarizes the last poll of a validator's clients.</summary>
+/// <param name="NodesKeepingUp">The number of clients that respond and do not lag.</param>
+/// <param name="IsSuspect">True if the votes have stopped or a client has stalled.</param>
+internal sealed record ClientHealth(int NodesKeepingUp, bool IsSuspect);

@@ -52,7 +52,7 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
 
         // A deletion cannot be undone, so a node with a lost kubelet is fenced first. If that kubelet received the deletion late, it would
         // terminate a client that may be voting again by then.
-        if (await ProbeKubeletAsync(member, kill.Kubelet, rights, cancellationToken) is { } loss)
+        if (await FindReasonToFenceFirstAsync(member, kill.Kubelet, rights, cancellationToken) is { } loss)
         {
             await CutPowerAsync(loss, isPodDeleted: member.Pod is { IsEnding: true });
             await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
@@ -149,8 +149,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     /// Checks whether the kubelet would act on a pod deletion. A kubelet that runs no commands may still reach the API server, so this
     /// waits for its next heartbeat, unless it was unreachable and the machine can be fenced.
     /// </summary>
-    /// <returns>Why the kubelet would not terminate the pod; null if it is alive.</returns>
-    private async Task<string?> ProbeKubeletAsync(
+    /// <returns>Why the kubelet would not terminate the pod; null if the pod can be deleted without fencing the machine.</returns>
+    private async Task<string?> FindReasonToFenceFirstAsync(
         PairMember member,
         KubeletSign sign,
         LadderRights rights,
@@ -159,21 +159,16 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     {
         var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
         var loss = KubeletSigns.FindLoss(sign, member.Node, node);
-
-        // A kubelet that has responded is alive. So is a kubelet without a sign of loss whose pod has not started.
-        if (sign == KubeletSign.Answered || (loss is null && !HasStarted(member)))
+        var needsNoProofOfLife = sign == KubeletSign.Answered || (loss is null && !HasStarted(member));
+        if (needsNoProofOfLife)
         {
-            return loss;
+            return null;
         }
 
-        // Kubernetes already reports the kubelet or its container runtime as down.
-        if (KubeletSigns.IsUnheard(node) || KubeletSigns.LacksRuntime(node))
-        {
-            return loss;
-        }
-
-        // Fencing an unreachable machine is faster than waiting for a heartbeat.
-        if (sign == KubeletSign.Missed && rights.CutPowerAsync is not null)
+        // No heartbeat is awaited if Kubernetes already reports the failure, or if fencing an unreachable machine takes less time.
+        var isKnownDown = KubeletSigns.IsUnheard(node) || KubeletSigns.LacksRuntime(node);
+        var isFencingFaster = sign == KubeletSign.Missed && rights.CutPowerAsync is not null;
+        if (isKnownDown || isFencingFaster)
         {
             return loss;
         }

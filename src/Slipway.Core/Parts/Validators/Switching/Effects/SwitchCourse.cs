@@ -30,28 +30,29 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     public Backoff Backoff { get; private set; } = clock.StartBackoff();
 
     /// <summary>
-    /// The node that becomes the target if the current target fails. It is null before the first move. It equals <see cref="Target"/> if
-    /// the switch has begun but has no other node to turn back to.
+    /// The node that becomes the target if the current target fails. It equals <see cref="Target"/> while there is no other node to turn
+    /// back to, as is always the case before the switch has begun.
     /// </summary>
-    public string? Fallback { get; private set; }
+    public string Fallback { get; private set; } = request.Target;
 
     /// <summary>Why the switch first turned back; null while it has not.</summary>
     public SlipwayException? FirstFailure { get; private set; }
 
     /// <summary>True after the first move. From then on, the switch continues until a node has the identity.</summary>
-    public bool HasBegun => Fallback is not null;
+    public bool HasBegun { get; private set; }
 
     /// <summary>True while the target is expected to come up with the identity by itself.</summary>
     public bool AwaitsRestart => request.IsTargetRestarting && Target == request.Target && !HasTaken;
 
-    private bool HasOtherNodeToTry => HasBegun && Fallback != Target;
+    private bool HasOtherNodeToTry => Fallback != Target;
 
     public MemberState StateOf(PairObservation pair, PairMember? member) => Memory.StateOf(pair, member, Target);
 
     /// <summary>Records that a move is about to change this node. A node other than the target becomes the fallback.</summary>
     public void NoteMove(string node)
     {
-        if (node != Target || !HasBegun)
+        HasBegun = true;
+        if (node != Target)
         {
             Fallback = node;
         }
@@ -60,16 +61,32 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
         Backoff = clock.StartBackoff();
     }
 
-    /// <summary>Lets a resumed switch turn back to the node that has released the identity.</summary>
-    public void NoteSource(string node) => Fallback ??= node;
+    /// <summary>Begins a resumed switch, which may turn back to the node that has released the identity.</summary>
+    public void NoteSource(string node)
+    {
+        if (!HasBegun)
+        {
+            HasBegun = true;
+            Fallback = node;
+        }
+    }
 
     /// <summary>Leaves only the target to try, because a machine without power cannot take the identity back.</summary>
-    public void NotePowerCut() => Fallback = Target;
+    public void NotePowerCut()
+    {
+        HasBegun = true;
+        Fallback = Target;
+    }
 
     /// <summary>Changes the target to another node that the request accepts.</summary>
     public void Choose(string node)
     {
-        if (Fallback == node)
+        if (!HasBegun)
+        {
+            // There is still no other node to turn back to.
+            Fallback = node;
+        }
+        else if (Fallback == node)
         {
             Fallback = Target;
         }
@@ -98,12 +115,12 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     }
 
     public bool CanTurnBack(PairObservation pair) =>
-        HasOtherNodeToTry && StateOf(pair, pair.On(Fallback!)) is MemberState.Spare or MemberState.Released;
+        HasOtherNodeToTry && StateOf(pair, pair.On(Fallback)) is MemberState.Spare or MemberState.Released;
 
     public void TurnBack(SlipwayException failure)
     {
         FirstFailure ??= failure;
-        (Target, Fallback) = (Fallback!, Target);
+        (Target, Fallback) = (Fallback, Target);
         MovedAt = clock.Now;
     }
 }

@@ -26,12 +26,11 @@ internal sealed class SwitchLoop(
     /// <summary>How long the previous holder has to get ready while the new holder does not vote.</summary>
     private static readonly TimeSpan s_handBackTimeout = TimeSpan.FromMinutes(1);
 
+    /// <summary>Null after a wait, which releases the lock so that it blocks no other switch.</summary>
     private IAsyncDisposable? _lock;
 
     /// <summary>Members that were unresponsive a moment ago. An observation that follows immediately does not wait for them.</summary>
-    private IReadOnlyList<PairMember> _silent = request.Silent;
-
-    private Moment? _silentAt = request.PlannedAt;
+    private RecentSilence? _recentSilence = request.PlannedAt is { } plannedAt ? new RecentSilence(request.Silent, plannedAt) : null;
 
     private string Target => course.Target;
 
@@ -145,11 +144,11 @@ internal sealed class SwitchLoop(
             IsPatient = course.HasTaken,
             Suspects = suspects,
             AsksEndingPods = request.LeavesEndingPod && !course.HasBegun,
-            Known = _silentAt?.IsWithin(s_answerTimeout) == true ? _silent : [],
+            Known = _recentSilence is { } silence && silence.At.IsWithin(s_answerTimeout) ? silence.Members : [],
         };
         var pair = await pairs.ObserveAsync(request.Validator, options, cancellationToken);
         course.Holder = pair.Voter?.Node;
-        _silentAt = null;
+        _recentSilence = null;
         if (request.AcceptsAnyHolder && !course.HasTaken && course.Holder is { } holder)
         {
             course.Choose(holder);
@@ -175,16 +174,10 @@ internal sealed class SwitchLoop(
             return await WaitOrTurnBackAsync(pair, obstacle, cancellationToken);
         }
 
+        // An earlier wait has released the lock. Another run may change the pair until it is acquired, so the pair is observed again.
         if (_lock is null)
         {
-            if (request.Policy.TimeoutProvesSilence)
-            {
-                _silent = [.. pair.Members.Where(member => member.HasTimedOut)];
-                _silentAt = clock.Now;
-            }
-
-            // Another run may change the pair before the lock is acquired, so the move needs a new observation.
-            _lock = await locks.AcquireAsync(Name, cancellationToken);
+            await RelockAsync(pair, cancellationToken);
             return MoveResult.ObserveAgain;
         }
 
@@ -192,6 +185,17 @@ internal sealed class SwitchLoop(
         await notes.BeginAsync(pair, move, Target, cancellationToken);
         var result = await moves.MakeAsync(move, pair, target, other, cancellationToken);
         return result is MoveResult.Waiting(var reason) ? await WaitOrTurnBackAsync(pair, reason, cancellationToken) : result;
+    }
+
+    /// <summary>Acquires the lock again. If the policy allows it, the next observation skips members that have just timed out.</summary>
+    private async Task RelockAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        if (request.Policy.TimeoutProvesSilence)
+        {
+            _recentSilence = new([.. pair.Members.Where(member => member.HasTimedOut)], clock.Now);
+        }
+
+        _lock = await locks.AcquireAsync(Name, cancellationToken);
     }
 
     /// <summary>Finds the target, and the member that is most in its way. They swap roles if that member may take over sooner.</summary>
@@ -303,7 +307,7 @@ internal sealed class SwitchLoop(
         if (
             course.CanTurnBack(pair)
             && !course.MovedAt.IsWithin(s_answerTimeout)
-            && await obstacles.CanTakeOverAsync(pair, pair.On(course.Fallback!)!, cancellationToken)
+            && await obstacles.CanTakeOverAsync(pair, pair.On(course.Fallback)!, cancellationToken)
         )
         {
             return TurnBack(SwitchFailures.NotReady(Name, Target, reason));
@@ -331,4 +335,6 @@ internal sealed class SwitchLoop(
         _lock = null;
         return held?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
+
+    private sealed record RecentSilence(IReadOnlyList<PairMember> Members, Moment At);
 }

@@ -94,44 +94,62 @@ internal sealed class SwitchMoves(
         return MoveResult.ObserveAgain;
     }
 
-    private async Task<MoveResult> TakeAsync(PairObservation observed, PairMember observedTarget, CancellationToken cancellationToken)
+    /// <summary>Gives the target an identity that no member has, once it is certain that nobody votes with it.</summary>
+    private async Task<MoveResult> TakeAsync(PairObservation observed, PairMember target, CancellationToken cancellationToken)
     {
-        var silentSince = FindProvenSilence(observed, observedTarget);
+        // This check needs the target as it was observed, because preparing the target replaces the record that is compared.
+        var silentSince = FindProvenSilence(observed, target);
 
         // A resumed switch keeps its term, which ties the records of the source and the target together.
         var source = Handover.Find(observed).Source;
         var term = source?.Record?.Term ?? steps.NextTerm(observed);
-        var pair = observed with { Identity = observed.IdentityFor(observedTarget) };
-        var (target, history) = await PrepareTakeAsync(pair, source, observedTarget, term, cancellationToken);
 
-        // The watch starts at the observed slot only if there is no source, which may have voted after that observation.
-        var baseline = source is null && target.IsLevel ? target.Votes : null;
-        var wasJustReleased = _releasedAt?.IsWithin(s_freshReleaseAge) == true;
-        var vacancy = new Vacancy(HasHistory: history.Count > 0, IsFresh: wasJustReleased, Baseline: baseline)
+        // While the validator's identity is being changed, the target takes the new one as soon as its Secret has it.
+        var pairWithTargetsIdentity = observed with
         {
-            SilentSince = silentSince,
+            Identity = observed.IdentityFor(target),
         };
+        var (prepared, history) = await PrepareTakeAsync(pairWithTargetsIdentity, source, target, term, cancellationToken);
 
-        // The wait records a completed watch in the vacancy. Storing the vacancy first keeps that result even if the wait then throws.
-        _lastWatch = new(pair.Term, target.Record, vacancy);
-        var (window, obstacle) = await waits.AwaitVacancyAsync(pair, Target, vacancy, cancellationToken);
+        var vacancy = BeginVacancyWatch(observed.Term, source, prepared, hasHistory: history.Count > 0, silentSince);
+        var (window, obstacle) = await waits.AwaitVacancyAsync(pairWithTargetsIdentity, Target, vacancy, cancellationToken);
         if (obstacle is not null)
         {
             return new MoveResult.Waiting(obstacle);
         }
 
-        // A kubelet with a stale copy of the ConfigMap may have restarted a terminated member with the identity.
-        var ended = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
-        if (await pairs.AnyClaimsIdentityAsync(pair, ended, cancellationToken))
+        if (await HasEndedMemberReturnedAsync(pairWithTargetsIdentity, cancellationToken))
         {
             return MoveResult.ObserveAgain;
         }
 
-        using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
-        course.NoteMove(target.Node);
+        using var take = await steps.StartTakeAsync(pairWithTargetsIdentity, prepared, term, window, cancellationToken);
+        course.NoteMove(prepared.Node);
         course.HasTaken = true;
-        await steps.TakeAsync(pair, take, history, _firstReleasedAt);
+        await steps.TakeAsync(pairWithTargetsIdentity, take, history, _firstReleasedAt);
         return MoveResult.ObserveAgain;
+    }
+
+    /// <summary>
+    /// Creates the vacancy and stores it for <see cref="FindProvenSilence"/>. The wait notes a completed watch in the vacancy, so the next
+    /// take finds that result even if the wait then throws.
+    /// </summary>
+    private Vacancy BeginVacancyWatch(long observedTerm, PairMember? source, PairMember target, bool hasHistory, long? silentSince)
+    {
+        // The watch starts at the observed slot only if there is no source, which may have voted after that observation.
+        var baseline = source is null && target.IsLevel ? target.Votes : null;
+        var wasJustReleased = _releasedAt?.IsWithin(s_freshReleaseAge) == true;
+        var vacancy = new Vacancy(hasHistory, IsFresh: wasJustReleased, Baseline: baseline);
+        vacancy.NoteProvenSilence(silentSince);
+        _lastWatch = new(observedTerm, target.Record, vacancy);
+        return vacancy;
+    }
+
+    /// <summary>A kubelet with a stale copy of the ConfigMap may have restarted a terminated member with the identity.</summary>
+    private async Task<bool> HasEndedMemberReturnedAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        var ended = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
+        return await pairs.AnyClaimsIdentityAsync(pair, ended, cancellationToken);
     }
 
     /// <summary>Records the bystanders as spares, prepares the target, and makes the source release the identity.</summary>

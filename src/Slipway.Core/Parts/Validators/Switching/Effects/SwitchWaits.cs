@@ -105,6 +105,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// Watches the vote account for a number of slots, because a node with a stalled replay sees no votes however long it waits. Without a
     /// vote history, it also waits until every slot that a previous holder could have voted on is final.
     /// </summary>
+    /// <param name="vacancy">A completed watch is noted in it.</param>
     /// <returns>The target's replayed slot. The problem is null if nobody votes, and otherwise says why that is unknown.</returns>
     /// <exception cref="SlipwayException">Unsafe: somebody votes with the identity.</exception>
     private async Task<(long Slot, string? Problem)> AwaitSilenceAsync(
@@ -120,16 +121,14 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         while (true)
         {
             var slotBefore = watch.ReplayedSlot;
-            var (problem, asked) = await clock.AskAsync(() =>
-                WatchSlotsAsync(watch.CheckAsync, hasStarted: () => watch.FirstSlot is not null, s_round, cancellationToken)
-            );
+            var (problem, asked) = await clock.AskAsync(() => WatchOneRoundAsync(watch, cancellationToken));
             if (problem is null)
             {
-                vacancy.SilentSince = watch.FirstSlot;
+                vacancy.NoteProvenSilence(watch.FirstSlot);
                 return (watch.ReplayedSlot, null);
             }
 
-            if (watch.ReplayedSlot <= Math.Max(slotBefore, watch.FirstSlot ?? 0))
+            if (!watch.HasAdvancedSince(slotBefore))
             {
                 var stall = $"its replay does not advance, so it cannot see whether the identity votes elsewhere: {problem}";
                 return (watch.ReplayedSlot, stall);
@@ -141,6 +140,10 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             }
         }
     }
+
+    /// <returns>Null if the watch is complete; otherwise what it still waits for.</returns>
+    private Task<string?> WatchOneRoundAsync(SilenceWatch watch, CancellationToken cancellationToken) =>
+        WatchSlotsAsync(watch.CheckAsync, hasStarted: () => watch.FirstSlot is not null, s_round, cancellationToken);
 
     /// <summary>Continues an earlier watch if there was one, and otherwise starts at the baseline.</summary>
     private static long? FindFirstSlot(Vacancy vacancy)
@@ -217,50 +220,21 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// <param name="failsFast">True for a short wait, because another member could take over or an operator must be alerted.</param>
     public async Task AwaitVotesAsync(PairObservation pair, string holder, bool failsFast, CancellationToken cancellationToken)
     {
-        var rpc = pairs.FindRpc(pair, holder);
-        long? firstSlot = null;
-        var hasStake = true;
-        var isStalled = false;
+        var watch = new FirstVoteWatch(pairs.FindRpc(pair, holder), kubernetes, pair);
         var limit = failsFast ? s_firstVoteTimeout : s_waitTimeout;
         Report(holder, "waiting until the cluster counts its votes", limit, detail: null);
-        if (await WatchSlotsAsync(WatchAsync, hasStarted: () => firstSlot is not null, limit, cancellationToken) is { } problem)
+        var problem = await WatchSlotsAsync(watch.CheckAsync, hasStarted: () => watch.FirstSlot is not null, limit, cancellationToken);
+        if (problem is not null)
         {
-            throw SwitchFailures.NoVotes(pair, holder, problem, isStalled);
+            throw SwitchFailures.NoVotes(pair, holder, problem, watch.IsStalled);
         }
 
-        if (!hasStake)
+        if (!watch.HasStake)
         {
             log.Notice(
                 $"the vote account of {pair.Name} has no stake in this epoch, or no ticket, so no vote was waited for",
                 warning: true
             );
-        }
-
-        async Task<string?> WatchAsync(CancellationToken token)
-        {
-            if (await rpc.FindVotesAsync(pair.VoteAccount!, token) is not { } votes)
-            {
-                // Throws if the Kubernetes API is down, so that the holder is not blamed for that.
-                await kubernetes.NodesAsync(token);
-                return "its validator does not tell the last vote";
-            }
-
-            firstSlot ??= NewestSlot(votes);
-            hasStake = votes.HasStake;
-            isStalled = votes.Slot <= firstSlot + CatchUp.LateVoteSlots;
-            if (!hasStake)
-            {
-                return null;
-            }
-
-            if (isStalled)
-            {
-                return $"its replay stands at slot {votes.Slot}";
-            }
-
-            return HasVotedSince(votes, firstSlot.Value)
-                ? null
-                : $"the last vote is for slot {votes.LastVote}, and it is at slot {votes.Slot}";
         }
     }
 
@@ -357,6 +331,9 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         /// <summary>The watching node's slot at its last response; 0 before the first.</summary>
         public long ReplayedSlot { get; private set; }
 
+        /// <summary>Checks whether the replay has passed both the given slot and the start of the watch.</summary>
+        public bool HasAdvancedSince(long slot) => ReplayedSlot > Math.Max(slot, FirstSlot ?? 0);
+
         /// <returns>Null if the watch is complete; otherwise what it still waits for.</returns>
         /// <exception cref="SlipwayException">Another validator votes with the identity.</exception>
         public async Task<string?> CheckAsync(CancellationToken cancellationToken)
@@ -387,6 +364,46 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             return null;
         }
     }
+
+    /// <summary>The state of one wait for the first vote of a new holder.</summary>
+    private sealed class FirstVoteWatch(ValidatorRpc rpc, ICluster kubernetes, PairObservation pair)
+    {
+        /// <summary>The slot at which the watch starts; null until the first response.</summary>
+        public long? FirstSlot { get; private set; }
+
+        /// <summary>False if the last response showed a vote account without stake, for which no vote is expected.</summary>
+        public bool HasStake { get; private set; } = true;
+
+        /// <summary>True if the last response showed that the holder's replay has hardly advanced since the watch started.</summary>
+        public bool IsStalled { get; private set; }
+
+        /// <returns>Null if the holder votes or has no stake; otherwise what the watch still waits for.</returns>
+        public async Task<string?> CheckAsync(CancellationToken cancellationToken)
+        {
+            if (await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken) is not { } votes)
+            {
+                // Throws if the Kubernetes API is down, so that the holder is not blamed for that.
+                await kubernetes.NodesAsync(cancellationToken);
+                return "its validator does not tell the last vote";
+            }
+
+            FirstSlot ??= NewestSlot(votes);
+            var firstSlot = FirstSlot.Value;
+            HasStake = votes.HasStake;
+            IsStalled = votes.Slot <= firstSlot + CatchUp.LateVoteSlots;
+            if (!HasStake)
+            {
+                return null;
+            }
+
+            if (IsStalled)
+            {
+                return $"its replay stands at slot {votes.Slot}";
+            }
+
+            return HasVotedSince(votes, firstSlot) ? null : $"the last vote is for slot {votes.LastVote}, and it is at slot {votes.Slot}";
+        }
+    }
 }
 
 /// <summary>What is known of an identity that no member has.</summary>
@@ -395,5 +412,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Baseline = null)
 {
     /// <summary>The slot since which a completed watch saw no vote, so that the next watch need not start over.</summary>
-    public long? SilentSince { get; set; }
+    public long? SilentSince { get; private set; }
+
+    /// <param name="firstSlot">The slot at which a completed watch started; null if there was no such watch.</param>
+    public void NoteProvenSilence(long? firstSlot) => SilentSince = firstSlot;
 }
