@@ -18,32 +18,21 @@ internal sealed partial class KubernetesCluster
 
     public async Task<CordonOutcome> CordonAsync(string node, CancellationToken cancellationToken)
     {
-        var outcome = CordonOutcome.NoNode;
-        var wasOfTalos = false;
-        await ChangeNodeAsync(
-            node,
-            "cordoning",
-            live =>
-            {
-                // Talos would lift its cordon under the drain. It is lifted first, since only a change makes us the field's manager.
-                wasOfTalos = KubernetesObjects.IsCordonedByTalos(live);
-                if (wasOfTalos)
-                {
-                    return NodePatch(mark: null, unschedulable: null);
-                }
+        CordonDecision decision;
+        do
+        {
+            // This value remains if the node does not exist.
+            decision = new(CordonOutcome.NoNode, Patch: null);
+            await ChangeNodeAsync(node, "cordoning", Decide, cancellationToken);
+        } while (decision.LiftsTalosCordon);
 
-                outcome =
-                    KubernetesObjects.IsCordoned(live) && !KubernetesObjects.IsCordonedByUs(live)
-                        ? CordonOutcome.Foreign
-                        : CordonOutcome.Ours;
-                // Nothing to do when the node is cordoned and has our mark. The mark alone means that somebody uncordoned it.
-                return outcome == CordonOutcome.Foreign || KubernetesObjects.IsCordoned(live)
-                    ? null
-                    : NodePatch(mark: "by slipway up, which uncordons the node after its reboot", unschedulable: true);
-            },
-            cancellationToken
-        );
-        return wasOfTalos ? await CordonAsync(node, cancellationToken) : outcome;
+        return decision.Outcome;
+
+        JsonObject? Decide(JsonObject live)
+        {
+            decision = DecideCordon(live);
+            return decision.Patch;
+        }
     }
 
     public Task UncordonAsync(string node, CancellationToken cancellationToken) =>
@@ -112,15 +101,30 @@ internal sealed partial class KubernetesCluster
         };
     }
 
-    /// <summary>With Talos' own annotation, by which a later run knows the taints to remove.</summary>
+    private static CordonDecision DecideCordon(JsonObject live)
+    {
+        // Talos would lift its cordon during the drain. It is lifted first, because only a change makes us the field's manager.
+        if (KubernetesObjects.IsCordonedByTalos(live))
+        {
+            return new(CordonOutcome.Foreign, NodePatch(mark: null, unschedulable: null), LiftsTalosCordon: true);
+        }
+
+        // The node may still have our mark, if somebody else uncordoned it.
+        if (!KubernetesObjects.IsCordoned(live))
+        {
+            var cordon = NodePatch(mark: "by slipway up, which uncordons the node after its reboot", unschedulable: true);
+            return new(CordonOutcome.Ours, cordon);
+        }
+
+        return new(KubernetesObjects.IsCordonedByUs(live) ? CordonOutcome.Ours : CordonOutcome.Foreign, Patch: null);
+    }
+
+    /// <summary>Sets the taints, and lists their keys in Talos' own annotation, so that a later run knows which to remove.</summary>
     private static JsonObject TaintsPatch(JsonObject live, IReadOnlyList<NodeTaint> wanted)
     {
         List<string> keys = [.. wanted.Select(taint => taint.Key).Order(StringComparer.Ordinal)];
-        var replaced = keys.Concat(KubernetesObjects.TaintKeysOfTalos(live)).ToHashSet();
-        var kept = KubernetesObjects
-            .Items(live["spec"]?["taints"])
-            .Where(taint => !replaced.Contains($"{taint["key"]}") || wanted.Contains(KubernetesObjects.Taint(taint)))
-            .ToList();
+        var managedKeys = keys.Concat(KubernetesObjects.TaintKeysOfTalos(live)).ToHashSet();
+        var kept = KubernetesObjects.Items(live["spec"]?["taints"]).Where(taint => IsUnmanaged(taint) || IsAlreadyAsWanted(taint)).ToList();
         var added = wanted
             .Except(kept.Select(KubernetesObjects.Taint))
             .Select(taint => new JsonObject
@@ -135,6 +139,10 @@ internal sealed partial class KubernetesCluster
             ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [KubernetesObjects.TalosTaints] = annotation } },
             ["spec"] = new JsonObject { ["taints"] = new JsonArray([.. kept.Select(taint => taint.DeepClone()), .. added]) },
         };
+
+        bool IsUnmanaged(JsonObject taint) => !managedKeys.Contains($"{taint["key"]}");
+
+        bool IsAlreadyAsWanted(JsonObject taint) => wanted.Contains(KubernetesObjects.Taint(taint));
     }
 
     private static JsonObject NodePatch(string? mark, bool? unschedulable) =>
@@ -187,4 +195,8 @@ internal sealed partial class KubernetesCluster
             }
         }
     }
+
+    /// <param name="Patch">Null if the node needs no change.</param>
+    /// <param name="LiftsTalosCordon">True if the patch only uncordons the node, so that another decision must follow.</param>
+    private sealed record CordonDecision(CordonOutcome Outcome, JsonObject? Patch, bool LiftsTalosCordon = false);
 }

@@ -20,7 +20,9 @@ internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, T
     public void Pass(ValidatorNews news, DaemonRole role)
     {
         var endsFault = news.Kind is NewsKind.ResumedVoting or NewsKind.WellAgain;
-        if (role == DaemonRole.Standby && !(_owesEnd && endsFault))
+        var mustReportRecovery = _owesEnd && endsFault;
+        var leavesNewsToLeader = role == DaemonRole.Standby && !mustReportRecovery;
+        if (leavesNewsToLeader)
         {
             _held = (news, new Moment(time));
             return;

@@ -168,7 +168,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
 
     private async Task<OpenSession> LoadAsync(CancellationToken cancellationToken)
     {
-        // First, so that no check works by a spec that is gone, also when the new one has errors.
+        // The old session is closed first, so that no check uses an outdated spec, even if the new one has errors.
         await CloseAsync();
         var files = new SpecFiles();
         _files = files;
@@ -182,19 +182,10 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
                 Options = new() { Parallelism = NodesAtOnce },
             }
         );
+
+        // Leases are reference-counted. This one ends with the method, and the shares made from it keep the session open.
         await using var lease = new SessionLease(session);
-        OpenSession open;
-        lock (_gate)
-        {
-            // A check that hung on a file has timed out, and the next one may have loaded the spec.
-            cancellationToken.ThrowIfCancellationRequested();
-            _open = new(lease.Share(), new ClusterWatches { IsKeyless = !HasKeys }, _time.GetUtcNow());
-            _folder = session.Folder;
-            _sessions.RemoveAll(other => !other.IsSessionOpen);
-            _sessions.Add(lease);
-            context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));
-            open = _open;
-        }
+        var open = Publish(lease, cancellationToken);
 
         // Without its file a session gets new secrets, which the cluster refuses.
         if (!HasKeys || File.Exists(session.Desired.SecretsPath))
@@ -203,6 +194,24 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         }
 
         return open;
+    }
+
+    /// <summary>Makes the lease's session the open one, and keeps its secrets out of the output.</summary>
+    private OpenSession Publish(SessionLease lease, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            // A check that hung on a file has timed out, and the next one may have loaded the spec.
+            cancellationToken.ThrowIfCancellationRequested();
+            _open = new(lease.Share(), new ClusterWatches { IsKeyless = !HasKeys }, _time.GetUtcNow());
+            _folder = lease.Session.Folder;
+
+            // The list holds no share. Even an ended lease still tells whether its session is open.
+            _sessions.RemoveAll(other => !other.IsSessionOpen);
+            _sessions.Add(lease);
+            context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));
+            return _open;
+        }
     }
 
     private ValueTask KeepAsLastGoodAsync(SessionLease? lease)

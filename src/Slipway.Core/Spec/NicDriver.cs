@@ -143,7 +143,9 @@ internal sealed record NicDriver(string Name)
             yield break;
         }
 
-        if (!(Xdp with { Frags = Xdp.Frags && program == XdpProgram.WithFragments }).Takes(setup.Mtu))
+        var canUseFragments = Xdp.Frags && program == XdpProgram.WithFragments;
+        var acceptsMtu = (Xdp with { Frags = canUseFragments }).Takes(setup.Mtu);
+        if (!acceptsMtu)
         {
             var what = Xdp.Frags ? "a program without fragment support" : "native XDP";
             var most = Math.Max(Xdp.MaxMtu, 1500);

@@ -21,9 +21,21 @@ internal sealed class AnswerWatch(Stream inner) : ConnectionStream
     /// <summary>Bytes of the current frame that were sent. A write can end anywhere in a frame.</summary>
     private int _sent;
 
-    private int FrameLength => _header.Length + (_sent < _header.Length ? 0 : BinaryPrimitives.ReadInt32BigEndian(_header) >>> 8);
+    private bool HasHeader => _sent >= _header.Length;
 
-    private bool EndsStream => _header[3] == ResetStream || (_header[3] is Data or Headers && (_header[4] & EndStreamFlag) != 0);
+    /// <summary>The first three bytes of the header.</summary>
+    private int PayloadLength => BinaryPrimitives.ReadInt32BigEndian(_header) >>> 8;
+
+    private byte FrameType => _header[3];
+
+    private byte Flags => _header[4];
+
+    private int StreamId => BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(5));
+
+    /// <summary>Grows by the payload's length as soon as the header is complete.</summary>
+    private int KnownFrameLength => HasHeader ? _header.Length + PayloadLength : _header.Length;
+
+    private bool EndsStream => FrameType == ResetStream || (FrameType is Data or Headers && (Flags & EndStreamFlag) != 0);
 
     /// <summary>Ask before the answer is written.</summary>
     public Task WhenSentAsync(int streamId) => (_awaited[streamId] = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
@@ -45,18 +57,18 @@ internal sealed class AnswerWatch(Stream inner) : ConnectionStream
     {
         while (!bytes.IsEmpty)
         {
-            var count = Math.Min(bytes.Length, FrameLength - _sent);
-            if (_sent < _header.Length)
+            var count = Math.Min(bytes.Length, KnownFrameLength - _sent);
+            if (!HasHeader)
             {
                 bytes[..count].CopyTo(_header.AsSpan(_sent));
             }
 
             bytes = bytes[count..];
             _sent += count;
-            if (_sent == FrameLength)
+            if (_sent == KnownFrameLength)
             {
                 _sent = 0;
-                if (EndsStream && _awaited.TryRemove(BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(5)), out var answer))
+                if (EndsStream && _awaited.TryRemove(StreamId, out var answer))
                 {
                     answer.SetResult();
                 }

@@ -12,24 +12,33 @@ internal static class TopfSpec
     {
         var patches = new TopfPatches(root, draft);
         var nodes = root.Maps("nodes").Select(node => Node.Read(node, patches)).ToList();
-        var talos = ToolDraft.Version(root.Text("talosVersion"))
-            ?? Version(ToolInstall.FindImage(nodes.SelectMany(node => node.All.Concat(node.Role)).Distinct(), draft))
-            ?? draft.AssumeTalos();
+        var talos = FindTalosVersion(root, nodes, draft);
+
         // A template may give each node its own patch, which must keep its place among the shared ones.
         var isShared = nodes.TrueForAll(node =>
-            node.All.SequenceEqual(nodes[0].All) && node.Role.SequenceEqual(OfRole(node.IsControlPlane))
+            node.CommonPatches.SequenceEqual(nodes[0].CommonPatches)
+            && node.RolePatches.SequenceEqual(FindRolePatches(nodes, node.IsControlPlane))
         );
-        var stanzas = nodes.Select(node => Write(node, isShared ? node.Own : node.Patches, root, talos, draft)).ToList();
-        if (!isShared)
+        var stanzas = nodes.Select(node => Write(node, isShared ? node.OwnPatches : node.Patches, root, talos, draft)).ToList();
+        List<string> commonPatches = [];
+        List<string> controlPlanePatches = [];
+        List<string> workerPatches = [];
+        if (isShared)
+        {
+            commonPatches = nodes.FirstOrDefault()?.CommonPatches ?? [];
+            controlPlanePatches = FindRolePatches(nodes, isControlPlane: true);
+            workerPatches = FindRolePatches(nodes, isControlPlane: false);
+        }
+        else
         {
             draft.Output.Note("shared patches are listed under each node, to keep topf's order: list them for a new node too");
         }
 
-        // Without nodes nothing has asked for these.
+        // These keys are read only for a node, so a file without nodes would leave them unread.
         root.Ignore("data", "factory", "platform", "secureboot", "schematicId");
         var name = root.Text("clusterName");
         var endpoint = root.Text("clusterEndpoint");
-        List<string> all = [.. draft.KeepClusterName(name, endpoint, talos), .. isShared && nodes.Count > 0 ? nodes[0].All : []];
+        List<string> all = [.. draft.KeepClusterName(name, endpoint, talos), .. commonPatches];
         return Tree.Map(
             ("name", Tree.Text(SpecTree.ClusterName(name))),
             ("endpoint", draft.Required("endpoint", endpoint)),
@@ -39,33 +48,34 @@ internal static class TopfSpec
                 Tree.Section(("version", draft.Required("kubernetes.version", ToolDraft.Version(root.Text("kubernetesVersion")))))
             ),
             ("secrets", Tree.Text(root.Text("secretsPath") ?? "secrets.yaml")),
-            (
-                "patches",
-                ToolDraft.Patches([("all", all), ("controlPlane", isShared ? OfRole(true) : []), ("worker", isShared ? OfRole(false) : [])])
-            ),
+            ("patches", ToolDraft.Patches([("all", all), ("controlPlane", controlPlanePatches), ("worker", workerPatches)])),
             ("nodes", Tree.List(stanzas))
         );
-
-        List<string> OfRole(bool isControlPlane) => nodes.Find(node => node.IsControlPlane == isControlPlane)?.Role ?? [];
     }
 
-    private static YamlMappingNode Write(Node node, List<string> listed, ForeignMap root, string talos, ToolDraft draft)
+    private static string FindTalosVersion(ForeignMap root, List<Node> nodes, ToolDraft draft)
     {
-        // topf applies patches last.
-        var patched = ToolInstall.FindImage(node.Patches, draft);
-        var given = ToolDraft.Version(node.Entry.Text("talosVersion"));
-        var version = Version(patched) ?? given;
-        var image = patched is null ? Image(node, root, version ?? talos, draft) : new ImportedImage(patched);
-        var hostname = node
-            .Patches.SelectMany(draft.Documents)
-            .Select(document =>
-                (
-                    document.Find("kind").Text() == "HostnameConfig"
-                        ? document.Find("hostname")
-                        : document.FindPath("machine.network.hostname")
-                ).Text()
-            )
-            .LastOrDefault(text => text is { Length: > 0 });
+        if (ToolDraft.Version(root.Text("talosVersion")) is { } version)
+        {
+            return version;
+        }
+
+        var sharedPatches = nodes.SelectMany(node => node.CommonPatches.Concat(node.RolePatches)).Distinct();
+        return Version(ToolInstall.FindImage(sharedPatches, draft)) ?? draft.AssumeTalos();
+    }
+
+    /// <summary>Returns the role's patches as its first node has them.</summary>
+    private static List<string> FindRolePatches(List<Node> nodes, bool isControlPlane) =>
+        nodes.Find(node => node.IsControlPlane == isControlPlane)?.RolePatches ?? [];
+
+    private static YamlMappingNode Write(Node node, List<string> listed, ForeignMap root, string clusterVersion, ToolDraft draft)
+    {
+        // topf applies patches last, so an image in a patch overrides the node's entry.
+        var imageFromPatch = ToolInstall.FindImage(node.Patches, draft);
+        var versionOfEntry = ToolDraft.Version(node.Entry.Text("talosVersion"));
+        var nodeVersion = Version(imageFromPatch) ?? versionOfEntry;
+        var image = imageFromPatch is null ? Image(node, root, nodeVersion ?? clusterVersion, draft) : new ImportedImage(imageFromPatch);
+        var hostname = FindHostname(node, draft);
         var name = Hostnames.NodeName(hostname ?? node.Host);
         if (hostname is null)
         {
@@ -77,7 +87,7 @@ internal static class TopfSpec
             ("address", Tree.Text(node.Entry.Text("ip") ?? node.Host)),
             ("role", Tree.Text(node.IsControlPlane ? "controlplane" : "worker")),
             ("install", ToolInstall.Write(name, node.Patches, draft)),
-            ("talos", image.Write(version == talos ? null : version)),
+            ("talos", image.Write(nodeVersion == clusterVersion ? null : nodeVersion)),
             ("patches", listed.Count == 0 ? null : Tree.Texts(listed))
         );
         // Templates use the data, and an image in a patch overrides the others.
@@ -86,26 +96,52 @@ internal static class TopfSpec
         return stanza;
     }
 
-    /// <summary>Without an installer when the spec's own choice fits, or with a note.</summary>
+    /// <summary>Finds the last hostname that the node's patches set.</summary>
+    private static string? FindHostname(Node node, ToolDraft draft) =>
+        node.Patches.SelectMany(draft.Documents).Select(ReadHostname).LastOrDefault(text => text is { Length: > 0 });
+
+    private static string? ReadHostname(YamlMappingNode document) =>
+        document.Find("kind").Text() == "HostnameConfig"
+            ? document.Find("hostname").Text()
+            : document.FindPath("machine.network.hostname").Text();
+
+    /// <summary>The result names no installer if the spec's default fits, or if the schematic cannot be read.</summary>
     private static ImportedImage Image(Node node, ForeignMap root, string talos, ToolDraft draft)
     {
         var factory = Text("factory") ?? ClusterSpec.PublicFactory;
         var platform = Text("platform") ?? "metal";
-        var id = Text("schematicId");
+        var idOrFile = Text("schematicId");
         var suffix = node.Entry.IsTrue("secureboot") || root.IsTrue("secureboot") ? "-secureboot" : "";
-        if ((factory, platform, id, suffix) is (ClusterSpec.PublicFactory, "metal", null, ""))
+        if ((factory, platform, idOrFile, suffix) is (ClusterSpec.PublicFactory, "metal", null, ""))
         {
             return new(Installer: null);
         }
 
-        var content = id is ['@', .. var file] ? ReadSchematic(node.Host, file, draft) : null;
-        var schematic = id is ['@', ..] ? content?.Id : id ?? Schematic.Empty.Id;
-        return new(schematic is null ? null : $"{factory}/{platform}-installer{suffix}/{schematic}:{talos}", content)
+        var (id, content) = ResolveSchematic(node.Host, idOrFile, draft);
+        return new(id is null ? null : $"{factory}/{platform}-installer{suffix}/{id}:{talos}", content)
         {
             SecureBoot = suffix.Length > 0,
         };
 
         string? Text(string key) => node.Entry.Text(key) ?? root.Text(key);
+    }
+
+    /// <param name="idOrFile">A schematic's ID, '@' and the name of its file, or null for the empty schematic.</param>
+    /// <returns>The content is known only for a file. Both values are null if that file cannot be read.</returns>
+    private static (string? Id, Schematic? Content) ResolveSchematic(string node, string? idOrFile, ToolDraft draft)
+    {
+        if (idOrFile is null)
+        {
+            return (Schematic.Empty.Id, null);
+        }
+
+        if (idOrFile is ['@', .. var file])
+        {
+            var content = ReadSchematic(node, file, draft);
+            return (content?.Id, content);
+        }
+
+        return (idOrFile, null);
     }
 
     private static Schematic? ReadSchematic(string node, string file, ToolDraft draft)
@@ -122,9 +158,16 @@ internal static class TopfSpec
     private static string? Version(string? image) => image is null ? null : ReleaseVersion.FromImage(image)?.ToString();
 
     /// <summary>An entry of nodes, with the patches for all nodes, for its role and for itself.</summary>
-    private sealed record Node(ForeignMap Entry, string Host, bool IsControlPlane, List<string> All, List<string> Role, List<string> Own)
+    private sealed record Node(
+        ForeignMap Entry,
+        string Host,
+        bool IsControlPlane,
+        List<string> CommonPatches,
+        List<string> RolePatches,
+        List<string> OwnPatches
+    )
     {
-        public List<string> Patches => [.. All, .. Role, .. Own];
+        public List<string> Patches => [.. CommonPatches, .. RolePatches, .. OwnPatches];
 
         public static Node Read(ForeignMap entry, TopfPatches patches)
         {

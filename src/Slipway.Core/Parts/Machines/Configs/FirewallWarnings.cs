@@ -45,50 +45,56 @@ internal static class FirewallWarnings
         {
             var sources = Sources(desired.Spec, rule);
             var ports = Ports(rule);
-            var closed = guarded.Where(node => ports.Any(port => IsClosed(node.Access!, port))).ToList();
+            var closed = guarded.Where(node => ports.Any(port => IsClosed(node.Access!, port, sources))).ToList();
             if (closed.Count > 0)
             {
                 var others = closed.Count > 1 ? $" and {closed.Count - 1} more nodes" : "";
-                var opened = List(ports.Where(port => IsClosed(closed[0].Access!, port)).Select(Show));
-                yield return $"{policy} opens {opened} of {closed[0].Name}{others} to {List(sources.Select(source => source.Name))}, "
+                var blockedPorts = List(ports.Where(port => IsClosed(closed[0].Access!, port, sources)).Select(Show));
+                var sourceNames = List(sources.Select(source => source.Name));
+                yield return $"{policy} opens {blockedPorts} of {closed[0].Name}{others} to {sourceNames}, "
                     + "but Talos' firewall drops these connections: add a NetworkRuleConfig to patches.worker, or set "
                     + "policies.hostFirewall: false";
             }
-
-            bool IsClosed(FirewallAccess access, (string Protocol, PortRange Range) port) =>
-                sources.Any(source =>
-                    source.Ranges.Any(range =>
-                        !(port.Protocol is "" or "any" ? ["tcp", "udp"] : (string[])[port.Protocol]).Any(protocol =>
-                            access.Admits(range, protocol, port.Range)
-                        )
-                    )
-                );
         }
     }
 
-    /// <summary>Sources that each rule allows. A rule without sources opens its ports to everyone.</summary>
-    private static List<(string Name, IReadOnlyList<string> Ranges)> Sources(ClusterSpec spec, JsonObject rule)
+    /// <summary>True if the firewall blocks the port for at least one address range of the sources.</summary>
+    private static bool IsClosed(FirewallAccess access, (string Protocol, PortRange Range) port, List<Source> sources) =>
+        sources.SelectMany(source => source.Ranges).Any(range => !AdmitsAnyProtocol(access, range, port));
+
+    private static bool AdmitsAnyProtocol(FirewallAccess access, string range, (string Protocol, PortRange Range) port) =>
+        ExpandProtocol(port.Protocol).Any(protocol => access.Admits(range, protocol, port.Range));
+
+    private static string[] ExpandProtocol(string protocol) => protocol is "" or "any" ? ["tcp", "udp"] : [protocol];
+
+    /// <summary>Lists the sources that a rule allows. A rule without sources opens its ports to everyone.</summary>
+    private static List<Source> Sources(ClusterSpec spec, JsonObject rule)
     {
         if (!rule.Any(field => field.Key.StartsWith("from", StringComparison.Ordinal)))
         {
-            return rule.ContainsKey("toPorts") ? [("everybody", ["0.0.0.0/0"])] : [];
+            return rule.ContainsKey("toPorts") ? [new Source("everybody", ["0.0.0.0/0"])] : [];
         }
 
         var ranges = Texts(rule["fromCIDR"]).Concat(PolicyRules.Items(rule["fromCIDRSet"]).Select(set => $"{set.Item["cidr"]}"));
-        var entities = Texts(rule["fromEntities"]).ToLookup(entity => entity is "all" or "world" or "world-ipv4" or "world-ipv6");
-        var isCluster =
-            entities[false].Any() || rule["fromEndpoints"] is JsonArray { Count: > 0 } || rule["fromNodes"] is JsonArray { Count: > 0 };
-        return
-        [
-            .. ranges.Where(range => range.Length > 0).Select(range => (range, (IReadOnlyList<string>)[Cidrs.Canonical(range)])),
-            .. entities[true]
-                .Take(1)
-                .Select(entity => ("everybody", (IReadOnlyList<string>)[entity == "world-ipv6" ? "::/0" : "0.0.0.0/0"])),
-            .. isCluster ? [("nodes and pods", [.. NodeAddresses.Collect(spec.Nodes), .. PodRanges.For(spec)])] : NoSources,
-        ];
+        var sources = ranges.Where(range => range.Length > 0).Select(range => new Source(range, [Cidrs.Canonical(range)])).ToList();
+
+        var entities = Texts(rule["fromEntities"]).ToList();
+        if (entities.Find(IsWorld) is { } world)
+        {
+            sources.Add(new Source("everybody", [world == "world-ipv6" ? "::/0" : "0.0.0.0/0"]));
+        }
+
+        var hasClusterEntity = entities.Exists(entity => !IsWorld(entity));
+        var hasSelector = rule["fromEndpoints"] is JsonArray { Count: > 0 } || rule["fromNodes"] is JsonArray { Count: > 0 };
+        if (hasClusterEntity || hasSelector)
+        {
+            sources.Add(new Source("nodes and pods", [.. NodeAddresses.Collect(spec.Nodes), .. PodRanges.For(spec)]));
+        }
+
+        return sources;
     }
 
-    private static (string Name, IReadOnlyList<string> Ranges)[] NoSources => [];
+    private static bool IsWorld(string entity) => entity is "all" or "world" or "world-ipv4" or "world-ipv6";
 
     /// <summary>All where a rule names none, or 0. A node's ports have no names.</summary>
     private static List<(string Protocol, PortRange Range)> Ports(JsonObject rule) =>
@@ -114,4 +120,6 @@ internal static class FirewallWarnings
     }
 
     private static string List(IEnumerable<string> names) => ShortList.Names([.. names.Distinct(StringComparer.Ordinal)], MaxNamed);
+
+    private sealed record Source(string Name, IReadOnlyList<string> Ranges);
 }
