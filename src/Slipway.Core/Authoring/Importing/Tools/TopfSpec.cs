@@ -118,10 +118,7 @@ internal static class TopfSpec
         }
 
         var (id, content) = ResolveSchematic(node.Host, idOrFile, draft);
-        return new(id is null ? null : $"{factory}/{platform}-installer{suffix}/{id}:{talos}", content)
-        {
-            SecureBoot = suffix.Length > 0,
-        };
+        return new(id is null ? null : $"{factory}/{platform}-installer{suffix}/{id}:{talos}", content) { SecureBoot = suffix.Length > 0 };
 
         string? Text(string key) => node.Entry.Text(key) ?? root.Text(key);
     }

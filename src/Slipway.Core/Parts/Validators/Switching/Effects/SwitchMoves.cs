@@ -105,10 +105,7 @@ internal sealed class SwitchMoves(
         var term = source?.Record?.Term ?? steps.NextTerm(observed);
 
         // While the validator's identity is being changed, the target takes the new one as soon as its Secret has it.
-        var pairWithTargetsIdentity = observed with
-        {
-            Identity = observed.IdentityFor(target),
-        };
+        var pairWithTargetsIdentity = observed with { Identity = observed.IdentityFor(target) };
         var (prepared, history) = await PrepareTakeAsync(pairWithTargetsIdentity, source, target, term, cancellationToken);
 
         var vacancy = BeginVacancyWatch(observed.Term, source, prepared, hasHistory: history.Count > 0, silentSince);
