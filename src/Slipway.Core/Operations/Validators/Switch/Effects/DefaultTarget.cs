@@ -18,9 +18,6 @@ internal sealed class DefaultTarget(
     /// <summary>The file in a switch's journal folder that names the validator and the target.</summary>
     private const string TargetFile = "switch-target";
 
-    public static DefaultTarget For(RunContext run, ValidatorSpec validator) =>
-        new(validator, PairAccess.For(run), SwitchWaits.For(run), new SwitchHistory(run.Kubernetes), run.Folder, run.Ports.Time);
-
     /// <summary>Stores the target for <see cref="FindUnfinished"/>.</summary>
     public static void Remember(EffectRecorder effects, SwitchRequest request) =>
         effects.Keep(TargetFile, $"{request.Validator.Name} {request.Target}");

@@ -12,31 +12,21 @@ internal sealed class SwitchPlanner(
     bool switchedOff,
     DesiredState desired,
     FactStore facts,
-    ITalosFleet fleet,
+    TalosProbes probes,
     PairAccess pairs,
     SwitchWaits waits,
     DefaultTarget defaultTarget,
     RunClock clock
 )
 {
-    /// <summary>How long to wait for a response from a machine that the operator says is powered off.</summary>
-    private static readonly TimeSpan s_probeTimeout = TimeSpan.FromSeconds(10);
-
-    private readonly Dictionary<string, Task<bool>> _talosProbes = [];
-
-    public static SwitchPlanner For(RunContext run, ValidatorSpec validator, string? to, bool switchedOff) =>
-        new(
-            validator,
-            to,
-            switchedOff,
-            run.Wanted,
-            run.Facts,
-            run.Ports.Fleet,
-            PairAccess.For(run),
-            SwitchWaits.For(run),
-            DefaultTarget.For(run, validator),
-            run.Clock
-        );
+    public static SwitchPlanner For(RunContext run, ValidatorSpec validator, string? to, bool switchedOff)
+    {
+        var pairs = PairAccess.For(run);
+        var waits = new SwitchWaits(pairs, run.Kubernetes, run.Log, run.Clock);
+        var defaultTarget = new DefaultTarget(validator, pairs, waits, new SwitchHistory(run.Kubernetes), run.Folder, run.Ports.Time);
+        var probes = new TalosProbes(run.Wanted.Spec, run.Ports.Fleet, run.Clock.Time);
+        return new(validator, to, switchedOff, run.Wanted, run.Facts, probes, pairs, waits, defaultTarget, run.Clock);
+    }
 
     /// <summary>Plans the switch. The facts about Kubernetes must have been gathered.</summary>
     public async Task<Proposal> ProposeAsync(CancellationToken cancellationToken)
@@ -68,13 +58,9 @@ internal sealed class SwitchPlanner(
     {
         // Every request to a dead machine runs into its timeout, so Talos and the pods are queried in parallel.
         List<string> suspects = switchedOff ? [.. validator.Nodes.Where(node => node != to)] : [];
-        foreach (var node in suspects)
-        {
-            _talosProbes.Add(node, ProbeTalosAsync(node, cancellationToken));
-        }
-
+        var probing = Task.WhenAll(suspects.Select(node => probes.RespondsAsync(node, cancellationToken)));
         var pair = await pairs.ObserveAsync(validator, new() { Suspects = suspects, AsksEndingPods = true }, cancellationToken);
-        await Task.WhenAll(_talosProbes.Values);
+        await probing;
         return pair;
     }
 
@@ -184,7 +170,7 @@ internal sealed class SwitchPlanner(
             {
                 refusal ??= SwitchFailures.SilentButVoting(pair.Name, member, target);
             }
-            else if (switchedOff && node != target && !await TalosRespondsAsync(node, cancellationToken))
+            else if (switchedOff && node != target && !await probes.RespondsAsync(node, cancellationToken))
             {
                 poweredOff.Add(node);
             }
@@ -253,26 +239,6 @@ internal sealed class SwitchPlanner(
         && pair.Voter == pair.Recorded
         && PairObservation.TermOf(pair.Voter) == pair.Term
         && pair.Members.All(member => Handover.StateOf(pair, member) != MemberState.Taking);
-
-    private Task<bool> TalosRespondsAsync(string node, CancellationToken cancellationToken) =>
-        _talosProbes.GetValueOrDefault(node) ?? ProbeTalosAsync(node, cancellationToken);
-
-    /// <summary>Checks whether a machine responds on the Talos API. The timeout is short, because nobody votes during it.</summary>
-    private async Task<bool> ProbeTalosAsync(string name, CancellationToken cancellationToken)
-    {
-        using var deadline = new CancellationTokenSource(s_probeTimeout, clock.Time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        try
-        {
-            return desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } node
-                && await fleet.Node(node).ObserveAsync(ObservationDepth.Stage, linked.Token) is { Mode: NodeMode.Configured };
-        }
-        catch (Exception error) when (error is SlipwayException or OperationCanceledException && deadline.IsCancellationRequested)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return false;
-        }
-    }
 
     private SlipwayException StillRunning(string node, string target) =>
         new(FailureReason.Unsafe, $"{node} is not switched off: it answers")
