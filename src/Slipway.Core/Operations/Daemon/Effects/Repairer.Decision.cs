@@ -1,4 +1,3 @@
-using Slipway.Core.Journal;
 using Slipway.Core.Operating;
 
 namespace Slipway.Core.Daemon;
@@ -24,7 +23,7 @@ public sealed partial class Repairer
             return null;
         }
 
-        var review = new Review(desired, check.Folder, seen.Pending, observed, TrackSpec(desired), debounce, now)
+        var review = new Review(desired, seen.Pending, observed, TrackSpec(desired), debounce, now)
         {
             Gap = RepairBlocks.FindGap(desired, seen.Pending, observed),
             Record = new DaemonRecord { Pause = State.Pause, Failures = State.Failures },
@@ -74,13 +73,15 @@ public sealed partial class Repairer
                 return review;
             }
 
+            var location = check.Folder.Location;
             if (leads)
             {
-                return review with { Record = await records.UpdateAsync(record => Reconcile(record, review), cancellationToken) };
+                var updated = await records.UpdateAsync(record => Reconcile(record, review, location), cancellationToken);
+                return review with { Record = updated };
             }
 
             var stored = await records.FindAsync(cancellationToken) ?? new DaemonRecord();
-            return review with { Record = Reconcile(stored, review) };
+            return review with { Record = Reconcile(stored, review, location) };
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -89,20 +90,20 @@ public sealed partial class Repairer
     }
 
     /// <summary>Updates the stored record with this daemon's spec and with the results of the check.</summary>
-    private DaemonRecord Reconcile(DaemonRecord record, Review review)
+    /// <param name="location">The path of this daemon's state directory.</param>
+    private DaemonRecord Reconcile(DaemonRecord record, Review review, string location)
     {
         var checksum = review.Spec.Checksum;
-        var folder = review.Folder;
         record = review.Spec.HoldIfOutdated(record, review.Now);
         if (record.Applied?.Checksum == checksum)
         {
             // The daemon now has the spec that an operator applied.
-            record = RepairHistory.Adopt(record with { Applied = null }, checksum, folder.Location);
+            record = RepairHistory.Adopt(record with { Applied = null }, checksum, location);
         }
 
         if (review.Debounce.IsOver(record, review.Now))
         {
-            record = RepairHistory.Adopt(record with { Rested = review.Debounce.Checksum }, checksum, folder.Location);
+            record = RepairHistory.Adopt(record with { Rested = review.Debounce.Checksum }, checksum, location);
         }
 
         if (review.Gap is not null || RepairBlocks.FindHold(record with { Pause = null }, checksum) is not null)
@@ -164,7 +165,6 @@ public sealed partial class Repairer
     /// <summary>The inputs of one decision.</summary>
     private sealed record Review(
         DesiredState Desired,
-        StateFolder Folder,
         Plan Pending,
         ObservedState Observed,
         OwnSpec Spec,

@@ -41,7 +41,7 @@ public sealed partial class Repairer
             return [];
         }
 
-        if (review.Desired.Spec.Daemon.Policy != DaemonPolicy.Manage)
+        if (check.Desired.Spec.Daemon.Policy != DaemonPolicy.Manage)
         {
             return [.. blank.Select(node => new Reinstall.Refused(node.Name, "needs 'slipway reprovision', or daemon.policy: manage"))];
         }
