@@ -119,7 +119,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
     {
         _globals.AddTo(Root);
         var help = Root.Options.OfType<HelpOption>().Single();
-        help.Action = new HelpPage();
+        help.Action = new HelpPage(environment.OutIsTerminal ? environment.Size.Width : Narrow.Unlimited);
         Bind(Root, help.Action);
         var suggest = Root.Directives.OfType<SuggestDirective>().Single();
         suggest.Action = new SuggestAction(suggest);

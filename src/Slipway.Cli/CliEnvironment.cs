@@ -6,6 +6,11 @@ namespace Slipway.Cli;
 /// <summary>Streams, terminal and variables of the process. A value, so that tests can run whole commands in memory.</summary>
 public sealed record CliEnvironment
 {
+    private const int DefaultWidth = 80;
+    private const int DefaultHeight = 24;
+    private const int MinWidth = 40;
+    private const int MinHeight = 10;
+
     public required TextReader In { get; init; }
 
     public required TextWriter Out { get; init; }
@@ -24,7 +29,7 @@ public sealed record CliEnvironment
     public Action DiscardInput { get; init; } = () => { };
 
     /// <summary>Size of the terminal in columns and rows.</summary>
-    public (int Width, int Height) Size { get; init; } = (80, 24);
+    public (int Width, int Height) Size { get; init; } = (DefaultWidth, DefaultHeight);
 
     public required Func<string, string?> Variable { get; init; }
 
@@ -60,6 +65,10 @@ public sealed record CliEnvironment
         };
     }
 
+    /// <summary>Serial consoles and new pseudo-terminals report a size of 0, which means that the size is unknown.</summary>
+    internal static (int Width, int Height) NormalizeSize(int width, int height) =>
+        (width > 0 ? Math.Max(width, MinWidth) : DefaultWidth, height > 0 ? Math.Max(height, MinHeight) : DefaultHeight);
+
     /// <summary>Upper limit, so that endless input cannot block the command.</summary>
     private static void DiscardTypedKeys()
     {
@@ -73,11 +82,11 @@ public sealed record CliEnvironment
     {
         try
         {
-            return (Math.Max(Console.WindowWidth, 40), Math.Max(Console.WindowHeight, 10));
+            return NormalizeSize(Console.WindowWidth, Console.WindowHeight);
         }
         catch (IOException)
         {
-            return (80, 24);
+            return (DefaultWidth, DefaultHeight);
         }
     }
 }

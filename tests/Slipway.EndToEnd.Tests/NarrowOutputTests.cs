@@ -2,7 +2,7 @@ using Slipway.EndToEnd.Tests.Kills;
 
 namespace Slipway.EndToEnd.Tests;
 
-/// <summary>The commands that print tables fit 80 columns in a pipe, with the longest name that a node can have.</summary>
+/// <summary>The commands that print tables fit a terminal of 80 columns, with the longest name that a node can have.</summary>
 public sealed class NarrowOutputTests
 {
     private const string Name = "validator-frankfurt-mainnet-primary-rack-12-slot-034-abcdefghij";
@@ -25,7 +25,7 @@ public sealed class NarrowOutputTests
     ];
 
     [Fact]
-    public async Task Tables_fit_80_columns_and_keep_names_whole()
+    public async Task Tables_fit_80_columns_keep_names_whole_and_are_not_folded_in_a_pipe()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var lab = await Lab.StartAsync(1, 1, cancellationToken);
@@ -52,9 +52,18 @@ public sealed class NarrowOutputTests
             text => Assert.Contains(Name, text, StringComparison.Ordinal)
         );
 
+        var piped = await lab.SlipwayAsync("nodes");
+        var wide = await SlipwayProcess.OnTerminalAsync(400, lab.Folder, "nodes");
+        Assert.All([piped.Out, wide.Out], text => Assert.Matches(@"\ncp1 .* leader.*\n", text));
+        Assert.All([piped.Out, wide.Out], text => Assert.DoesNotContain("\n ", text, StringComparison.Ordinal));
+
         async Task<string> FitAsync(string command)
         {
-            var run = await lab.SlipwayAsync(command.Split(' '));
+            // Only this run uses the native program, if there is one.
+            var inPipe = await lab.SlipwayAsync(command.Split(' '));
+            Assert.True(inPipe.Out.Length > 0, $"{command}: {inPipe.Error}");
+
+            var run = await SlipwayProcess.OnTerminalAsync(80, lab.Folder, command.Split(' '));
             Assert.True(run.Out.Length > 0, $"{command}: {run.Error}");
             Assert.True(run.Out.Split('\n').All(line => line.Length <= 80), $"{command}:\n{run.Out}");
             return run.Out;

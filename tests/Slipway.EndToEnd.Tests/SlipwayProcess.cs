@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Slipway.Cli;
 using Slipway.Rehearsal.Commands;
 
@@ -75,7 +76,16 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
     public static async Task<SlipwayProcess> InMemoryAsync(TimeProvider time, StringWriter output, string folder, params string[] args)
     {
         using var error = new StringWriter();
-        return await RunHereAsync(time, output, error, folder, args, CancellationToken.None);
+        return await RunHereAsync(time, output, error, folder, args, columns: null, CancellationToken.None);
+    }
+
+    /// <summary>Runs a command in this process, with a terminal as its standard output. Escape sequences are removed.</summary>
+    public static async Task<SlipwayProcess> OnTerminalAsync(int columns, string folder, params string[] args)
+    {
+        using var output = new StringWriter();
+        using var error = new StringWriter();
+        var run = await RunHereAsync(TimeProvider.System, output, error, folder, args, columns, CancellationToken.None);
+        return run with { Out = Regex.Replace(run.Out, @"\e\[[0-9;?]*[A-Za-z]", "") };
     }
 
     /// <summary>Runs a command in this process, and presses Ctrl-C at its first line of progress once that is due.</summary>
@@ -84,15 +94,17 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
         using var interrupt = new CancellationTokenSource();
         using var output = new StringWriter();
         using var error = new InterruptingWriter(isDue, interrupt);
-        return await RunHereAsync(TimeProvider.System, output, error, folder, args, interrupt.Token);
+        return await RunHereAsync(TimeProvider.System, output, error, folder, args, columns: null, interrupt.Token);
     }
 
+    /// <param name="columns">The width of the terminal; null if standard output is a pipe.</param>
     private static async Task<SlipwayProcess> RunHereAsync(
         TimeProvider time,
         StringWriter output,
         StringWriter error,
         string folder,
         string[] args,
+        int? columns,
         CancellationToken interrupt
     )
     {
@@ -101,6 +113,8 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
             In = TextReader.Null,
             Out = output,
             Error = error,
+            OutIsTerminal = columns is not null,
+            Size = (columns ?? 80, 24),
             Variable = name => s_variables.GetValueOrDefault(name, Environment.GetEnvironmentVariable(name)),
             WorkingFolder = folder,
             Time = time,

@@ -7,10 +7,11 @@ using Slipway.Cli.Output;
 
 namespace Slipway.Cli.Commands;
 
-/// <summary>Prints a command's help in 80 columns, on a terminal and in a pipe. The library's help has no groups or examples.</summary>
-internal sealed partial class HelpPage : SynchronousCommandLineAction
+/// <summary>Prints a command's help. The library's help has no groups or examples.</summary>
+/// <param name="width">The terminal's width, or <see cref="Narrow.Unlimited"/> for a pipe or a file.</param>
+internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
 {
-    /// <summary>A longer name gets a line of its own, so that descriptions keep their room.</summary>
+    /// <summary>On a terminal, a longer name gets a line of its own, so that descriptions keep their room.</summary>
     private const int LongestName = 24;
 
     public override bool ClearsParseErrors => true;
@@ -22,18 +23,18 @@ internal sealed partial class HelpPage : SynchronousCommandLineAction
         return ExitCodes.Ok;
     }
 
-    private static IEnumerable<List<string>> Sections(Command command)
+    private IEnumerable<List<string>> Sections(Command command)
     {
         var path = PathTo(command);
         var commands = command.Subcommands.Where(below => !below.Hidden).ToList();
-        yield return [.. Narrow.Wrap(command.Description ?? "")];
+        yield return [.. Narrow.Wrap(command.Description ?? "", 0, width)];
         yield return ["Usage:", .. Usage(command, string.Join(' ', path.Skip(1).Select(step => step.Name).Prepend("slipway")))];
         if (command is RootCommand)
         {
-            var width = commands.Max(below => below.Name.Length);
+            var nameWidth = commands.Max(below => below.Name.Length);
             foreach (var (title, names) in HelpGroups.All)
             {
-                yield return List(title, names.SelectMany(name => commands.Where(below => below.Name == name)).Select(Row), width);
+                yield return List(title, names.SelectMany(name => commands.Where(below => below.Name == name)).Select(Row), nameWidth);
             }
         }
         else
@@ -107,32 +108,34 @@ internal sealed partial class HelpPage : SynchronousCommandLineAction
         return string.IsNullOrEmpty(text) ? "" : $" (default {text})";
     }
 
-    private static List<string> List(string title, IEnumerable<(string Name, string Text)> entries, int leastWidth = 0)
+    private List<string> List(string title, IEnumerable<(string Name, string Text)> entries, int leastWidth = 0)
     {
         var rows = entries.ToList();
-        var column = rows.Select(row => Math.Min(row.Name.Length, LongestName)).Append(leastWidth).Max() + 4;
+        var maxNameLength = width == Narrow.Unlimited ? int.MaxValue : LongestName;
+        var column = rows.Select(row => Math.Min(row.Name.Length, maxNameLength)).Append(leastWidth).Max() + 4;
         List<string> lines = rows.Count > 0 ? [$"{title}:"] : [];
         foreach (var (name, text) in rows)
         {
             var lead = $"  {name}";
-            if (name.Length > LongestName)
+            if (name.Length > maxNameLength)
             {
                 lines.Add(lead);
                 lead = "";
             }
 
-            lines.AddRange(Narrow.Wrap(text, column).Select((line, index) => ((index == 0 ? lead : "").PadRight(column) + line).TrimEnd()));
+            var wrapped = Narrow.Wrap(text, column, width);
+            lines.AddRange(wrapped.Select((line, index) => ((index == 0 ? lead : "").PadRight(column) + line).TrimEnd()));
         }
 
         return lines;
     }
 
     /// <summary>A long command goes on after a backslash, so that it can still be copied.</summary>
-    private static IEnumerable<string> Lines(Example example)
+    private IEnumerable<string> Lines(Example example)
     {
         const string Indent = "    ";
         const string GoesOn = " \\";
-        foreach (var comment in Narrow.Wrap(example.Purpose, Indent.Length))
+        foreach (var comment in Narrow.Wrap(example.Purpose, Indent.Length, width))
         {
             yield return $"  # {comment}";
         }
@@ -140,7 +143,7 @@ internal sealed partial class HelpPage : SynchronousCommandLineAction
         var line = " ";
         foreach (var word in ShellWord().Matches(example.Line).Select(match => match.Value))
         {
-            if (example.Line.Length + 2 > Narrow.Width && line.Length + 1 + word.Length + GoesOn.Length > Narrow.Width)
+            if (example.Line.Length + 2 > width && line.Length + 1 + word.Length + GoesOn.Length > width)
             {
                 yield return line + GoesOn;
                 line = Indent + word;

@@ -56,7 +56,11 @@ public sealed class CliOutput : IDisposable
                 Ansi = terminal ? AnsiSupport.Yes : AnsiSupport.No,
                 ColorSystem = terminal && settings.Color ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
                 Interactive = terminal ? InteractionSupport.Yes : InteractionSupport.No,
-                Out = new ConsoleSink(writer, terminal, width, environment.Size.Height) { Commands = Commands },
+                Out = new ConsoleSink(writer, terminal, width, environment.Size.Height)
+                {
+                    Columns = environment.Size.Width,
+                    Commands = Commands,
+                },
                 // Stop Spectre from guessing capabilities from CI variables.
                 Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
             };
@@ -213,7 +217,7 @@ public sealed class CliOutput : IDisposable
         text = ConsoleLines.Flatten(Commands.Complete(Redactor.Redact(text)));
         var style = Style.Parse(color);
         var indent = Math.Max(label.Length, 2);
-        var lines = Screen.Profile.Out.IsTerminal ? Narrow.Wrap(CommandPrinter.KeepWhole(text), indent, Screen.Profile.Width) : [text];
+        var lines = Narrow.Wrap(CommandPrinter.KeepWhole(text), indent, Notes.GetWidth());
         Notes.Write(new Text(label, style));
         Notes.WriteLine(string.Join($"\n{new string(' ', indent)}", lines), label.Length == 0 ? style : Style.Plain);
         _error.Flush();
@@ -240,7 +244,11 @@ internal sealed class ConsoleSink(TextWriter writer, bool isTerminal, int width,
 
     public bool IsTerminal { get; } = isTerminal;
 
+    /// <summary>The width at which Spectre breaks lines by itself.</summary>
     public int Width { get; } = width;
+
+    /// <summary>The width of the terminal, at which Slipway wraps text and folds tables.</summary>
+    public int Columns { get; init; } = width;
 
     public int Height { get; } = height;
 

@@ -2,12 +2,19 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Output;
 
-/// <summary>Breaks lines for people, so that they fit a terminal of 80 columns; its own breaks would tear columns apart.</summary>
+/// <summary>
+/// Wraps text between words at the terminal's width. Output to a pipe or a file is never wrapped, so that it can be searched line by line.
+/// </summary>
 internal static class Narrow
 {
-    public const int Width = 80;
+    /// <summary>The width of a pipe or a file.</summary>
+    public const int Unlimited = int.MaxValue;
 
     private const char NoBreak = '\u00a0';
+
+    /// <summary>Returns the terminal's width in columns, or <see cref="Unlimited"/> if the console is not a terminal.</summary>
+    public static int GetWidth(this IAnsiConsole console) =>
+        console.Profile.Out is ConsoleSink { IsTerminal: true } terminal ? terminal.Columns : Unlimited;
 
     /// <summary>
     /// Ends a line with <paramref name="text"/>. On a terminal it is broken between words, and goes on beneath its own beginning; a file
@@ -17,20 +24,20 @@ internal static class Narrow
     public static void EndLine(this IAnsiConsole console, int column, string text, string style = "default")
     {
         var indent = "";
-        text = CommandPrinter.Complete(console, text);
-        foreach (var line in console.Profile.Out.IsTerminal ? Wrap(CommandPrinter.KeepWhole(text), column) : [text.ReplaceLineEndings(" ")])
+        text = CommandPrinter.KeepWhole(CommandPrinter.Complete(console, text));
+        foreach (var line in Wrap(text, column, console.GetWidth()))
         {
             console.WriteLine($"{indent}{line}", Style.Parse(style));
             indent = new string(' ', column);
         }
     }
 
-    /// <summary>Prints the text around a table, which fits 80 columns in a pipe too.</summary>
+    /// <summary>Prints a paragraph. On a terminal it is wrapped; a file or pipe gets one line.</summary>
     /// <param name="label">Begins the first line; the text goes on beneath its own beginning.</param>
     public static void Paragraph(this IAnsiConsole console, string label, string text, string style = "default")
     {
         text = CommandPrinter.KeepWhole(CommandPrinter.Complete(console, text));
-        foreach (var (index, line) in Wrap(text, label.Length).Index())
+        foreach (var (index, line) in Wrap(text, label.Length, console.GetWidth()).Index())
         {
             console.Write(new Paragraph(index == 0 ? label : new string(' ', label.Length)).Append(line, Style.Parse(style)).Append("\n"));
         }
@@ -41,8 +48,14 @@ internal static class Narrow
 
     /// <summary>Breaks between words. A word that is too long stays whole.</summary>
     /// <param name="taken">Columns of each line that are used before the text.</param>
-    public static IEnumerable<string> Wrap(string text, int taken = 0, int width = Width)
+    public static IEnumerable<string> Wrap(string text, int taken, int width)
     {
+        if (width == Unlimited)
+        {
+            yield return text.ReplaceLineEndings(" ").Replace(NoBreak, ' ');
+            yield break;
+        }
+
         var line = "";
         foreach (var word in text.ReplaceLineEndings(" ").Split(' '))
         {

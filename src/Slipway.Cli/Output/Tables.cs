@@ -16,8 +16,8 @@ internal sealed record Column<T>(string Title, Func<T, string?> Text, Func<T, Co
 }
 
 /// <summary>
-/// Prints tables without borders in 80 columns, on a terminal and in a pipe. Nothing is cut off: long sentences are wrapped in their
-/// column, and columns that still do not fit move beneath each row as <c>title: value</c>.
+/// Prints tables without borders. On a terminal that is too narrow, long sentences are wrapped in their column, and columns that still do
+/// not fit move beneath each row as <c>title: value</c>. Nothing is cut off. A pipe or a file always gets all columns in the row.
 /// </summary>
 internal static class Tables
 {
@@ -34,7 +34,8 @@ internal static class Tables
     {
         var items = rows.ToList();
         var all = columns.Select(column => Measure(column, items)).ToList();
-        var kept = Fit(all);
+        var width = console.GetWidth();
+        var kept = Fit(all, width);
         var beneath = all.Except(kept).ToList();
         var text = new TintedText();
         if (heading)
@@ -45,7 +46,7 @@ internal static class Tables
         for (var row = 0; row < items.Count; row++)
         {
             WriteRow(text, kept, column => column.Cells[row]);
-            WriteBeneath(text, beneath, row);
+            WriteBeneath(text, beneath, row, width);
         }
 
         console.Write(text);
@@ -65,7 +66,7 @@ internal static class Tables
     }
 
     /// <summary>The columns that stay in the row. The first always does, because it names the row.</summary>
-    private static List<Laid> Fit(List<Laid> all)
+    private static List<Laid> Fit(List<Laid> all, int width)
     {
         var kept = all.ToList();
         while (Excess() is > 0 and var excess)
@@ -77,7 +78,7 @@ internal static class Tables
             }
             else if (widest is null)
             {
-                kept[0].Width = Narrow.Width;
+                kept[0].Width = width;
             }
             else if (widest.Width - excess >= Math.Max(MinWrapped, widest.LongestWord))
             {
@@ -91,7 +92,7 @@ internal static class Tables
 
         return kept;
 
-        int Excess() => kept.Sum(column => column.Width + Gap.Length) - Gap.Length - Narrow.Width;
+        int Excess() => kept.Sum(column => column.Width + Gap.Length) - Gap.Length - width;
     }
 
     private static void WriteRow(TintedText text, List<Laid> columns, Func<Laid, Cell> cellIn)
@@ -119,10 +120,10 @@ internal static class Tables
         }
     }
 
-    private static void WriteBeneath(TintedText text, List<Laid> columns, int row)
+    private static void WriteBeneath(TintedText text, List<Laid> columns, int row, int width)
     {
         var told = columns.FindAll(column => column.Cells[row].Lines.Any(line => line.Length > 0));
-        var room = Narrow.Width - Gap.Length;
+        var room = width - Gap.Length;
         var used = 0;
         foreach (var column in told)
         {
@@ -150,9 +151,7 @@ internal static class Tables
 
     /// <summary>Breaks between words, and inside a word that is wider than a line.</summary>
     private static IEnumerable<string> Break(string text, int width) =>
-        Size(text) <= width
-            ? [text]
-            : Narrow.Wrap(text, Narrow.Width - width).SelectMany(line => line.Chunk(width), (_, part) => new string(part));
+        Size(text) <= width ? [text] : Narrow.Wrap(text, 0, width).SelectMany(line => line.Chunk(width), (_, part) => new string(part));
 
     private sealed record Cell(string[] Lines, Color Tint)
     {

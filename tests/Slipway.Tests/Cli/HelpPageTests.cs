@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Slipway.Cli;
 using Slipway.Cli.Commands;
-using Slipway.Cli.Output;
 using Slipway.Rehearsal.Commands;
 
 namespace Slipway.Tests.Cli;
@@ -34,23 +34,41 @@ public sealed class HelpPageTests
         Assert.Equal(["init", "plan", "up", "status"], listed.Take(4));
     }
 
-    [Fact]
-    public async Task Every_page_fits_80_columns_and_has_all_of_its_command()
+    [Theory]
+    [InlineData(80)]
+    [InlineData(120)]
+    public async Task Every_page_fits_the_terminal_and_has_all_of_its_command(int width)
     {
         foreach (var (path, command) in Below([], _root))
         {
-            var help = await CliRun.StartAsync([.. path, "--help"]);
+            var help = await PrintOnTerminalAsync(path, width);
 
-            Assert.All(help.Out.Split('\n'), line => Assert.True(line.Length <= Narrow.Width, $"{string.Join(' ', path)}: {line}"));
+            Assert.All(help.Split('\n'), line => Assert.True(line.Length <= width, $"{string.Join(' ', path)}: {line}"));
             string?[] texts =
             [
                 command.Description,
                 "--file",
+                .. (command as SlipwayCommand)?.Examples.Select(example => example.Line) ?? [],
                 .. command.Subcommands.Where(below => !below.Hidden).Select(below => below.Name),
                 .. command.Arguments.Where(argument => !argument.Hidden).Select(argument => argument.Description),
                 .. command.Options.Where(option => !option.Hidden).SelectMany(option => new[] { option.Name, option.Description }),
             ];
-            Assert.All(texts, text => Assert.Contains(Unfold(text!), Unfold(help.Out), StringComparison.Ordinal));
+            Assert.All(texts, text => Assert.Contains(Unfold(text!), Unfold(help), StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public async Task A_pipe_gets_each_option_and_example_on_one_line()
+    {
+        var init = (SlipwayCommand)_root.Subcommands.Single(command => command.Name == "init");
+
+        var lines = (await CliRun.StartAsync("init", "--help")).Out.Split('\n');
+
+        Assert.All(init.Examples, example => Assert.Contains($"  {example.Line}", lines));
+        foreach (var option in init.Options.Where(option => !option.Hidden))
+        {
+            var pattern = $"{Regex.Escape(option.Name)}.*{Regex.Escape(option.Description!)}";
+            Assert.Contains(lines, line => Regex.IsMatch(line, pattern));
         }
     }
 
@@ -85,6 +103,25 @@ public sealed class HelpPageTests
 
     /// <summary>Joins wrapped lines, and those that a backslash continues.</summary>
     internal static string Unfold(string text) => Regex.Replace(text, @"( \\\n)?\s+", " ");
+
+    private static async Task<string> PrintOnTerminalAsync(string[] command, int width)
+    {
+        using var output = new StringWriter();
+        var environment = new CliEnvironment
+        {
+            In = TextReader.Null,
+            Out = output,
+            Error = TextWriter.Null,
+            OutIsTerminal = true,
+            Size = (width, 24),
+            Variable = _ => null,
+            WorkingFolder = Path.GetTempPath(),
+            Time = TimeProvider.System,
+        };
+        var application = new CliApplication(environment, new RehearseCommand());
+        await application.RunAsync([.. command, "--help"], TestContext.Current.CancellationToken);
+        return output.ToString();
+    }
 
     private static IEnumerable<(string[] Path, Command Command)> Below(string[] path, Command command) =>
         command.Subcommands.SelectMany(below => Below([.. path, below.Name], below)).Prepend((path, command));

@@ -2,6 +2,7 @@ using Slipway.Cli.Output;
 using Slipway.Cli.Output.Pages;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Evidence;
+using Slipway.Tests.Cli.Output;
 using Spectre.Console;
 
 namespace Slipway.Tests.Evidence;
@@ -160,14 +161,8 @@ public sealed class HeadlineTests
         }
     }
 
-    private static string[] Print(Action<IAnsiConsole, EvidenceReport> view, EvidenceReport report)
-    {
-        using var text = new StringWriter();
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(text) });
-        (console.Profile.Width, console.Profile.Capabilities.Ansi) = (1000, false);
-        view(console, report);
-        return text.ToString().TrimEnd().Split('\n');
-    }
+    private static string[] Print(Action<IAnsiConsole, EvidenceReport> view, EvidenceReport report) =>
+        Screens.OnTerminal(console => view(console, report)).TrimEnd().Split('\n');
 
     private static EvidenceReport Report(ClusterAnswers answers) =>
         new()

@@ -25,11 +25,8 @@ internal static class BenchView
             var more = figure.Unknown ?? figure.Detail ?? "";
             string?[] explained = [Target(figure) is "-" ? null : $"target: {Target(figure)}", more == told ? null : more];
             told = more;
-            foreach (
-                var part in Narrow
-                    .Wrap(string.Join("; ", explained.Where(text => text?.Length > 0)), taken: 4)
-                    .Where(part => part.Length > 0)
-            )
+            var explanation = string.Join("; ", explained.Where(text => text?.Length > 0));
+            foreach (var part in Narrow.Wrap(explanation, taken: 4, console.GetWidth()).Where(part => part.Length > 0))
             {
                 console.Line($"[grey]    {part}[/]");
             }

@@ -61,8 +61,8 @@ internal static class EvidenceView
     {
         var (worst, label, color) = report.Failed > 0 ? (EvidenceOutcome.Failed, "✗  ", "red") : (EvidenceOutcome.Unknown, "?  ", "yellow");
         var problems = report.Lines.Where(line => line.Outcome == worst).ToList();
-        var problemRows = problems.Sum(line => 1 + CountRows(Wrap(console, Explain(line))));
-        var hintRows = CountRows(Wrap(console, report.NextSteps.Values.Select(step => NextLabel + step)));
+        var problemRows = problems.Sum(line => 1 + CountRows(console, Wrap(console, Explain(line))));
+        var hintRows = CountRows(console, Wrap(console, report.NextSteps.Values.Select(step => NextLabel + step)));
         // If the screen cannot hold both, the problems and their fixes matter more than the next steps.
         WriteSuccess(console, report, showsNextSteps: problems.Count == 0 || problemRows + hintRows <= room);
         if (report.Obstacle is { } obstacle)
@@ -84,7 +84,7 @@ internal static class EvidenceView
         {
             console.Paragraph(label, line.Asked, color);
             var rows = Wrap(console, Explain(line));
-            spare -= CountRows(rows);
+            spare -= CountRows(console, rows);
             if (spare >= 0)
             {
                 rows.ForEach(row => console.WriteLine(row));
@@ -139,11 +139,11 @@ internal static class EvidenceView
     {
         const string Indent = "   ";
         var completed = texts.Select(text => CommandPrinter.KeepWhole(CommandPrinter.Complete(console, text)));
-        return [.. completed.SelectMany(text => Narrow.Wrap(text, Indent.Length)).Select(row => Indent + row)];
+        return [.. completed.SelectMany(text => Narrow.Wrap(text, Indent.Length, console.GetWidth())).Select(row => Indent + row)];
     }
 
     /// <summary>Counts screen rows. The terminal breaks a command that is longer than a row.</summary>
-    private static int CountRows(List<string> rows) => rows.Sum(row => 1 + ((row.Length - 1) / Narrow.Width));
+    private static int CountRows(IAnsiConsole console, List<string> rows) => rows.Sum(row => 1 + ((row.Length - 1) / console.GetWidth()));
 
     private static void WriteSuccess(IAnsiConsole console, EvidenceReport report, bool showsNextSteps)
     {

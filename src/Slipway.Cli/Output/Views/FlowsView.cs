@@ -81,7 +81,7 @@ internal static class FlowsView
         {
             var from = $"{row.Count, 7:N0}  {From(row)}";
             var to = $"-> {To(row)} {row.Port}";
-            if (from.Length + 1 + to.Length <= Narrow.Width)
+            if (from.Length + 1 + to.Length <= console.GetWidth())
             {
                 console.Line($"{from} {to}");
             }

@@ -9,6 +9,7 @@ internal static class TrafficView
     /// <summary>With more, the reasons would hide the answer.</summary>
     private const int Explained = 12;
 
+    /// <summary>On a terminal, a longer name gets a line of its own.</summary>
     private const int LongestName = 34;
 
     public static void Write(IAnsiConsole console, IReadOnlyList<TrafficRow> rows, IReadOnlyList<string> cut, bool audit)
@@ -58,7 +59,8 @@ internal static class TrafficView
     {
         var ports = rows.Select(row => row.Port).Distinct().ToList();
         Print("ports", string.Join(", ", ports.Select(Describe).Select(Narrow.Whole)), 5, "default");
-        var width = Math.Min(rows.Max(row => row.From.Length), LongestName);
+        var widestName = rows.Max(row => row.From.Length);
+        var width = console.GetWidth() == Narrow.Unlimited ? widestName : Math.Min(widestName, LongestName);
         foreach (var source in rows.GroupBy(row => row.From))
         {
             var open = source.Where(row => row.Verdict.GetsThrough).Select(row => row.Port).ToList();

@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
 
-/// <summary>Prints a page of 80 columns for each filter: the traffic, the drops, their senders, and the decision.</summary>
+/// <summary>Prints a page for each filter: the traffic, the drops, their senders, and the decision.</summary>
 internal static class XdpReportView
 {
     /// <summary>Of drops and of senders; JSON has all.</summary>

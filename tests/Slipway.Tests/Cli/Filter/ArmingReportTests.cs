@@ -1,9 +1,9 @@
 using Slipway.Cli.Filter;
 using Slipway.Cli.Output.Views;
 using Slipway.Tests.Agent.Metrics;
+using Slipway.Tests.Cli.Output;
 using Slipway.Xdp;
 using Slipway.Xdp.Status;
-using Spectre.Console;
 
 namespace Slipway.Tests.Cli.Filter;
 
@@ -213,13 +213,5 @@ public sealed class ArmingReportTests
             Bytes = packets * 1200,
         };
 
-    private static string Print(ArmingReport report)
-    {
-        using var text = new StringWriter();
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(text) });
-        // Wide, so that only the view breaks lines.
-        console.Profile.Width = 500;
-        XdpReportView.Write(console, [report]);
-        return text.ToString();
-    }
+    private static string Print(ArmingReport report) => Screens.OnTerminal(console => XdpReportView.Write(console, [report]));
 }

@@ -1,4 +1,3 @@
-using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Benchmarks;
 using Slipway.Core.Doctor;
@@ -182,18 +181,8 @@ public sealed class NarrowTablesTests
 
     private static string Written(Action<IAnsiConsole> write)
     {
-        using var text = new StringWriter { NewLine = "\n" };
-        var console = AnsiConsole.Create(
-            new AnsiConsoleSettings
-            {
-                Ansi = AnsiSupport.No,
-                ColorSystem = ColorSystemSupport.NoColors,
-                Out = new ConsoleSink(text, isTerminal: true, width: 10_000, height: 100),
-            }
-        );
-        console.Profile.Width = 10_000;
-        write(console);
-        Assert.All(text.ToString().Split('\n'), line => Assert.InRange(line.Length, 0, Narrow.Width));
-        return text.ToString();
+        var text = Screens.OnTerminal(write);
+        Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 0, Screens.StandardWidth));
+        return text;
     }
 }

@@ -1,12 +1,13 @@
 using System.Text.RegularExpressions;
 using CsCheck;
+using Slipway.Cli;
 using Slipway.Cli.Output;
 using Slipway.Tests.Architecture;
 using Spectre.Console;
 
 namespace Slipway.Tests.Cli.Output;
 
-/// <summary>The one table of all commands fits 80 columns, and loses nothing.</summary>
+/// <summary>The table that all commands use fits the terminal, is never folded in a pipe, and loses nothing.</summary>
 public sealed class TablesTests
 {
     private const string Address = "2001:db8:85a3:8d3a:1319:8a2e:3701:7348";
@@ -82,7 +83,31 @@ public sealed class TablesTests
         );
 
     [Fact]
-    public void Any_table_fits_and_has_every_character_of_its_cells()
+    public void A_pipe_and_a_wide_terminal_get_one_line_for_each_row()
+    {
+        const string Name = "validator-frankfurt-00001";
+        const string Message = "Health check failed: the service did not answer on its socket, and has been restarted";
+        string[] titles = ["NODE", "DETAIL", "ADDRESS", "MESSAGE"];
+        string?[] row = [Name, "a detail", Address, Message];
+
+        var piped = Screens.InPipe(console => Write(console, titles, [row]));
+
+        Assert.Equal([$"{Name}  a detail  {Address}  {Message}", ""], piped.Split('\n').Skip(1));
+        Assert.Equal(piped, Written(titles, [row], columns: 200));
+    }
+
+    [Theory]
+    [InlineData(0, 0, 80, 24)]
+    [InlineData(20, 5, 40, 10)]
+    [InlineData(200, 50, 200, 50)]
+    public void A_terminal_without_a_size_gets_the_standard_size(int reportedWidth, int reportedHeight, int width, int height) =>
+        Assert.Equal((width, height), CliEnvironment.NormalizeSize(reportedWidth, reportedHeight));
+
+    [Theory]
+    [InlineData(40)]
+    [InlineData(80)]
+    [InlineData(132)]
+    public void Any_table_fits_and_has_every_character_of_its_cells(int width)
     {
         var cell = Gen.OneOf(Gen.String[Gen.Char["01234 \n["], 0, 40], Gen.String[Gen.Char["5678:"], 1, 130]);
         Gen.Int[1, 9]
@@ -91,9 +116,9 @@ public sealed class TablesTests
                 rows =>
                 {
                     string[] titles = [.. rows[0].Select((_, index) => index % 3 == 2 ? "DETAIL" : "TITLE")];
-                    var text = Written(titles, rows);
+                    var text = Written(titles, rows, width);
 
-                    Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 0, Narrow.Width));
+                    Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 0, width));
                     Assert.Equal(rows.SelectMany(row => row).SelectMany(Digits).Order(), Digits(text).Order());
                 },
                 iter: 200
@@ -114,28 +139,12 @@ public sealed class TablesTests
         );
     }
 
-    /// <summary>A terminal and a pipe get the same.</summary>
-    private static string Written(string[] titles, string?[][] rows)
-    {
-        Assert.Equal(To(isTerminal: true), To(isTerminal: false));
-        return To(isTerminal: false);
+    private static string Written(string[] titles, string?[][] rows, int columns = Screens.StandardWidth) =>
+        Screens.OnTerminal(console => Write(console, titles, rows), columns);
 
-        string To(bool isTerminal)
-        {
-            using var text = new StringWriter { NewLine = "\n" };
-            var console = AnsiConsole.Create(
-                new AnsiConsoleSettings
-                {
-                    Ansi = AnsiSupport.No,
-                    ColorSystem = ColorSystemSupport.NoColors,
-                    Out = new ConsoleSink(text, isTerminal, width: 10_000, height: 100),
-                }
-            );
-            console.Table(
-                rows,
-                [.. titles.Select((title, index) => new Column<string?[]>(title, row => row[index]) { IsDetail = title == "DETAIL" })]
-            );
-            return text.ToString();
-        }
-    }
+    private static void Write(IAnsiConsole console, string[] titles, string?[][] rows) =>
+        console.Table(
+            rows,
+            [.. titles.Select((title, index) => new Column<string?[]>(title, row => row[index]) { IsDetail = title == "DETAIL" })]
+        );
 }
