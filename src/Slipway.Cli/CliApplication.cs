@@ -148,6 +148,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         var settings = GlobalSettings.From(parsed, _globals, environment);
         // With --progress json, standard output is a stream of documents, and a failure stays its last line.
         using var output = new CliOutput(environment, settings, new Redactor()) { HoldsResult = settings.Progress != ProgressMode.Json };
+        output.Warnings.DefersFindings = command.ShowsPlan;
         var context = new CommandContext(parsed, settings, output, environment);
         SimulationWatch.Start(() => output.Message("note: ", "yellow", SimulationMark.Note));
         var exitCode = await ExecuteAsync(command, context, cancellationToken);

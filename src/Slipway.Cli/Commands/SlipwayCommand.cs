@@ -11,6 +11,9 @@ public abstract class SlipwayCommand(string name, string description) : Command(
     /// <summary>True for a command that people decide by: it prints also warnings about choices that work.</summary>
     public virtual bool GivesAdvice => false;
 
+    /// <summary>True for a command that shows a plan. Warnings about the spec are then printed after the plan.</summary>
+    internal virtual bool ShowsPlan => false;
+
     /// <summary>Runs the command and returns one of <see cref="ExitCodes"/>. Failures are exceptions; CliApplication prints them.</summary>
     public abstract Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken);
 

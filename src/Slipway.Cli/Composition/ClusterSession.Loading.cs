@@ -154,7 +154,7 @@ public sealed partial record ClusterSession
         };
         var session = Connect(request, desired, secrets, ignored, []);
         session.PrepareOutput(context);
-        context.Output.Warn($"this {subject} works despite the errors above; correct them before the next 'slipway up'");
+        context.Output.Warnings.AddRemark($"this {subject} works despite the errors above; correct them before the next 'slipway up'");
         return session;
     }
 

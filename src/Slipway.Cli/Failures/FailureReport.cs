@@ -136,6 +136,7 @@ public sealed record FailureReport
             }
         }
 
+        output.Warnings.PrintBeforeError(Message, Hint, Findings);
         DiagnosticsView.Write(output, Findings);
         var where = (Node, Phase) switch
         {

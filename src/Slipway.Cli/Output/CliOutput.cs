@@ -39,6 +39,7 @@ public sealed class CliOutput : IDisposable
         _error = new RedactingWriter(environment.Error, redactor, mayBeLost: true);
         _outIsTerminal = environment.OutIsTerminal;
         _printed = environment.Printed;
+        Warnings = new PendingWarnings(this);
         Result = Console(_out, environment.OutIsTerminal, Unbroken);
         Notes = Console(_error, environment.ErrorIsTerminal, Unbroken);
         Screen = Console(_error, environment.ErrorIsTerminal, environment.Size.Width);
@@ -71,6 +72,8 @@ public sealed class CliOutput : IDisposable
     public Redactor Redactor { get; }
 
     internal CommandPrinter Commands { get; }
+
+    internal PendingWarnings Warnings { get; }
 
     /// <summary>Holds a result document back until <see cref="FlushResult"/>, so that a later failure can be added to it.</summary>
     internal bool HoldsResult { get; init; }
@@ -225,6 +228,7 @@ public sealed class CliOutput : IDisposable
 
     public void Dispose()
     {
+        Warnings.PrintFindings();
         _out.Flush();
         _error.Flush();
     }

@@ -14,13 +14,13 @@ public sealed class ConsentTests
         var up = await SlipwayProcess.RunAsync(new SlipwayProcess.Start { Folder = lab.Folder }, "up", "-f", "cluster.yaml");
 
         Assert.True(up.ExitCode == 7, up.Error);
-        Assert.Contains("all data is overwritten", up.Error, StringComparison.Ordinal);
+        Assert.Contains("overwritten with Talos", up.Error, StringComparison.Ordinal);
         Assert.Contains("--yes", up.Error, StringComparison.Ordinal);
         Assert.Equal(0, lab.Count(LedgerKind.Applied));
 
         var approved = await lab.UpAsync();
         Assert.True(approved.ExitCode == 0, approved.Error);
-        Assert.Contains("all data is overwritten", approved.Error, StringComparison.Ordinal);
+        Assert.Contains("overwritten with Talos", approved.Error, StringComparison.Ordinal);
     }
 
     /// <summary>On a real terminal, which keeps what is typed until somebody reads it.</summary>

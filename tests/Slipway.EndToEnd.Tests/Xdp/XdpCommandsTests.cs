@@ -55,6 +55,7 @@ public sealed class XdpCommandsTests
         var strangers = await XdpAsync(lab, "mode", "enforce", "--yes");
         Assert.True(strangers.ExitCode == 3, strangers.Error);
         Assert.Contains("xdp.mode: enforce needs a stake source", strangers.Error, StringComparison.Ordinal);
+        Assert.DoesNotMatch("warning: .*needs a stake source", strangers.Error);
 
         await File.WriteAllTextAsync(Path.Combine(lab.Folder, "stake.json"), """{"192.0.2.1": 5000000000}""", cancellationToken);
         await lab.ChangeSpecAsync(

@@ -13,6 +13,8 @@ internal abstract class OperationCommand : SlipwayCommand
     protected OperationCommand(string name, string description)
         : base(name, description) => AddOptions(_dryRun);
 
+    internal override bool ShowsPlan => true;
+
     /// <inheritdoc cref="OperationRunner.IsRescue"/>
     protected virtual bool IsRescue => false;
 
@@ -52,8 +54,9 @@ internal abstract class OperationCommand : SlipwayCommand
             context.Output.Message(note);
         }
 
+        var shown = context.Output.Warnings.HoldRefusals(proposal.Plan, proposal.Refusal);
         context.Output.Write("Plan", proposal.Plan, console =>
-            PlanView.Write(console, proposal.Plan, context.Settings.Verbose, proposal.Unchanged)
+            PlanView.Write(console, shown, context.Settings.Verbose, proposal.Unchanged)
         );
         if ((proposal.Refusal ?? proposal.Ending) is { } refusal)
         {

@@ -24,6 +24,8 @@ internal sealed class PlanCommand()
 
     public override bool GivesAdvice => true;
 
+    internal override bool ShowsPlan => true;
+
     protected override async Task<int> ReportAsync(
         CommandContext context,
         RunContext run,
@@ -33,9 +35,10 @@ internal sealed class PlanCommand()
     {
         var preview = await UpPreview.CreateAsync(run, seen.Pending, cancellationToken);
         PrintResult(context, seen with { Pending = preview.Plan });
+        context.Output.Warnings.PrintFindings();
         if (preview.IsRefused && context.Settings.Format == OutputFormat.Table)
         {
-            context.Output.Warn("'slipway up' would be refused: the reason is above the plan");
+            context.Output.Warn("'slipway up' would be refused: the reason is in the warnings above");
         }
 
         return WantsDetailedExitCode(context) ? GetDetailedExitCode(preview) : ExitCodes.Ok;

@@ -66,6 +66,8 @@ public sealed class UpCommand : SlipwayCommand
 
     public override bool GivesAdvice => true;
 
+    internal override bool ShowsPlan => true;
+
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var isDryRun = context.Get(_dryRun);

@@ -14,16 +14,12 @@ internal static class DiagnosticsView
     public static IReadOnlyList<Diagnostic> AsWarnings(IEnumerable<Diagnostic> findings) =>
         [.. findings.Select(finding => finding with { Severity = Severity.Warning })];
 
-    /// <summary>Prints warnings about the spec and its files.</summary>
-    public static void Write(CommandContext context, IEnumerable<Diagnostic> warnings) =>
-        Write(
-            context.Output,
-            [
-                .. AsWarnings(warnings)
-                    .Where(finding => !finding.IsAdvice || context.Parsed.CommandResult.Command is SlipwayCommand { GivesAdvice: true }),
-            ],
-            "'slipway validate -o json'"
-        );
+    /// <summary>Prints warnings about the spec and its files. A command that shows a plan prints them after it.</summary>
+    public static void Write(CommandContext context, IEnumerable<Diagnostic> warnings)
+    {
+        var givesAdvice = context.Parsed.CommandResult.Command is SlipwayCommand { GivesAdvice: true };
+        context.Output.Warnings.Add(AsWarnings(warnings).Where(finding => givesAdvice || !finding.IsAdvice));
+    }
 
     /// <summary>Prints the findings if they are only warnings.</summary>
     /// <exception cref="BadInputException">With all findings, if one is an error.</exception>

@@ -9,7 +9,7 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
 
-/// <summary>Prints a plan grouped by phase and target, with the cost of each change, a summary line, and last the losses.</summary>
+/// <summary>Prints a plan grouped by phase and target, with the cost of each change, then a summary, warnings and losses.</summary>
 internal static class PlanView
 {
     private const string Indent = "        ";
@@ -18,15 +18,20 @@ internal static class PlanView
     /// <param name="unchanged">Message for an empty plan that covers only part of the cluster; null when it covers all.</param>
     public static void Write(IAnsiConsole console, Plan plan, bool details, string? unchanged = null)
     {
-        FindingsView.Write(console, plan);
+        WriteChanges(console, plan, details);
+        WriteEnd(console, plan, unchanged);
+    }
+
+    /// <summary>Prints the actions and the summary. Prints nothing for an empty plan.</summary>
+    public static void WriteChanges(IAnsiConsole console, Plan plan, bool details)
+    {
         if (plan.IsEmpty)
         {
-            console.WriteLine(unchanged is null || plan.SawNoNode ? FindingsView.Verdict(plan) : unchanged);
             return;
         }
 
         // Keep the order of the run, even if a phase then appears twice: the operator approves this order.
-        foreach (var phase in Runs(plan.Actions, action => action.Phase))
+        foreach (var phase in Runs(plan.Actions.Select(NameInstallDiskOnce), action => action.Phase))
         {
             console.Line($"[bold]{phase[0].Phase}[/]");
             Dictionary<string, string> shown = [];
@@ -63,8 +68,36 @@ internal static class PlanView
         {
             console.WriteLine($"These changes are only files on this machine. Cluster: {FindingsView.Verdict(plan)}");
         }
+    }
+
+    /// <summary>Prints what an operator must still see at the prompt: the warnings and other findings, and the losses.</summary>
+    public static void WriteEnd(IAnsiConsole console, Plan plan, string? unchanged)
+    {
+        FindingsView.Write(console, plan);
+        if (plan.IsEmpty)
+        {
+            console.WriteLine(unchanged is null || plan.SawNoNode ? FindingsView.Verdict(plan) : unchanged);
+            return;
+        }
 
         WriteLosses(console, plan);
+    }
+
+    /// <summary>An overwritten install disk is named only among the losses. One that has Talos is named only in its consequence.</summary>
+    private static PlannedAction NameInstallDiskOnce(PlannedAction action)
+    {
+        if (action.DiskText is not { } text)
+        {
+            return action;
+        }
+
+        var isAmongLosses = text.IsOverwritten && action.DestroysData;
+        return action with
+        {
+            Summary = action.Summary.Replace(text.InSummary, "", StringComparison.Ordinal),
+            Consequences = [.. action.Consequences.Where(consequence => !isAmongLosses || consequence != text.Consequence)],
+            Disks = action.Disks?.Where(disk => disk.Lost is null && (!disk.GetsTalos || disk.Volume is not null)).ToList(),
+        };
     }
 
     /// <summary>Comes last, so that it is on the screen when the question is asked.</summary>
@@ -102,7 +135,10 @@ internal static class PlanView
     }
 
     private static string Describe(PlannedDisk disk) =>
-        string.Create(CultureInfo.InvariantCulture, $"{disk.Device}, {disk.Size / 1e9:0} GB, serial {disk.Serial ?? "unknown"}");
+        string.Create(CultureInfo.InvariantCulture, $"{disk.Device}, {disk.Size / 1e9:0} GB, {Identify(disk)}");
+
+    private static string Identify(PlannedDisk disk) =>
+        disk is { Serial: null, Wwid: { Length: > 0 } wwid } ? $"WWID {wwid}" : $"serial {disk.Serial ?? "unknown"}";
 
     /// <summary>For example <c>2 machines will be installed (their disks overwritten), 6 objects created</c>.</summary>
     public static string Totals(Plan plan)

@@ -27,7 +27,7 @@ internal static class EtcdProblems
     {
         if (FindSplit(desired.Spec, observed) is { } split)
         {
-            yield return $"'slipway up' refuses this plan: {split}";
+            yield return $"{PlanWarning.RefusalPrefix}{split}";
         }
         else if (FindAfterRestore(desired.Spec, observed) is { } restore)
         {

@@ -79,6 +79,9 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 /// <summary>A warning, with the node or validator whose condition it tells of.</summary>
 internal sealed record PlanWarning(string Text)
 {
+    /// <summary>Begins each warning that predicts a refusal.</summary>
+    public const string RefusalPrefix = "'slipway up' refuses this plan: ";
+
     public string? Node { get; init; }
 
     public string? Validator { get; init; }

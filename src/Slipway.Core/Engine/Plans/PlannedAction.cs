@@ -93,6 +93,9 @@ public sealed record PlannedAction
     /// <summary>The data that it destroys and that <see cref="Disks"/> does not show, as a noun with its details.</summary>
     internal string? Loss { get; init; }
 
+    /// <summary>Set for an install: the parts of its texts that name the install disk.</summary>
+    internal InstallDiskText? DiskText { get; init; }
+
     internal bool DestroysData => Loss is not null || Disks?.Any(disk => disk.Lost is not null) == true;
 
     /// <summary>Set when data is destroyed: the machine that was seen. Null also when it did not answer.</summary>

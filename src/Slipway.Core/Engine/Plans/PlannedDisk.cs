@@ -20,6 +20,9 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     /// <summary>The observed file systems and partitions that are not Talos' own; null if the node did not report them.</summary>
     internal string? Holds { get; init; }
 
+    /// <summary>Identifies a disk that has no serial number; null if the node did not report one.</summary>
+    internal string? Wwid { get; init; }
+
     /// <summary>True for the disk that the spec installs Talos on.</summary>
     internal bool GetsTalos { get; init; }
 
@@ -158,7 +161,14 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
 
             var serial = string.IsNullOrEmpty(disk.Serial) ? null : disk.Serial;
             var holds = disk.Content is null ? null : string.Join(", ", Labels(disk.Content).Except(s_talos));
-            planned.Add(new(disk.Device, serial, disk.Size, findLoss(disk), volume) { Holds = holds, GetsTalos = getsTalos });
+            planned.Add(
+                new(disk.Device, serial, disk.Size, findLoss(disk), volume)
+                {
+                    Holds = holds,
+                    GetsTalos = getsTalos,
+                    Wwid = disk.Wwid,
+                }
+            );
         }
 
         return planned;

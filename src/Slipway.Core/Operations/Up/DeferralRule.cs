@@ -60,7 +60,7 @@ internal static class DeferralRule
 
     public static string Warning(Deferral deferral, IReadOnlyList<PlannedAction> actions) =>
         FindRefusal(deferral, actions) is { } refusal
-            ? $"'slipway up' refuses this plan: {refusal}; {refusal.Hint}"
+            ? $"{PlanWarning.RefusalPrefix}{refusal}; {refusal.Hint}"
             : $"{deferral}; {deferral.Step}";
 
     private static Deferral? DeferUntilBack(NodeCondition member, List<string> nodes)

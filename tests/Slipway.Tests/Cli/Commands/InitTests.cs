@@ -125,6 +125,7 @@ public sealed class InitTests : IDisposable
         foreach (var command in (string[])["plan", "up"])
         {
             var run = await CliRun.At(_clock, folder.Path, command);
+            Assert.Matches(@"(?s)\nPlan: .*Cilium 1\.16 was not tested with Kubernetes 1\.31", run.Out + run.Error);
             Assert.Contains("Cilium 1.16 was not tested with Kubernetes 1.31", run.Error, StringComparison.Ordinal);
         }
     }

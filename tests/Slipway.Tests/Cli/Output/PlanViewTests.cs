@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Etcd;
+using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig;
 using Slipway.Tests.Cli.Commands;
@@ -62,7 +63,6 @@ public sealed class PlanViewTests
 
         Assert.Equal(
             """
-            warning: w-1 has no fingerprint
             configure
               cp-1
                 + install Talos v1.13.0 on S1 [nvme]  (install)
@@ -77,6 +77,7 @@ public sealed class PlanViewTests
                 ! bootstrap etcd on cp-1  (live)
 
             Plan: 1 machine will be installed (its disk overwritten), 1 node rebooted, 1 etcd cluster bootstrapped
+            warning: w-1 has no fingerprint
 
             """,
             Written(plan)
@@ -104,13 +105,14 @@ public sealed class PlanViewTests
                 ! empty  (destroys data)
 
             Plan: 1 machine will be wiped (w1), 1 validator emptied
+            warning: w1 is the only worker
 
             This plan destroys data, which cannot be undone:
               w1     wiped  /dev/sda, 960 GB, serial S: its config
               spare  lost   its ledger
 
             """,
-            Written(new Plan([wipe, empty], []))
+            Written(new Plan([wipe, empty], ["w1 is the only worker"]))
         );
     }
 
@@ -125,6 +127,40 @@ public sealed class PlanViewTests
             Written(Planner.Plan(desired, Sample.Blank(desired)))
         );
         Assert.Matches(@"undone:\n(  cp\d +wiped  .*EPHEMERAL.*\n)+  etcd +lost .*Secrets.*noon.\n\z", Written(new Plan(restore, [])));
+    }
+
+    [Fact]
+    public void The_first_plan_names_each_disk_once_and_keeps_the_full_texts_for_the_journal()
+    {
+        var desired = Sample.Desired();
+        var plan = Planner.Plan(desired, Sample.Blank(desired));
+
+        var text = Written(plan with { Warnings = [] });
+
+        var disks = text.Split('\n').Where(line => line.Contains("/dev/sda", StringComparison.Ordinal)).ToList();
+        Assert.Equal(desired.Spec.Nodes.Count, disks.Count);
+        Assert.All(desired.Spec.Nodes, node => Assert.Matches($@"\n  {node.Name} +wiped  /dev/sda, 500 GB, serial S{node.Name}: ", text));
+        Assert.Contains("+ install Talos v1.13.9 as worker  (install)\n", text, StringComparison.Ordinal);
+        var install = plan.Actions.Single(action => action is { Target: "w1", Cost: ActionCost.Install });
+        Assert.Contains(" as worker on /dev/sda (", install.Summary, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "wiped  /dev/sda, 500 GB, WWID eui.1: overwritten with Talos")]
+    [InlineData(true, "disk /dev/sda, WWID eui.1: has Talos")]
+    public void A_disk_without_a_serial_number_is_named_once_by_its_WWID(bool hasTalos, string expected)
+    {
+        var desired = Sample.Desired(controlPlanes: 1, workers: 0);
+        var node = desired.Spec.Nodes[0] with { Install = new() { Wwid = "eui.1" } };
+        var blank = Sample.Maintenance(node);
+        var seen = blank with { Disks = [blank.Disks[0] with { Serial = null, Wwid = "eui.1", IsSystemDisk = hasTalos }] };
+        desired = desired with { Spec = desired.Spec with { Nodes = [node] } };
+        var observed = Sample.Blank(desired) with { Nodes = new Dictionary<string, NodeObservation> { [node.Name] = seen } };
+
+        var text = Written(new Plan(Planner.Plan(desired, observed).Actions, []));
+
+        var line = Assert.Single(text.Split('\n'), one => one.Contains("/dev/sda", StringComparison.Ordinal));
+        Assert.Contains(expected, line, StringComparison.Ordinal);
     }
 
     [Fact]

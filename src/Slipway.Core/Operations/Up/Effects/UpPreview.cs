@@ -44,7 +44,7 @@ internal sealed record UpPreview(Plan Plan, bool IsRefused, SlipwayException? En
             return this with { Plan = Plan with { Unknown = [.. Plan.Unknown, unknown] } };
         }
 
-        var warning = $"'slipway up' refuses this plan: {refusal.Message}";
+        var warning = $"{PlanWarning.RefusalPrefix}{refusal.Message}";
         if (refusal.Hint is { } hint && !refusal.Message.Contains(hint, StringComparison.Ordinal))
         {
             warning += $"; {hint}";

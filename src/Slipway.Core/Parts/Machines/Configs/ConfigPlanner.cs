@@ -102,29 +102,34 @@ public static class ConfigPlanner
     {
         var config = desired.Configs.GetValueOrDefault(node.Name);
         var volumes = PendingVolumes.ForInstall(node, config);
-        var effect = InstallDisk.Find(node.Install, seen.Disks) switch
+        var disk = InstallDisk.Find(node.Install, seen.Disks);
+        var effect = disk switch
         {
             not { IsSystemDisk: true } => "all data is overwritten",
             _ when MemoryBoot.FindSign(seen) is not null => "has Talos' partitions, but the machine has not booted from it",
             _ => "has Talos already, so no installer runs; it gets the config, and keeps its other partitions",
         };
+        var diskText = new InstallDiskText(
+            InSummary: $" on {DiskName(node, seen)}",
+            Consequence: $"{DiskInFull(node, seen)}: {effect}",
+            IsOverwritten: disk is not { IsSystemDisk: true }
+        );
         return new()
         {
             Target = node.Name,
             Kind = ActionKind.Create,
             Cost = ActionCost.Install,
-            Summary = $"install Talos {desired.Spec.TalosOf(node)} as {NodeIdentityCheck.TalosName(node.Role)} on {DiskName(node, seen)}",
+            Summary = $"install Talos {desired.Spec.TalosOf(node)} as {NodeIdentityCheck.TalosName(node.Role)}{diskText.InSummary}",
             Consequences =
             [
-                $"{DiskInFull(node, seen)}: {effect}",
+                diskText.Consequence,
                 .. TakenSpace(node, seen, volumes),
                 .. DescribeMove(node, seen),
                 .. DescribeFirstInstaller(desired.Spec, node),
             ],
             Disks = PlannedDisk.ForConfig(node, seen, volumes),
-            Loss = InstallDisk.Find(node.Install, seen.Disks) is null
-                ? $"all data on the {DiskInFull(node, seen)}, which was not seen"
-                : null,
+            DiskText = diskText,
+            Loss = disk is null ? $"all data on the {DiskInFull(node, seen)}, which was not seen" : null,
             Machine = PlannedMachine.From(seen),
         };
     }

@@ -1,0 +1,119 @@
+using Slipway.Cli.Output.Views;
+using Slipway.Core.Failures;
+using Slipway.Core.Planning;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Cli.Output;
+
+/// <summary>
+/// Holds warnings back until it is known whether they stop the command, so that nothing is printed as both a warning and an error. A
+/// finding in the spec is a warning to most commands, but an error to a plan that changes the part concerned.
+/// </summary>
+internal sealed class PendingWarnings(CliOutput output)
+{
+    private const string ListAllCommand = "'slipway validate -o json'";
+
+    private List<Diagnostic> _findings = [];
+    private List<string> _refusals = [];
+    private string? _remark;
+
+    /// <summary>False prints the findings in the spec at once, for commands that show no plan and may run for a long time.</summary>
+    public bool DefersFindings { get; set; }
+
+    /// <summary>Adds warnings about the spec and its files.</summary>
+    public void Add(IEnumerable<Diagnostic> findings)
+    {
+        // A command may open the spec twice.
+        var added = findings.Where(finding => !_findings.Contains(finding)).ToList();
+        _findings.AddRange(added);
+        PrintUnlessDeferred();
+    }
+
+    /// <summary>Adds a warning that follows the findings and says that the command works despite them.</summary>
+    public void AddRemark(string remark)
+    {
+        _remark = remark;
+        PrintUnlessDeferred();
+    }
+
+    /// <summary>Holds back the warnings of a plan that <paramref name="refusal"/> repeats.</summary>
+    /// <param name="refusal">The error that the command is expected to end with; null if there is none.</param>
+    /// <returns>The plan to print.</returns>
+    public Plan HoldRefusals(Plan plan, SlipwayException? refusal)
+    {
+        var error = Describe(refusal?.Message, refusal?.Hint);
+        _refusals = [.. plan.Warnings.Where(warning => RepeatsRefusal(error, warning))];
+        return plan with { Warnings = [.. plan.Warnings.Where(warning => !_refusals.Contains(warning))] };
+    }
+
+    /// <summary>Prints the findings, except those that <paramref name="refusal"/> repeats. Those stay pending.</summary>
+    /// <param name="refusal">The error that the command is expected to end with; null if there is none.</param>
+    public void PrintFindings(SlipwayException? refusal = null)
+    {
+        var error = Describe(refusal?.Message, refusal?.Hint);
+        var due = _findings.FindAll(finding => !RepeatsFinding(error, finding));
+        var remark = _remark;
+        _findings = _findings.FindAll(finding => RepeatsFinding(error, finding));
+        _remark = null;
+        DiagnosticsView.Write(output, due, ListAllCommand);
+        if (remark is not null)
+        {
+            output.Warn(remark);
+        }
+    }
+
+    /// <summary>Prints all pending warnings that the error of a failed command does not repeat, and drops the others.</summary>
+    public void PrintBeforeError(string message, string? hint, IReadOnlyList<Diagnostic> errors)
+    {
+        var error = Describe(message, hint);
+        var dropped = _findings.RemoveAll(finding => RepeatsFinding(error, finding) || errors.Any(other => IsSameFault(other, finding)));
+        if (dropped > 0)
+        {
+            _remark = null;
+        }
+
+        PrintFindings();
+
+        // A run can fail for another reason before it reaches the check that would refuse it.
+        foreach (var refusal in _refusals.Where(warning => !RepeatsRefusal(error, warning)))
+        {
+            output.Warn(refusal);
+        }
+
+        _refusals = [];
+    }
+
+    private void PrintUnlessDeferred()
+    {
+        if (!DefersFindings)
+        {
+            PrintFindings();
+        }
+    }
+
+    /// <summary>Returns the text of an error as far as it is printed: a very long one is cut.</summary>
+    private static string Describe(string? message, string? hint) => ConsoleLines.Flatten(message ?? "") + ConsoleLines.Flatten(hint ?? "");
+
+    /// <summary>Every clause must be repeated, because an error has room for only some of the hints.</summary>
+    private static bool RepeatsRefusal(string error, string warning) =>
+        warning.StartsWith(PlanWarning.RefusalPrefix, StringComparison.Ordinal)
+        && warning[PlanWarning.RefusalPrefix.Length..].Split("; ").All(clause => Has(error, clause));
+
+    /// <summary>An error may describe the fault in other words. It then names the same key and the same fix.</summary>
+    private static bool RepeatsFinding(string error, Diagnostic finding) =>
+        Has(error, finding.Message) || (Has(error, finding.Path) && Has(error, finding.Hint));
+
+    private static bool IsSameFault(Diagnostic error, Diagnostic finding)
+    {
+        if (error.File != finding.File)
+        {
+            return false;
+        }
+
+        return error.Path.Length > 0
+            ? error.Path == finding.Path && error.Message == finding.Message
+            : RepeatsFinding(error.ToString(), finding);
+    }
+
+    private static bool Has(string text, string? part) => !string.IsNullOrEmpty(part) && text.Contains(part, StringComparison.Ordinal);
+}
