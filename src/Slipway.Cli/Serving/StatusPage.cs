@@ -104,12 +104,16 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         Verdict.Findings switch
         {
             _ when !IsCurrent => ("warn", "State unknown"),
-            [{ Urgency: Urgency.High } worst, ..] => (Tone(worst), worst.Title),
+            [{ Urgency: Urgency.High } worst, ..] => (Tone(worst), FormatTitle(worst)),
             _ when Repairs.Running is not null => ("info", "Repairing"),
-            [var worst, ..] => (Tone(worst), worst.Title),
+            [var worst, ..] => (Tone(worst), FormatTitle(worst)),
             _ when status.View!.Status.NotChecked is not null => ("good", "The checked parts match the spec"),
             _ => ("good", "The cluster matches its spec"),
         };
+
+    /// <summary>A validator's title begins with its name, which says nothing to a reader who does not know the spec.</summary>
+    private string FormatTitle(ClusterFinding finding) =>
+        Verdict.Validators.Any(validator => validator.Title == finding.Title) ? $"Validator {finding.Title}" : finding.Title;
 
     private bool IsExplained(Drift drift) =>
         Verdict.ExplainsNode(drift.Target) || (drift.Kind == Drift.Unknown && Verdict.LacksControlPlanes);
@@ -137,7 +141,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     }
 
     private string DescribeLastCheck() =>
-        $"Policy {Repairs.Policy.ToString().ToLowerInvariant()}{DescribePolicy()}. "
+        $"Repair policy {Repairs.Policy.ToString().ToLowerInvariant()}{DescribePolicy()}. "
         + (status.View is { } view ? $"Last check: {Time(view.Time)}. " : "")
         + "'slipway status' also checks the nodes' kernels, links and disks.";
 
@@ -218,7 +222,8 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             { Phase: PhaseIds.Policies } => DescribeEnforcement(),
             _ => ("good", "ok"),
         };
-        return Card(tone, part.Name, state, Lines([part.Text]) + Lines(drifts.Select(drift => $"{drift.Target}: {drift.Text}"), "soft"));
+        var name = part.Phase == PhaseIds.Policies ? "Network policies" : part.Name;
+        return Card(tone, name, state, Lines([part.Text]) + Lines(drifts.Select(drift => $"{drift.Target}: {drift.Text}"), "soft"));
     }
 
     private (string Tone, string State) DescribeEnforcement() =>

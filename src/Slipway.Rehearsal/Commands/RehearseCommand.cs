@@ -199,7 +199,9 @@ internal sealed class RehearseCommand : SlipwayCommand
         {
             Approver = new YesApprover { ApprovesUnplanned = true },
         };
-        var report = await operations.RunAsync(UpOperation.Create(), cancellationToken);
+        var report = keepsFiles
+            ? await operations.RunAsync(UpOperation.Create(), cancellationToken)
+            : await RunInTemporaryDirectoryAsync(context, operations, cancellationToken);
         var again = await GatherStatusAsync(session, cancellationToken);
         var proof = context.Get(_options.Verify)
             ? await RehearsedProof.GatherAsync(session.Cluster.ReadOnlyContext(), cancellationToken)
@@ -238,6 +240,25 @@ internal sealed class RehearseCommand : SlipwayCommand
         return proof?.Evidence.Failed > 0 ? ExitCodes.Preflight : ExitCodes.Ok;
     }
 
+    /// <summary>The notes of a failed run name its journal and a rollback, which are deleted with the temporary directory.</summary>
+    private static async Task<RunReport> RunInTemporaryDirectoryAsync(
+        CommandContext context,
+        OperationRunner operations,
+        CancellationToken cancellationToken
+    )
+    {
+        var withoutNotes = operations with { Note = _ => { } };
+        try
+        {
+            return await withoutNotes.RunAsync(UpOperation.Create(), cancellationToken);
+        }
+        catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+        {
+            context.Output.Note($"The files of this rehearsal are deleted. Add --dir to keep them, or --keep to inspect the machines.");
+            throw;
+        }
+    }
+
     private static string DescribeSimulation(RehearsalSession session)
     {
         var spec = session.Cluster.Spec;
@@ -268,6 +289,12 @@ internal sealed class RehearseCommand : SlipwayCommand
                 ? (FormattableString)$"Blank machines are running; press Ctrl-C to stop. Next, in another terminal: {FirstStep(session)}"
                 : $"The machines are running, with their files in {session.Folder}; press Ctrl-C to stop"
         );
+        if (context.Get(_options.Blank) && session.Host.Nodes.Any(machine => machine.Role == NodeRole.Worker))
+        {
+            // This is not part of the first command, because building an installer requires Docker or Podman.
+            context.Output.Note($"To include the XDP filter, add --filter observe, and run 'slipway extension installer' afterwards.");
+        }
+
         if (File.Exists(session.Cluster.Folder.Kubeconfig))
         {
             context.Output.Note($"  kubectl --kubeconfig {ShellText.Quote(session.Cluster.Folder.Kubeconfig)} get nodes,pods -A");

@@ -116,7 +116,7 @@ public sealed class StatusPageTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("w1", "main does not vote", "slipway validator switch main --switched-off --to w2")]
+    [InlineData("w1", "Validator main does not vote", "slipway validator switch main --switched-off --to w2")]
     [InlineData("w3", "w3 was wiped", "slipway reprovision w3")]
     public async Task A_dead_holder_and_a_wiped_worker_are_one_finding_with_its_command(string away, string headline, string command)
     {

@@ -23,6 +23,18 @@ public sealed class OneScreenTests
     }
 
     [Fact]
+    public async Task A_failed_rehearsal_names_no_journal_that_it_has_deleted()
+    {
+        var options = "rehearse --control-planes 1 --workers 1 --fault misconfig:policies-late@w1 --progress none --secrets";
+
+        var run = await SlipwayProcess.InMemoryAsync(Path.GetTempPath(), [.. options.Split(' '), SharedSecrets.File]);
+
+        Assert.True(run.ExitCode != 0, run.Error + run.Out);
+        Assert.Contains("Add --dir to keep them", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotMatch("journal: |to undo this run", run.Error);
+    }
+
+    [Fact]
     public async Task A_changed_sysctl_gets_no_tick_for_work_that_was_not_done()
     {
         var cancellationToken = TestContext.Current.CancellationToken;

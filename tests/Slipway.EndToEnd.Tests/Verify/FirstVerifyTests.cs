@@ -20,7 +20,10 @@ public sealed class FirstVerifyTests : IDisposable
         var early = await lab.SlipwayAsync("verify", "--brief");
         Assert.Equal(5, early.ExitCode);
         Assert.Contains("the machines are blank; run 'slipway up'", early.Out, StringComparison.Ordinal);
-        await RunAsync("up", "--yes");
+        var up = await lab.UpAsync();
+        Assert.True(up.ExitCode == 0, up.Error + up.Out);
+        Assert.Matches("met: network policies are loaded on .* in audit mode", up.Error);
+        Assert.DoesNotContain("policies are in force", up.Error, StringComparison.Ordinal);
         await RunAsync("reprovision", "w1", "--yes");
 
         var report = JsonNode.Parse(await RunAsync("verify", "-o", "json"));

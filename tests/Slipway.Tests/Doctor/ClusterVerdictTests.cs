@@ -75,7 +75,8 @@ public sealed class ClusterVerdictTests
         Assert.Equal(state, Assert.Single(verdict.Validators).StateText);
         Assert.Equal(title, verdict.Findings.SingleOrDefault()?.Title);
         Assert.Contains(fix ?? "The cluster matches the spec.", printed.TrimEnd().Split('\n')[^1], StringComparison.Ordinal);
-        Assert.Matches($"id=\"headline\"[^>]*>{title ?? "The cluster matches its spec"}<", page);
+        var headline = title?.Replace("main ", "Validator main ", StringComparison.Ordinal) ?? "The cluster matches its spec";
+        Assert.Matches($"id=\"headline\"[^>]*>{headline}<", page);
         Assert.DoesNotContain(RawError, printed + page, StringComparison.Ordinal);
     }
 

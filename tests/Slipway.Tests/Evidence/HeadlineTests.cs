@@ -33,6 +33,16 @@ public sealed class HeadlineTests
     }
 
     [Fact]
+    public void The_brief_headline_counts_the_rows_below_it()
+    {
+        var rows = Print(EvidenceView.WriteBriefly, Report(s_well with { Bench = null, Probes = null }));
+
+        Assert.Equal("Nothing failed, but 3 criteria below were not measured.", rows[0]);
+        Assert.Equal(3, rows.Count(row => row.StartsWith('?') && row.EndsWith("  not measured", StringComparison.Ordinal)));
+        Assert.Equal("Nothing failed, but some details were not measured.", Report(s_well with { Suite = null }).BriefHeadline);
+    }
+
+    [Fact]
     public void Page_and_JSON_name_what_was_not_measured()
     {
         var report = Report(s_well with { Bench = null, Suite = null });

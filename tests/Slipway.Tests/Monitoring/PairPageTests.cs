@@ -66,8 +66,8 @@ public sealed class PairPageTests
     }
 
     [Theory]
-    [InlineData(true, "class=\"info\">main is stopped on purpose")]
-    [InlineData(false, "class=\"bad\">main does not vote")]
+    [InlineData(true, "class=\"info\">Validator main is stopped on purpose")]
+    [InlineData(false, "class=\"bad\">Validator main does not vote")]
     public async Task A_stop_on_purpose_is_no_alarm(bool onPurpose, string headline)
     {
         var (report, metrics) = (s_holder with { State = ValidatorState.Stopped, StoppedOnPurpose = onPurpose }, new DriftMetrics());
@@ -85,7 +85,7 @@ public sealed class PairPageTests
     [InlineData(null, "none", "mode not checked")]
     public void Policies_are_green_only_when_they_are_enforced(bool? audits, string tone, string state) =>
         Assert.Contains(
-            $"\"{tone}\"><header><h3>Policies</h3><b>{state}<",
+            $"\"{tone}\"><header><h3>Network policies</h3><b>{state}<",
             Render(s_holder, new(s_main, []), audits),
             StringComparison.Ordinal
         );

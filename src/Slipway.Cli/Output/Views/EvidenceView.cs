@@ -49,7 +49,7 @@ internal static class EvidenceView
     {
         if (report.Obstacle is null)
         {
-            console.Paragraph("", report.Headline, "bold");
+            console.Paragraph("", report.BriefHeadline, "bold");
         }
 
         WriteEnd(console, report, BriefRows);

@@ -43,7 +43,7 @@ internal static class XdpReportView
             "",
             $"{report.Node}: mode {Choice.Format(report.Mode!.Value)}, observed for {Duration(report.ObservedSeconds)} since {since:u}"
         );
-        console.Paragraph("  stake   ", $"fresh, and with this node, for {Duration(report.SecondsWithStake)}");
+        console.Paragraph("  stake   ", DescribeStake(report.SecondsWithStake));
         console.Paragraph("  losses  ", report.Lost?.Describe() ?? "the node lost no packets");
         if (report.FloodDrops is { } floodDrops)
         {
@@ -61,6 +61,9 @@ internal static class XdpReportView
             console.Paragraph("  guard   ", $"{state} now; times armed: {guard.Arms:N0}");
         }
     }
+
+    private static string DescribeStake(double seconds) =>
+        seconds > 0 ? $"fresh, and with this node, for {Duration(seconds)}" : "no fresh stake table that includes this node";
 
     private static string DescribeFloodDrops(FilterMode? mode, IReadOnlyList<DropRow> drops)
     {

@@ -18,7 +18,10 @@ public sealed record EvidenceReport
     public bool Simulated { get; init; }
 
     /// <summary>The result in one sentence.</summary>
-    public string Headline => Simulated ? $"In this simulation {Summary}." : $"{char.ToUpperInvariant(Summary[0])}{Summary[1..]}.";
+    public string Headline => Summarize(DescribeGap());
+
+    /// <summary>The headline above the eight criteria of success. It counts those, because the reader does not see the others.</summary>
+    internal string BriefHeadline => Summarize(DescribeBriefGap());
 
     /// <summary>Ids of the criteria that were asked for, and are unknown or were skipped.</summary>
     public IReadOnlyList<string> NotMeasured =>
@@ -54,26 +57,38 @@ public sealed record EvidenceReport
     /// <inheritdoc cref="SuccessHints.Create"/>
     internal IReadOnlyDictionary<string, string> NextSteps { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    private string Summary
+    /// <param name="gap">The clause that says what was not measured.</param>
+    private string Summarize(string gap)
     {
-        get
+        var summary = (Failed, NotMeasured.Count) switch
         {
-            var isSingle = NotMeasured.Count == 1;
-            var gap = $"{Criteria(NotMeasured.Count)} {(isSingle ? "was" : "were")} not measured";
-            if (NotMeasured.Contains(PerformanceCriteria.Targets))
-            {
-                gap += isSingle ? ": the performance targets" : ", among them the performance targets";
-            }
-
-            return (Failed, NotMeasured.Count) switch
-            {
-                (0, 0) => $"every criterion that applies to this cluster {(Simulated ? "passes" : "is proven or configured")}",
-                (0, _) => $"nothing failed, but {gap}",
-                (_, 0) => $"{Criteria(Failed)} failed",
-                _ => $"{Criteria(Failed)} failed, and {gap}",
-            };
-        }
+            (0, 0) => $"every criterion that applies to this cluster {(Simulated ? "passes" : "is proven or configured")}",
+            (0, _) => $"nothing failed, but {gap}",
+            (_, 0) => $"{Criteria(Failed)} failed",
+            _ => $"{Criteria(Failed)} failed, and {gap}",
+        };
+        return Simulated ? $"In this simulation {summary}." : $"{char.ToUpperInvariant(summary[0])}{summary[1..]}.";
     }
+
+    private string DescribeGap()
+    {
+        var isSingle = NotMeasured.Count == 1;
+        var gap = $"{Criteria(NotMeasured.Count)} {(isSingle ? "was" : "were")} not measured";
+        if (!NotMeasured.Contains(PerformanceCriteria.Targets))
+        {
+            return gap;
+        }
+
+        return gap + (isSingle ? ": the performance targets" : ", among them the performance targets");
+    }
+
+    private string DescribeBriefGap() =>
+        Success.Count(line => line.Outcome == SuccessOutcome.NotMeasured) switch
+        {
+            0 => "some details were not measured",
+            1 => "1 criterion below was not measured",
+            var count => $"{count} criteria below were not measured",
+        };
 
     private static string Criteria(int count) => count == 1 ? "1 criterion" : $"{count} criteria";
 

@@ -66,6 +66,9 @@ public sealed record ActionFinished(PlannedAction Action, bool Succeeded, TimeSp
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConditionChanged(string Phase, string Description, ConditionState State, string? Reason = null) : RunEvent
 {
+    /// <summary>Replaces the description in progress lines; null to print the description.</summary>
+    internal string? DisplayText { get; init; }
+
     /// <summary>How long the run waits for the condition at most.</summary>
     internal TimeSpan? Timeout { get; init; }
 }

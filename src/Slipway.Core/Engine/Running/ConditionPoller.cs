@@ -78,6 +78,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                     {
                         Time = time.GetUtcNow(),
                         Timeout = timeout,
+                        DisplayText = condition.DisplayText,
                     }
                 );
                 last = verdict;
@@ -156,4 +157,7 @@ public sealed record Condition(string Description, string? Node, Func<Cancellati
 {
     /// <summary>True when one look asks every node or agent many questions. Such a condition is looked at less often.</summary>
     internal bool IsCostly { get; init; }
+
+    /// <summary>Replaces the description in progress lines. The description identifies the condition in JSON and in journals.</summary>
+    internal string? DisplayText { get; init; }
 }

@@ -84,6 +84,14 @@ public sealed class ArmingReportTests
     }
 
     [Fact]
+    public void Stake_that_was_never_known_is_not_called_fresh()
+    {
+        var report = ArmingReport.Create(Observed([]), s_day) with { SecondsWithStake = 0 };
+
+        Assert.Contains("\n  stake   no fresh stake table that includes this node\n", Print(report), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_stranger_that_is_in_the_stake_table_by_now_was_honest()
     {
         var filter = Observed([Cell(PortRole.Gossip, PeerGroup.Unknown, Reason.SourceLimit, 900)], Sender("192.0.2.2", PortRole.Gossip));

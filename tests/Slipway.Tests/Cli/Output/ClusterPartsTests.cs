@@ -32,7 +32,8 @@ public sealed class ClusterPartsTests
 
         AssertCard(page, "good", "etcd", "1 member: cp1");
         AssertCard(page, "good", "Cilium", "cilium-1.16.19, deployed");
-        AssertCard(page, "good", "Policies", "3 of 3");
+        AssertCard(page, "good", "Network policies", "3 of 3");
+        Assert.Contains(">Repair policy ", page, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,7 +50,7 @@ public sealed class ClusterPartsTests
 
         AssertCard(page, "bad", "etcd", "cp2: its etcd does not run");
         AssertCard(page, "warn", "Cilium", "differs from the spec");
-        AssertCard(page, "warn", "Policies", "2 of 3");
+        AssertCard(page, "warn", "Network policies", "2 of 3");
     }
 
     [Fact]

@@ -53,13 +53,17 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
 
     private IEnumerable<Condition> Create(Func<DesiredState> expected)
     {
-        var guarded = GuardedNodes.Find(expected());
+        var state = expected();
+        var guarded = GuardedNodes.Find(state);
         if (guarded.Count > 0)
         {
             var nodes = guarded.Count > Named ? $"{guarded.Count} nodes" : string.Join(", ", guarded.Select(node => node.Name));
             yield return new Condition($"network policies are in force on {nodes}", null, token => CheckAsync(expected(), token))
             {
                 IsCostly = true,
+                DisplayText = CiliumPlanner.IsAudit(state.CiliumValues)
+                    ? $"network policies are loaded on {nodes} in audit mode, which drops no packets"
+                    : null,
             };
         }
     }
