@@ -152,7 +152,7 @@ public sealed class RehearsalHost : IAsyncDisposable
             }
 
             machine.SwitchOn();
-            return machine.IsOff ? $"{name} does not boot; ledger.ndjson in the rehearsal's folder says why" : null;
+            return machine.IsOff ? $"{name} does not boot; ledger.ndjson in the rehearsal's directory says why" : null;
         }
     }
 

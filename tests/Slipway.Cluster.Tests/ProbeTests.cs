@@ -31,7 +31,7 @@ public sealed class ProbeTests(RealCluster cluster)
         );
         Assert.Contains("segments of 8,948 bytes", figures["throughput"].Text("detail"), StringComparison.Ordinal);
         Assert.StartsWith(
-            "no validator answers on the node: Connection refused",
+            "no validator responds on the node: Connection refused",
             figures["rpc-p99"].Text("unknown"),
             StringComparison.Ordinal
         );

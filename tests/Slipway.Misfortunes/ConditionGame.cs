@@ -38,7 +38,7 @@ internal sealed partial class ConditionGame
         [NodeState.Wiped] = "was wiped",
         [NodeState.Moved] = "runs at 192.0.2.200",
         [NodeState.Dead] = "is down",
-        [NodeState.Stranger] = "another machine answers",
+        [NodeState.Stranger] = "another machine responds",
     };
 
     private readonly Scene _scene;

@@ -63,10 +63,10 @@ internal sealed partial class NewsReferee(Site site, Story story)
                 ($"does not hear from {node}", site.Behind(node) is null || machine.Kubelet == KubeletTrouble.LacksApi),
                 ($"cannot reach the kubelet of {node}", site.Behind(node) is null || machine.Kubelet == KubeletTrouble.Deaf),
                 ($"has cut the power of {node}", machine.Power == Power.Off),
-                ($"{node} does not answer: it hangs", client?.Trouble == Trouble.Frozen),
+                ($"{node} does not respond: it hangs", client?.Trouble == Trouble.Frozen),
                 ($"{node} is starting", client is { KeepsUp: false }),
                 ($"{node} gets no blocks", client is { KeepsUp: false }),
-                ($"{node} stands still", client is { KeepsUp: false })
+                ($"{node} is stalled", client is { KeepsUp: false })
             );
         }
 
@@ -76,7 +76,7 @@ internal sealed partial class NewsReferee(Site site, Story story)
     [GeneratedRegex(
         @"has voted on another machine|does not (vote|keep up)|with a spare"
             + @"|(does not hear from|cannot reach the kubelet of|has cut the power of) w\d"
-            + @"|w\d (does not answer: it hangs|is starting|gets no blocks|stands still)"
+            + @"|w\d (does not respond: it hangs|is starting|gets no blocks|is stalled)"
     )]
     private static partial Regex Claim();
 

@@ -70,7 +70,7 @@ internal sealed partial class PairGame
         Daemons.AtNews(NewsKind.FailedOver, () => Freeze(last));
         LosePower(Holder);
         await NeedNewsAsync(NewsKind.FailedOver);
-        await NeedTextAsync($"{last.Saved!.Hostname} does not answer: it hangs", SecondsToCall);
+        await NeedTextAsync($"{last.Saved!.Hostname} does not respond: it hangs", SecondsToCall);
         await NeedSameCommandInStatusAsync();
         await FollowLastMessageAsync();
     }

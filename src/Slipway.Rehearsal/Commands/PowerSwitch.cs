@@ -54,7 +54,7 @@ internal static class PowerSwitch
                 && !cancellationToken.IsCancellationRequested
             )
         {
-            throw TextFiles.Bad(Option, $"no rehearsal answers in {folder}", null, "name the folder of a running rehearsal with --dir");
+            throw TextFiles.Bad(Option, $"no rehearsal responds in {folder}", null, "name the directory of a running rehearsal with --dir");
         }
 
         if (answer != Done)

@@ -34,7 +34,7 @@ internal sealed class RehearseCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway rehearse", "install 3 control planes and 2 workers, from maintenance mode to network policies"),
-        new("slipway rehearse --blank --dir lab", "practise: start blank machines, and begin with 'slipway init' in another terminal"),
+        new("slipway rehearse --blank --dir lab", "practice: start blank machines, and begin with 'slipway init' in another terminal"),
         new("slipway rehearse -f cluster.yaml", "use your own spec, patches and base configs"),
         new("slipway rehearse -f cluster.yaml --verify", "also start its validators, and check the result"),
         new("slipway rehearse --control-planes 1 --workers 20 --talos-version v1.12.11", "another cluster size and Talos version"),
@@ -231,7 +231,7 @@ internal sealed class RehearseCommand : SlipwayCommand
             throw new SlipwayException(FailureReason.Unknown, "the run succeeded, but the cluster still differs from the spec")
             {
                 Expected = "no pending changes, and all nodes ready",
-                Found = again.ApiReady ? $"{again.Pending.Actions.Count} actions pending" : "the Kubernetes API does not answer",
+                Found = again.ApiReady ? $"{again.Pending.Actions.Count} actions pending" : "the Kubernetes API does not respond",
             };
         }
 
@@ -262,7 +262,7 @@ internal sealed class RehearseCommand : SlipwayCommand
     private static string DescribeSimulation(RehearsalSession session)
     {
         var spec = session.Cluster.Spec;
-        var chart = spec.Cilium.Chart.Kind == ChartSourceKind.StandIn ? " Cilium's chart is a small replacement (see --chart)." : "";
+        var chart = spec.Cilium.Chart.Kind == ChartSourceKind.StandIn ? " Cilium's chart is a small stub (see --chart)." : "";
         var agents =
             !spec.Nodes.Any(node => AgentConfigJson.IsWanted(spec, node)) ? ""
             : session.Host.RunsAgents ? " Real filter agents run, each in its own network namespace."
@@ -306,7 +306,7 @@ internal sealed class RehearseCommand : SlipwayCommand
 
         if (!context.Get(_options.Blank))
         {
-            context.Output.Note($"  cd {ShellText.Quote(session.Folder)} && slipway status    # run Slipway's commands in that folder");
+            context.Output.Note($"  cd {ShellText.Quote(session.Folder)} && slipway status    # run Slipway's commands in that directory");
             context.Output.Note($"  slipway rehearse {PowerSwitch.Option} NODE    # there, after a shutdown");
         }
 
@@ -356,7 +356,7 @@ internal sealed class RehearseCommand : SlipwayCommand
             throw TextFiles.Bad(
                 "--dir",
                 $"{folder} is not empty",
-                "a new or empty folder",
+                "a new or empty directory",
                 "its secrets and journal belong to other machines"
             );
         }

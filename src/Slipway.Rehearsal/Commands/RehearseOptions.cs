@@ -42,7 +42,8 @@ internal sealed class RehearseOptions
 
     private readonly Option<string?> _chart = new("--chart")
     {
-        Description = "Cilium chart as a folder or .tgz, in the spec's version; without -f that is 1.16.19 (default: a small replacement)",
+        Description =
+            "Cilium chart as a directory or .tgz file, in the spec's version, which is 1.16.19 without -f (default: a small stub)",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source(".tgz") },
     };
@@ -70,14 +71,14 @@ internal sealed class RehearseOptions
     {
         Description =
             $"run this real filter agent on each machine with the filter; needs root (default as root: {BuiltAgent}, "
-            + "if it is there and --verify is not given)",
+            + "if it exists and --verify is not given)",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source("") },
     };
 
     private readonly Option<string> _object = new("--object")
     {
-        Description = "compiled filter for the agent",
+        Description = "compiled XDP filter for the agent",
         HelpName = "path",
         DefaultValueFactory = _ => "artifacts/bpf/solana_xdp.bpf.o",
         CompletionSources = { FileCompletions.Source(".o") },
@@ -89,8 +90,8 @@ internal sealed class RehearseOptions
     public Option<string?> Folder { get; } =
         new("--dir")
         {
-            Description = "folder for cluster.yaml, secrets and journal (default: a temporary folder)",
-            HelpName = "folder",
+            Description = "directory for cluster.yaml, the secrets and the journal (default: a temporary directory)",
+            HelpName = "directory",
             CompletionSources = { FileCompletions.Folders },
         };
 
@@ -103,7 +104,7 @@ internal sealed class RehearseOptions
     public Option<bool> Verify { get; } =
         new("--verify")
         {
-            Description = "give the spec's validators made-up keys, and end with the criteria of success of 'slipway verify'",
+            Description = "give the spec's validators throwaway keys, and finish by checking the success criteria of 'slipway verify'",
         };
 
     public Option<string?> PowerOn { get; } =
@@ -194,7 +195,7 @@ internal sealed class RehearseOptions
             null => null,
             { } path when Directory.Exists(context.FullPath(path)) => new ChartSource(ChartSourceKind.Folder, context.FullPath(path)),
             { } path when File.Exists(context.FullPath(path)) => new ChartSource(ChartSourceKind.Archive, context.FullPath(path)),
-            { } path => throw TextFiles.Bad("--chart", $"file not found: {path}", "a folder or .tgz file", null),
+            { } path => throw TextFiles.Bad("--chart", $"file not found: {path}", "a directory or .tgz file", null),
         };
 
     /// <summary>The content of the file that is to be begun with, still encrypted if it was; null when none is named.</summary>

@@ -48,7 +48,7 @@ public static class LimitTable
     {
         return Find(scope) is { } found ? new(role, group, scope, found.Limit, "configured", IsConfigured: true)
             : scope == LimitScope.Newcomers && Find(LimitScope.Total) is { Limit: null }
-                ? new(role, group, scope, null, "strangers are configured to have no common limit", IsConfigured: true)
+                ? new(role, group, scope, null, "unknown senders are configured to have no shared rate limit", IsConfigured: true)
             : null;
 
         LimitOverride? Find(LimitScope wanted) =>
@@ -61,7 +61,8 @@ public static class LimitTable
     {
         if (group != PeerGroup.Unknown && scope == LimitScope.Source)
         {
-            return new(role, group, scope, null, "a peer has no cap: whoever forged its address would use that up", IsConfigured: false);
+            return new(role, group, scope, null,
+                "a peer has no rate limit of its own: anyone who spoofed its address could exhaust it", IsConfigured: false);
         }
 
         var rate = RateOf(role, group, scope, carried);

@@ -33,7 +33,7 @@ internal static class ProtocolRates
     private static readonly ProtocolRate s_pullAnswers = new(
         1024 * 10 * 2000 / PacketBytes,
         1024 * 5 * 2000 / PacketBytes,
-        "the budget of pull answers: BYTES_PER_INTERVAL 1,024 every 100 ms for each of 2,000 validators (gossip/src/cluster_info.rs)"
+        "the budget of pull responses: BYTES_PER_INTERVAL 1,024 every 100 ms for each of 2,000 validators (gossip/src/cluster_info.rs)"
     );
 
     private static readonly ProtocolRate s_allGossip = ForAllPeers(
@@ -50,7 +50,7 @@ internal static class ProtocolRates
     private static readonly ProtocolRate s_repair = new(
         12_000_000 / RepairAnswerBytes,
         4096,
-        "MAX_BYTES_PER_SECOND, 12 MB of repair answers, and REQUEST_CHANNEL_SIZE 4,096 (core/src/repair/serve_repair*.rs)"
+        "MAX_BYTES_PER_SECOND, 12 MB of repair responses, and REQUEST_CHANNEL_SIZE 4,096 (core/src/repair/serve_repair*.rs)"
     );
 
     private static readonly ProtocolRate s_allRepair = ForAllPeers(

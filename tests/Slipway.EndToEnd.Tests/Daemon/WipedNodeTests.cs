@@ -107,7 +107,7 @@ public sealed class WipedNodeTests
         // The machine keeps the approved key, and claims other marks.
         lab.Host.BeginPhase("swapped");
         await daemon.SettleAsync();
-        AssertRefused(await lab.SlipwayAsync("approve", "w1", "--fingerprint", console), "another machine answers");
+        AssertRefused(await lab.SlipwayAsync("approve", "w1", "--fingerprint", console), "another machine responds");
         Assert.Empty(Changed(lab, before));
     }
 

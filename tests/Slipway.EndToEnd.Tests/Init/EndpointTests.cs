@@ -29,7 +29,7 @@ public sealed class EndpointTests
         var holder = lab.Host.Machines[0].Cluster!.VirtualIps.Holders[address].Node;
         await lab.WipeAsync(holder.Info.Index, Cancel);
         var plan = await lab.SlipwayAsync("plan");
-        Assert.DoesNotMatch("the endpoint .*does not answer|Kubernetes API at", plan.Out + plan.Error);
+        Assert.DoesNotMatch("the endpoint .*does not respond|Kubernetes API at", plan.Out + plan.Error);
         Assert.NotSame(holder, lab.Host.Machines[(holder.Info.Index + 1) % 3].Cluster!.VirtualIps.Holders[address].Node);
     }
 
@@ -44,7 +44,7 @@ public sealed class EndpointTests
 
         var said = Said(await lab.UpAsync(), 4);
 
-        Assert.Contains("the endpoint does not answer, and nothing raises", said, StringComparison.Ordinal);
+        Assert.Contains("the endpoint does not respond, and nothing raises", said, StringComparison.Ordinal);
         Assert.Contains("verification failed: nothing raises", said, StringComparison.Ordinal);
         var doctor = Said(await lab.DoctorAsync("--brief"), 4);
         Assert.Contains("cluster.endpoint", doctor, StringComparison.Ordinal);

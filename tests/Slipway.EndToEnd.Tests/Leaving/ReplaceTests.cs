@@ -63,7 +63,7 @@ public sealed class ReplaceTests
 
         var run = await lab.SlipwayAsync("node", "replace", "w1", "--with", $"{lab.Host.Nodes[^1].Address}", "--yes");
 
-        Assert.Contains("w1: not dead: it answers at", run.Error, StringComparison.Ordinal);
+        Assert.Contains("w1: not dead: it responds at", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(lab.Host.Ledger.Skip(before), entry => entry.Kind is LedgerKind.Applied or LedgerKind.Reset);
     }
 }

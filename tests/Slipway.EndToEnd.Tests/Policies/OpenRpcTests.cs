@@ -16,13 +16,13 @@ public sealed class OpenRpcTests
         var manifest = await lab.Lab.SlipwayAsync("validator", "manifest", "--node", "w1", "--image", "registry.example/agave:v4.2.1");
         await lab.KubectlAsync("apply", "-f", lab.Manifest(manifest.Out));
 
-        Assert.Contains("would be open to everybody", await RunAsync(7, "rollback", "--yes"), StringComparison.Ordinal);
+        Assert.Contains("would be open to anyone", await RunAsync(7, "rollback", "--yes"), StringComparison.Ordinal);
 
         await ChangeAsync("8000-8030", "9000-9030");
         Assert.Contains("would be cut off from its peers", await RunAsync(7, "up", "--yes"), StringComparison.Ordinal);
 
         await ChangeAsync("9000-9030", "8000-8030, hostFirewall: false");
-        Assert.Contains("open to everybody after each boot", await RunAsync(0, "up", "--yes"), StringComparison.Ordinal);
+        Assert.Contains("open to anyone after each boot", await RunAsync(0, "up", "--yes"), StringComparison.Ordinal);
         var kept = await RunAsync(1, "policy", "audit", "--yes");
         Assert.Contains("dropping nothing: cp1 failed: w1: not switched", kept, StringComparison.Ordinal);
 

@@ -14,7 +14,7 @@ public sealed class LeaseTests
         await using var lab = await StartAsync(controlPlanes: 3);
         var blank = lab.Host.Nodes;
         var plan = await lab.PlanAsync();
-        Assert.Contains($"gets its config at {blank[3].Address}, and answers at {Static(blank[3])}", plan.Out, StringComparison.Ordinal);
+        Assert.Contains($"gets its config at {blank[3].Address}, and responds at {Static(blank[3])}", plan.Out, StringComparison.Ordinal);
 
         string[] up = ["up", "--yes", "--progress", "plain"];
         AssertEnds(130, await SlipwayProcess.InterruptAsync(() => lab.Count(LedgerKind.Applied) > 0, lab.Folder, up));
@@ -65,7 +65,7 @@ public sealed class LeaseTests
         Assert.Equal(0, lab.Count(LedgerKind.Applied) + lab.Count(LedgerKind.DryRun));
 
         await EditAsync(lab, worker.Serial, "OTHER");
-        await AssertLeftOutAsync(lab, $"another machine answers at {worker.Address} (expected serial number OTHER");
+        await AssertLeftOutAsync(lab, $"another machine responds at {worker.Address} (expected serial number OTHER");
 
         await EditAsync(lab, "  identity:", "  #identity:");
         Assert.Contains("as worker", (await lab.PlanAsync()).Out, StringComparison.Ordinal);

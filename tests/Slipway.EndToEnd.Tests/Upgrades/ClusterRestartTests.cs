@@ -46,7 +46,7 @@ public sealed class ClusterRestartTests
         await FollowAsync("3. ");
         await RunAsync("validator restart w1 --yes");
         var refusal = await RunAsync("validator switch main --yes", exitCode: 7);
-        Assert.Contains("while the Solana cluster stands still", refusal, StringComparison.Ordinal);
+        Assert.Contains("while the Solana cluster is halted", refusal, StringComparison.Ordinal);
         var reports = JsonNode.Parse((await lab.Lab.SlipwayAsync("validator", "status", "-o", "json")).Out)!["validators"]!.AsArray();
         Assert.Equal(["holder supermajority", "spare supermajority"], reports.Select(one => $"{one!["role"]} {one["startStage"]}"));
 

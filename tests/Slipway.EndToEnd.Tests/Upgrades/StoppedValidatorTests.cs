@@ -89,12 +89,12 @@ public sealed class StoppedValidatorTests : IAsyncLifetime
     {
         await RunAsync("validator stop main");
         await RunAsync("validator empty w1");
-        await RunAsync("validator start w1", says: "nobody else votes");
+        await RunAsync("validator start w1", says: "no other node votes");
         await ChangeAsync("[w1, w2]", "[w1]");
         await RunAsync("up");
         await RunAsync("validator stop w1", says: "votes end");
         await RunAsync("validator empty w1", says: "w1  lost   its validator's ledger");
-        await RunAsync("validator start w1", says: "nobody else votes");
+        await RunAsync("validator start w1", says: "no other node votes");
         await ExpectAsync(pods: "w1-0", holder: "w1");
     }
 

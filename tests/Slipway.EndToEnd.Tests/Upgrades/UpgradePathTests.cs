@@ -99,7 +99,7 @@ public sealed class UpgradePathTests
         var again = await lab.UpAsync();
 
         Assert.Matches("restarted before .* was written", cut.Error);
-        Assert.DoesNotContain("somebody else", cut.Out + cut.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("someone else", cut.Out + cut.Error, StringComparison.Ordinal);
         Assert.True(again.ExitCode == 0, again.Error);
         Assert.Equal((7, 1), (without.ExitCode, lab.Count(LedgerKind.Upgraded)));
     }

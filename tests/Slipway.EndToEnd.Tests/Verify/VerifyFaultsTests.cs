@@ -51,7 +51,7 @@ public sealed class VerifyFaultsTests
             Assert.Contains("no validator runs", priorities.Proofs[0].Value, StringComparison.Ordinal);
             Assert.Contains("'slipway bench network'", well.NextSteps["performance"], StringComparison.Ordinal);
             Assert.StartsWith(
-                "a SYN from cp1 to a NodePort on w2, with the backend on w1: answered",
+                "a SYN from cp1 to a NodePort on w2, with the backend on w1: responded",
                 well.Lines.Single(line => line.Id == "performance.dsr").Proofs[^1].Value,
                 StringComparison.Ordinal
             );

@@ -47,7 +47,7 @@ public sealed class FilterWayTests
         Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
 
         var unwrapped = (await lab.SlipwayAsync("xdp", "status")).Out.ReplaceLineEndings(" ");
-        Assert.Contains("the stake source has not answered yet", unwrapped, StringComparison.Ordinal);
+        Assert.Contains("the stake source has not responded yet", unwrapped, StringComparison.Ordinal);
 
         await lab.ChangeSpecAsync(
             spec =>

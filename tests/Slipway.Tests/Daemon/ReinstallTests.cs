@@ -82,16 +82,16 @@ public sealed class ReinstallTests
     }
 
     [Theory]
-    [InlineData("other marks", "another machine answers")]
-    [InlineData("no marks", "knows its machine's marks")]
-    [InlineData("zeros on record", "knows its machine's marks")]
-    [InlineData("other marks than on record", "another machine answers")]
+    [InlineData("other marks", "another machine responds")]
+    [InlineData("no marks", "knows its machine's hardware identity")]
+    [InlineData("zeros on record", "knows its machine's hardware identity")]
+    [InlineData("other marks than on record", "another machine responds")]
     [InlineData("was a control plane", "another role")]
     [InlineData("was a worker", "another role")]
     [InlineData("second control plane down", "quorum")]
     [InlineData("foreign data", "is not empty")]
     [InlineData("ready elsewhere", "is Ready at 10.9.9.9")]
-    [InlineData("runs again", "maintenance mode any more")]
+    [InlineData("runs again", "no longer responds in maintenance mode")]
     public void It_gets_nothing(string change, string reason)
     {
         Change(change);

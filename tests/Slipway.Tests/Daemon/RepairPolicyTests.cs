@@ -199,7 +199,7 @@ public sealed class RepairPolicyTests : DaemonTests
         Want(Variable, "w1", "w2");
 
         Assert.False(await SettleAsync());
-        Assert.Contains(Daemon.State.Held, held => held.Reason.Contains("somebody cordoned w2", StringComparison.Ordinal));
+        Assert.Contains(Daemon.State.Held, held => held.Reason.Contains("someone cordoned w2", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public sealed class RepairRestraintTests : DaemonTests
         Want(Sysctl, "w1", "w2");
 
         Assert.False(await SettleAsync());
-        Assert.EndsWith("w2 does not answer", Assert.Single(Daemon.State.Held).Reason, StringComparison.Ordinal);
+        Assert.EndsWith("w2 does not respond", Assert.Single(Daemon.State.Held).Reason, StringComparison.Ordinal);
         Fake.Nodes["w2"].IsDead = false;
         Assert.True(await RoundAsync());
     }

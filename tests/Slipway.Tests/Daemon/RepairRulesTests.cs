@@ -80,8 +80,8 @@ public sealed class RepairRulesTests
     [InlineData(PhaseIds.Policies, "switched to audit", "policies were switched off with 'slipway policy audit'")]
     [InlineData(PhaseIds.Policies, "no release", "it belongs to the change of Cilium's release")]
     [InlineData(PhaseIds.Policies, "release audits", "it belongs to the change of Cilium's release")]
-    [InlineData(PhaseIds.Policies, "edited enforcement", "somebody edited how Cilium enforces policies")]
-    [InlineData(PhaseIds.Workers, "staged config", "somebody is testing or has staged a config on w1")]
+    [InlineData(PhaseIds.Policies, "edited enforcement", "someone edited how Cilium enforces policies")]
+    [InlineData(PhaseIds.Workers, "staged config", "someone is testing or has staged a config on w1")]
     public void The_state_of_the_cluster_can_block_a_repair(string phase, string change, string reason)
     {
         Assert.Null(FindReason(Live(phase)));
@@ -210,8 +210,8 @@ public sealed class RepairRulesTests
 
     [Theory]
     [InlineData("deployed validator", "its validator would start again")]
-    [InlineData("no etcd", "Kubernetes or etcd does not answer")]
-    [InlineData("no Nodes", "Kubernetes or etcd does not answer")]
+    [InlineData("no etcd", "Kubernetes or etcd does not respond")]
+    [InlineData("no Nodes", "Kubernetes or etcd does not respond")]
     [InlineData("registered as a control plane", "it was a control plane")]
     public void A_wiped_worker_is_not_reinstalled_automatically(string change, string reason)
     {
@@ -307,7 +307,7 @@ public sealed class RepairRulesTests
     {
         EditMachine(_ => new NodeObservation { Name = "w1", Mode = NodeMode.Unreachable });
 
-        Assert.Equal("w1 does not answer", FindHoldOfLast(Live(PhaseIds.Uncordon)));
+        Assert.Equal("w1 does not respond", FindHoldOfLast(Live(PhaseIds.Uncordon)));
     }
 
     [Fact]

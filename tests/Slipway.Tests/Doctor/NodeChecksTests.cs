@@ -39,9 +39,13 @@ public sealed class NodeChecksTests
     [InlineData(
         """{"ageSeconds":4,"hasNode":false}""",
         CheckOutcome.Warn,
-        "this node is not in the stake table, so unknown senders are not limited"
+        "this node is not in the stake table, so unknown senders are not rate limited"
     )]
-    [InlineData("""{"hasNode":false}""", CheckOutcome.Warn, "the stake source has not answered yet, so unknown senders are not limited")]
+    [InlineData(
+        """{"hasNode":false}""",
+        CheckOutcome.Warn,
+        "the stake source has not responded yet, so unknown senders are not rate limited"
+    )]
     public void Strangers_without_a_limit_are_a_warning(string stake, CheckOutcome outcome, string got)
     {
         var line = WithAgent($"\"stake\":{stake}").Line("xdp.extension", "stake");

@@ -21,7 +21,7 @@ public sealed class RestoreSafetyTests : RunningEtcd
     [InlineData(true, "a member joins", "etcd has members that the spec lacks: w1")]
     [InlineData(true, "snapshots fail", "etcd could not be saved first")]
     [InlineData(true, "a system disk is swapped during the backup", "its system disk is")]
-    [InlineData(true, "a machine is swapped during the backup", "another machine answers at 10.0.0.2")]
+    [InlineData(true, "a machine is swapped during the backup", "another machine responds at 10.0.0.2")]
     [InlineData(true, "a machine is reset during the backup", "its mode is maintenance")]
     public async Task A_change_after_the_approval_stops_the_restore_before_any_wipe(bool hasQuorum, string change, string refusal)
     {
@@ -120,7 +120,7 @@ public sealed class RestoreSafetyTests : RunningEtcd
     [Theory]
     [InlineData("healthy", "etcd has a quorum, so its own data need no restore")]
     [InlineData("split", "there are two etcd clusters")]
-    [InlineData("empty", "no database on the control planes that answer")]
+    [InlineData("empty", "no database on the control planes that respond")]
     [InlineData("outdated", "only data from before the last restore")]
     public async Task A_restore_without_a_file_requires_a_lost_quorum_and_a_survivor(string etcd, string refusal)
     {
@@ -184,7 +184,7 @@ public sealed class RestoreSafetyTests : RunningEtcd
     {
         Cp2.Hostname = "other";
 
-        await AssertFailsAsync("another machine answers", () => PlanRestoreAsync());
+        await AssertFailsAsync("another machine responds", () => PlanRestoreAsync());
         await AssertFailsAsync("cp2 is not dead", () => PlanRestoreAsync("cp2"));
     }
 

@@ -24,7 +24,7 @@ public sealed class StartingEtcdTests
 
         var said = string.Join('\n', health.Problems());
         Assert.Equal((true, false, false), (health.IsStarting, health.HasQuorum, health.HasLostQuorum));
-        Assert.Matches("(?s)'slipway up' continues.*'Restore etcd'.*cp1: etcd is starting", said);
+        Assert.Matches("(?s)'slipway up' continues.*#restore-etcd.*cp1: etcd is starting", said);
         Assert.DoesNotMatch("no quorum|etcd restore|--dead|--request-timeout", said);
     }
 }

@@ -58,7 +58,7 @@ public sealed partial class CriteriaTests
                 Interfaces = [new("lo", "own", "generic", null), new("eth0", "off", "none", null)],
             }
         ),
-        ["xdp.priorities: has not answered yet"] = OnFilter(filter => filter with { Stake = new(AgeSeconds: null, HasNode: true) }),
+        ["xdp.priorities: has not responded yet"] = OnFilter(filter => filter with { Stake = new(AgeSeconds: null, HasNode: true) }),
         ["xdp.priorities: the guard cannot arm"] = OnFilter(filter =>
             filter with
             {
@@ -70,8 +70,8 @@ public sealed partial class CriteriaTests
             WithTrial(PriorityTrialTests.Trial()),
             OnFilter(filter => filter with { Stake = new(AgeSeconds: 1, HasNode: false) })
         ),
-        ["xdp.priorities: a pod sent twice its limit"] = WithTrial(PriorityTrialTests.Trial(lost: 10, strangers: 40_000_000)),
-        ["xdp.limits: none was dropped over a limit"] = OnTrialEnd(status =>
+        ["xdp.priorities: a pod sent twice its rate limit"] = WithTrial(PriorityTrialTests.Trial(lost: 10, strangers: 40_000_000)),
+        ["xdp.limits: none was dropped over a rate limit"] = OnTrialEnd(status =>
             status with
             {
                 Counters = [.. status.Counters!.Select(counter => counter with { Reason = "GossipTag" })],
@@ -112,7 +112,7 @@ public sealed partial class CriteriaTests
     /// <inheritdoc cref="s_failureReasons"/>
     private static readonly Dictionary<string, Fault> s_unknownReasons = new()
     {
-        ["cilium.healthy: no node answered"] = all => all with { Nodes = [] },
+        ["cilium.healthy: no node responded"] = all => all with { Nodes = [] },
         ["cilium.settings: forbidden"] = all => all with { Settings = new("kubectl", null, "forbidden") },
         ["cilium.connected: no node was probed yet"] = OnNode(node => node with { Health = Change(node.Health, _ => []) }),
         ["policies.blocking: no dropped packet"] = OnNode(node =>
@@ -131,7 +131,7 @@ public sealed partial class CriteriaTests
         ["xdp.priorities: does not report it"] = OnFilter(filter => filter with { Stake = null }),
         ["xdp.priorities: the node's own losses"] = OnTrialEnd(status => status with { Observation = new(Seconds: 80) }),
         ["xdp.priorities: agent restarted"] = OnTrialEnd(status => status with { Observation = status.Observation! with { Seconds = 1 } }),
-        ["xdp.limits: what stakeholders lose"] = OnTrialEnd(status => status with { Observation = new(Seconds: 1) }),
+        ["xdp.limits: the packet loss of staked senders"] = OnTrialEnd(status => status with { Observation = new(Seconds: 1) }),
         ["xdp.limits: agent restarted"] = WithTrial(
             PriorityTrialTests.Trial() with
             {
@@ -174,7 +174,7 @@ public sealed partial class CriteriaTests
 
     [Fact]
     public void Masquerading_in_iptables_is_accepted_but_not_proven() =>
-        AssertReason("cilium.iptables: asks for NAT", WithValue("bpf/masquerade", false), EvidenceOutcome.NotApplicable);
+        AssertReason("cilium.iptables: selects iptables masquerading", WithValue("bpf/masquerade", false), EvidenceOutcome.NotApplicable);
 
     [Fact]
     public void An_allowed_test_connection_does_not_prove_the_flow_log() =>
@@ -196,7 +196,7 @@ public sealed partial class CriteriaTests
     {
         var idle = OnFilter(filter => filter with { Mode = FilterMode.Guard, Counters = [new("Unknown", "WouldDrop", "SourceLimit", 5)] });
 
-        AssertReason("xdp.limits: only in a flood", all => idle(all with { Nodes = [all.Nodes[^1]] }), EvidenceOutcome.NotApplicable);
+        AssertReason("xdp.limits: only during a flood", all => idle(all with { Nodes = [all.Nodes[^1]] }), EvidenceOutcome.NotApplicable);
     }
 
     [Theory]

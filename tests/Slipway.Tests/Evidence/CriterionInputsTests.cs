@@ -85,7 +85,7 @@ public sealed class CriterionInputsTests
         Assert.Equal(problem, Assert.Single(HealthProbe.Read($$"""{"nodes": [{{node}}]}""")!).Problem);
 
     [Theory]
-    [InlineData(FilterMode.Enforce, false, "strangers have no limit")]
+    [InlineData(FilterMode.Enforce, false, "unknown senders are not rate limited")]
     [InlineData(FilterMode.Guard, false, "the guard cannot arm")]
     [InlineData(FilterMode.Observe, true, "the node's filter is not in mode guard")]
     public void A_filter_that_would_not_limit_the_load_is_not_load_tested(FilterMode mode, bool isInStakeTable, string obstacle)

@@ -29,11 +29,11 @@ public sealed class GuardTrialTests
     };
 
     [Theory]
-    [InlineData(1, 16200, 1800, 9000, 0, EvidenceOutcome.Proven, "1,800 of 18,000 from strangers were dropped")]
+    [InlineData(1, 16200, 1800, 9000, 0, EvidenceOutcome.Proven, "1,800 of 18,000 from unknown senders were dropped")]
     [InlineData(1, 16200, 1800, 9000, 0, EvidenceOutcome.Proven, "staked senders lost 0 of 9,000 packets")]
     [InlineData(1, 16200, 1800, 9000, 5, EvidenceOutcome.Failed, "staked senders lost 5 of 9,005 packets")]
     [InlineData(1, 16200, 1800, 0, 0, EvidenceOutcome.Unknown, "not measured: no staked sender")]
-    [InlineData(1, 9, 0, 9000, 0, EvidenceOutcome.Unknown, "the filter counted 9 of strangers")]
+    [InlineData(1, 9, 0, 9000, 0, EvidenceOutcome.Unknown, "the filter counted 9 from unknown senders")]
     [InlineData(1, 18000, 0, 9000, 0, EvidenceOutcome.Failed, "none was dropped")]
     [InlineData(0, 6000, 0, 9000, 0, EvidenceOutcome.Failed, "the guard did not arm")]
     [InlineData(-1, 6000, 0, 9000, 0, EvidenceOutcome.Unknown, "restarted")]
@@ -93,7 +93,7 @@ public sealed class GuardTrialTests
     [Theory]
     [InlineData("tunnel", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "with a tunnel")]
     [InlineData("alone", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "no other node")]
-    [InlineData("operators", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "is no stranger")]
+    [InlineData("operators", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "is not an unknown sender")]
     [InlineData("", """ "guard": {"armed": true}, "stake": {"hasNode": true} """, "armed already")]
     [InlineData("", """ "guard": {"armed": false}, "stake": {"hasNode": true, "stale": "its RPC is silent"} """, "its RPC is silent")]
     public async Task Nothing_is_sent_where_nothing_can_be_measured(string cluster, string status, string reason)

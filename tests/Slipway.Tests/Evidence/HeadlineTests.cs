@@ -117,7 +117,7 @@ public sealed class HeadlineTests
         Assert.All([Print(EvidenceView.Write, report), Print(EvidenceView.WriteBriefly, report)], rows =>
         {
             Assert.Matches("^✗  Hubble shows flows +failed: hubble.ui$", rows[^8]);
-            Assert.Equal(["✗  Hubble's web page answers", "   no web page"], rows[^3..^1]);
+            Assert.Equal(["✗  The Hubble UI responds", "   no web page"], rows[^3..^1]);
             Assert.StartsWith("   fix: ", rows[^1], StringComparison.Ordinal);
         });
     }

@@ -12,9 +12,17 @@ namespace Slipway.Tests.Evidence;
 public sealed class PriorityTrialTests
 {
     [Theory]
-    [InlineData(10_000, 10, 40_000, 20_000, 0, EvidenceOutcome.Proven, "lost 10 of 10,000 UDP packets (0.1 %), and strangers 20,000 of")]
+    [InlineData(
+        10_000,
+        10,
+        40_000,
+        20_000,
+        0,
+        EvidenceOutcome.Proven,
+        "lost 10 of 10,000 UDP packets (0.1 %), and unknown senders 20,000 of"
+    )]
     [InlineData(10_000, 11, 40_000, 20_000, 0, EvidenceOutcome.Failed, "staked senders lost 11 of")]
-    [InlineData(10_000, 0, 40_000, 9, 0, EvidenceOutcome.Failed, "a pod sent twice its limit")]
+    [InlineData(10_000, 0, 40_000, 9, 0, EvidenceOutcome.Failed, "a pod sent twice its rate limit")]
     [InlineData(1, 0, 40_000, 20_000, 0, EvidenceOutcome.Unknown, "staked senders sent too little")]
     [InlineData(10_000, 0, 9, 9, 0, EvidenceOutcome.Unknown, "too few of the pod's datagrams")]
     [InlineData(10_000, 0, 40_000, 20_000, 11, EvidenceOutcome.Unknown, "the node lost 11 more")]
@@ -59,7 +67,7 @@ public sealed class PriorityTrialTests
 
         var line = Evaluate(trial with { After = trial.After with { Counters = counters } });
 
-        Assert.EndsWith("strangers 20,000 of 40,000 UDP packets (50 %)", line.Proofs[0].Value, StringComparison.Ordinal);
+        Assert.EndsWith("unknown senders 20,000 of 40,000 UDP packets (50 %)", line.Proofs[0].Value, StringComparison.Ordinal);
     }
 
     [Theory]

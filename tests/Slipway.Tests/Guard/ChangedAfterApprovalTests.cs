@@ -16,7 +16,7 @@ namespace Slipway.Tests.Guard;
 /// <summary>An action on cp3 is approved, and then the machine or the cluster changes. cp3 has a system disk and a ledger disk.</summary>
 public sealed class ChangedAfterApprovalTests : RunningClusterTests
 {
-    private const string OtherMachine = "another machine answers at 10.0.0.3: its";
+    private const string OtherMachine = "another machine responds at 10.0.0.3: its";
     private const string Changed = "the machine has changed since the plan was made: its";
     private const string UnapprovedLoss = "would lose data that the approved plan does not show";
     private const string UnknownMember = "etcd has members that the spec lacks: w2";

@@ -138,7 +138,10 @@ public sealed class MachineIdentityTests
             _ => s_w1 with { Identity = s_w1.Identity with { Mac = "02:00:00:00:00:01" } },
         };
 
-        Assert.Equal("the marks of w1", NameRules.FindKnownMachine(s_spec with { Nodes = [node] }, s_blank, "10.0.0.200")?.Found);
+        Assert.Equal(
+            "the hardware identity of w1",
+            NameRules.FindKnownMachine(s_spec with { Nodes = [node] }, s_blank, "10.0.0.200")?.Found
+        );
     }
 
     [Theory]

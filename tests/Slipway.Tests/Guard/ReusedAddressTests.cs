@@ -158,7 +158,7 @@ public sealed class ReusedAddressTests
     {
         var refusal = RemoveDeadWorkerWithReusedAddress(isReady: true);
 
-        Assert.StartsWith("another machine answers", refusal?.Message, StringComparison.Ordinal);
+        Assert.StartsWith("another machine responds", refusal?.Message, StringComparison.Ordinal);
     }
 
     private static ChangeRefusal? RemoveDeadWorkerWithReusedAddress(bool isReady)

@@ -54,7 +54,7 @@ public sealed class HandMadeClusterTests
         await ImportWithoutNotesAsync(cluster);
         await cluster.SlipwayAsync(ExitCodes.Ok, "plan", "-f", Spec, "--detailed-exitcode");
         await cluster.SlipwayAsync(ExitCodes.Ok, "up", "-f", Spec, "--yes");
-        Assert.Contains("the spec asks for NAT in iptables", await VerifyAsync(cluster), StringComparison.Ordinal);
+        Assert.Contains("the spec selects iptables masquerading", await VerifyAsync(cluster), StringComparison.Ordinal);
 
         var text = await File.ReadAllTextAsync(cluster[Spec], Cancel);
         var spec = SpecReader.Read(Spec, text).Spec!;
@@ -134,7 +134,7 @@ public sealed class HandMadeClusterTests
         );
         Assert.Matches("(?s)INCOMPLETE.*tunnel: none.*enabled: true", await File.ReadAllTextAsync(cluster["flannel/cluster.yaml"], Cancel));
         var refused = await cluster.SlipwayAsync(ExitCodes.Unsafe, "up", "-f", "flannel/cluster.yaml", "--yes");
-        Assert.Contains("beside kube-system/kube-flannel and kube-system/kube-proxy", refused, StringComparison.Ordinal);
+        Assert.Contains("alongside kube-system/kube-flannel and kube-system/kube-proxy", refused, StringComparison.Ordinal);
 
         await cluster.Talosctl.MustAsync("patch", "mc", "-p", "{cluster: {network: {cni: {name: none}}}}");
         // The control plane restarts with its new config.

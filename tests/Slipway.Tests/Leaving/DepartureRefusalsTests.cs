@@ -92,7 +92,7 @@ public sealed class DepartureRefusalsTests
         _machines["w1"] = _machines["w1"] with { Mode = mode, Uuid = "another" };
         _cluster = _cluster with { Nodes = difference == "no Kubernetes API" ? null : [] };
 
-        Assert.StartsWith("another machine answers", Refuse(departure));
+        Assert.StartsWith("another machine responds", Refuse(departure));
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public sealed class DepartureRefusalsTests
         Array.ForEach(["cp2", "cp3", "w1"], PowerOff);
         _cluster = _cluster with { Etcd = null };
 
-        Assert.StartsWith("cp2, cp3 do not answer", Refuse(Reset("w1") with { IsDead = true, Returns = true }));
+        Assert.StartsWith("cp2, cp3 do not respond", Refuse(Reset("w1") with { IsDead = true, Returns = true }));
     }
 
     [Theory]

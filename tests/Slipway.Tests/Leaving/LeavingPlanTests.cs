@@ -57,7 +57,7 @@ public sealed class LeavingPlanTests
 
         var refusal = DepartureRefusals.Find(departure, s_desired.Spec, s_desired.Spec, seen)!;
 
-        Assert.StartsWith("cp3 does not answer", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("cp3 does not respond", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("'slipway node remove cp2 cp3 --dead'", refusal.Hint, StringComparison.Ordinal);
         Assert.Null(DepartureRefusals.Find(departure with { Returns = false }, s_desired.Spec, s_desired.Spec, seen));
     }
@@ -90,7 +90,7 @@ public sealed class LeavingPlanTests
 
         var refusal = DepartureRefusals.Find(new Departure(node), s_desired.Spec, s_desired.Spec, s_running with { Nodes = nodes });
 
-        Assert.Contains("another machine answers", refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains("another machine responds", refusal!.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -201,7 +201,7 @@ public sealed class LeavingPlanTests
         var plan = LeavingPlan.Create([departure], s_desired, s_desired, Without(["w1"]), goesOn: true);
 
         Assert.Null(plan.Refusal);
-        Assert.StartsWith("w1 does not answer", Assert.Single(plan.Plan.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith("w1 does not respond", Assert.Single(plan.Plan.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

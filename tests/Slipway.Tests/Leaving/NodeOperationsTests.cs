@@ -20,7 +20,7 @@ public sealed class NodeOperationsTests : RunTests
 {
     private const string SpareAddress = "10.0.0.50";
 
-    private const string NotSwitchedOff = "nobody has confirmed that the old machine is switched off";
+    private const string NotSwitchedOff = "no one has confirmed that the old machine is switched off";
 
     private readonly Dictionary<string, FakeNode> _machinesByAddress;
 
@@ -61,7 +61,7 @@ public sealed class NodeOperationsTests : RunTests
 
         Worker.Config = Fake.Desired.Configs["w1"];
 
-        Assert.Contains("somebody has installed the machine since this command began", await RefuseAsync(reprovision));
+        Assert.Contains("someone has installed the machine since this command began", await RefuseAsync(reprovision));
     }
 
     [Theory]
@@ -225,7 +225,7 @@ public sealed class NodeOperationsTests : RunTests
         Fake.Nodes["cp2"].IsDead = true;
         _spare.Spec = _spare.Spec with { Name = "cp2" };
 
-        Assert.Contains("nobody has confirmed its fingerprint", (await ReplaceAsync("cp2=another")).Unconfirmed?.Message);
+        Assert.Contains("no one has confirmed its fingerprint", (await ReplaceAsync("cp2=another")).Unconfirmed?.Message);
         Assert.Null((await ReplaceAsync($"cp2={_spare.Fingerprint}")).Unconfirmed);
 
         Task<Proposal> ReplaceAsync(string confirmed) =>
@@ -233,8 +233,8 @@ public sealed class NodeOperationsTests : RunTests
     }
 
     [Theory]
-    [InlineData("the old machine runs", "not dead: it answers at 10.0.0.101")]
-    [InlineData("unreachable", "no machine answers at 10.0.0.50")]
+    [InlineData("the old machine runs", "not dead: it responds at 10.0.0.101")]
+    [InlineData("unreachable", "no machine responds at 10.0.0.50")]
     [InlineData("runs as another node", "the machine at 10.0.0.50 runs as w9")]
     [InlineData("hardware of another node", "the machine at 10.0.0.50 is w2 in the spec")]
     [InlineData("address of another node", "10.0.0.50 is the address of w2 in the spec")]

@@ -82,7 +82,7 @@ public sealed class FirewallPlanTests
         Assert.Empty(Planner.Plan(desired, Sample.Converged(desired)).Actions);
 
         var opened = Planner.Plan(open, Sample.Converged(desired)).Actions.Where(action => action.Phase == PhaseIds.Workers);
-        Assert.All(opened, action => Assert.Contains("lets everybody in again", Assert.Single(action.Consequences)));
+        Assert.All(opened, action => Assert.Contains("admits anyone again", Assert.Single(action.Consequences)));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class NodeConditionTests
     [InlineData("cp2", "blank no-quorum", "Wiped", "the remaining data, run 'slipway etcd restore'")]
     [InlineData("cp2", "blank no-quorum no-state", "Wiped", "the remaining data, run 'slipway etcd restore'")]
     [InlineData("w1", "blank unregistered", "New", "'slipway up --trust-fingerprint w1=FINGERPRINT'")]
-    [InlineData("w1", "blank no-quorum", "New", "when Kubernetes answers")]
+    [InlineData("w1", "blank no-quorum", "New", "when Kubernetes responds")]
     [InlineData("w1", "blank other-uuid lost", "Stranger", "'slipway node replace w1'")]
     [InlineData("w1", "other-cluster", "Stranger", "check the secrets file")]
     [InlineData("w1", "silent elsewhere", "Moved", "'slipway node replace w1 --with 10.0.0.200'")]

@@ -157,7 +157,7 @@ public sealed class PlannerTests
         Assert.Empty(plan.Actions);
         var unknown = Assert.Single(plan.Unknown);
         Assert.Contains("Cilium, policies", unknown.Target, StringComparison.Ordinal);
-        Assert.Contains("no answer", unknown.Reason, StringComparison.Ordinal);
+        Assert.Contains("no response", unknown.Reason, StringComparison.Ordinal);
         Assert.False(plan.IsAsWanted);
     }
 

@@ -111,7 +111,7 @@ public sealed class PolicyConsequencesTests
 
         var warnings = Planner.Plan(desired with { Spec = spec }, Sample.Blank(desired)).Warnings;
 
-        Assert.Equal(told, warnings.Any(warning => warning.Contains("cannot limit its events", StringComparison.Ordinal)));
+        Assert.Equal(told, warnings.Any(warning => warning.Contains("has no rate limit for its events", StringComparison.Ordinal)));
     }
 
     private static DesiredState Desired(Func<PolicySpec, PolicySpec> change, bool audit = false)

@@ -16,8 +16,8 @@ public sealed class SilentEndpointTests
 {
     [Theory]
     [InlineData("10.0.0.10", SocketError.HostUnreachable, "", "refuses this plan: nothing raises the endpoint's address 10.0.0.10")]
-    [InlineData("10.0.0.10", SocketError.TimedOut, "", "^the endpoint does not answer.*virtualIP: 10.0.0.10")]
-    [InlineData("10.9.0.10", SocketError.HostUnreachable, "", "^the endpoint does not answer.*start the load balancer")]
+    [InlineData("10.0.0.10", SocketError.TimedOut, "", "^the endpoint does not respond.*virtualIP: 10.0.0.10")]
+    [InlineData("10.9.0.10", SocketError.HostUnreachable, "", "^the endpoint does not respond.*start the load balancer")]
     [InlineData("10.0.0.10", SocketError.ConnectionRefused, "", "^$")]
     [InlineData("10.0.0.10", SocketError.ConnectionReset, "", "^$")]
     [InlineData("api.example.org", SocketError.HostUnreachable, "", "^$")]
@@ -73,10 +73,10 @@ public sealed class SilentEndpointTests
     }
 
     [Theory]
-    [InlineData(3, "10.0.0.10", "apiServer: {extraArgs: {v: '3'}}", 3, "is silent for about 40 s if this node holds the virtual IP")]
-    [InlineData(3, "10.0.0.10", "scheduler: {image: 'kube-scheduler:v1.34.1'}", 3, "is silent for about 40 s if this node holds")]
+    [InlineData(3, "10.0.0.10", "apiServer: {extraArgs: {v: '3'}}", 3, "is unreachable for about 40 s if this node holds the virtual IP")]
+    [InlineData(3, "10.0.0.10", "scheduler: {image: 'kube-scheduler:v1.34.1'}", 3, "is unreachable for about 40 s if this node holds")]
     [InlineData(3, "10.0.0.99", "apiServer: {image: 'kube-apiserver:v1.34.1'}", 3, "drops the connections")]
-    [InlineData(1, "10.0.0.99", "apiServer: {extraArgs: {v: '3'}}", 1, "is silent for about 40 s; pods keep running")]
+    [InlineData(1, "10.0.0.99", "apiServer: {extraArgs: {v: '3'}}", 1, "is unreachable for about 40 s; pods keep running")]
     [InlineData(3, "10.0.0.10", "coreDNS: {disabled: true}", 0, "")]
     public void A_plan_says_what_users_notice_when_API_servers_restart(
         int controlPlanes,
@@ -130,7 +130,7 @@ public sealed class SilentEndpointTests
             ClusterChecks = [CheckLine.From(EndpointCheck.Id, "", Verdict.Fail("an answer", "none", "set virtualIP"))],
         };
 
-        Assert.Equal("the endpoint does not answer: set virtualIP", Assert.Single(EndpointCheck.NameCause(report).Nodes[0].Checks).Fix);
+        Assert.Equal("the endpoint does not respond: set virtualIP", Assert.Single(EndpointCheck.NameCause(report).Nodes[0].Checks).Fix);
     }
 
     private static DesiredState WithEndpoint(string host, string more, int controlPlanes = 3)

@@ -197,7 +197,7 @@ public sealed class UnknownPartsTests
         var plan = Planner.Plan(_desired, swapped);
 
         Assert.Equal(["w1", "w2"], plan.Unknown.Select(part => part.Target));
-        Assert.All(plan.Unknown, part => Assert.Contains("another machine answers at 10.0.0.10", part.Reason, StringComparison.Ordinal));
+        Assert.All(plan.Unknown, part => Assert.Contains("another machine responds at 10.0.0.10", part.Reason, StringComparison.Ordinal));
         Assert.Empty(plan.Actions);
         Assert.False(plan.IsAsWanted);
     }

@@ -43,8 +43,8 @@ public sealed class EnforcementTrialTests : RunTests
     {
         var error = await Assert.ThrowsAsync<SlipwayException>(() => TryAsync(delay));
 
-        Assert.Equal((FailureReason.Unsafe, "less than 10 s of answers in a trial of 60 s"), (error.Reason, error.Found));
-        Assert.EndsWith("because the node answered too slowly with them", error.Message, StringComparison.Ordinal);
+        Assert.Equal((FailureReason.Unsafe, "less than 10 s of responses in a trial of 60 s"), (error.Reason, error.Found));
+        Assert.EndsWith("because the node responded too slowly with them", error.Message, StringComparison.Ordinal);
         Assert.EndsWith("run the same command again", error.Hint, StringComparison.Ordinal);
     }
 

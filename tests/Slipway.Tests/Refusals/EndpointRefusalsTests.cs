@@ -69,7 +69,7 @@ public sealed class EndpointRefusalsTests
     [InlineData("1.14.0")]
     public void A_worker_looks_for_the_API_where_the_spec_has_it(string talos)
     {
-        Assert.StartsWith("take cluster.controlPlane.endpoint out", Assert.Single(Worker(Old, New)).Hint, StringComparison.Ordinal);
+        Assert.StartsWith("remove cluster.controlPlane.endpoint from", Assert.Single(Worker(Old, New)).Hint, StringComparison.Ordinal);
         Assert.Empty(Worker(New, Old));
 
         IReadOnlyList<ChangeRefusal> Worker(string live, string wanted) =>

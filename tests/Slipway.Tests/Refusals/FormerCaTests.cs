@@ -67,7 +67,7 @@ public sealed class FormerCaTests
         var former = new FormerState { Configs = new Dictionary<string, Sensitive> { ["cp1"] = new(halfway) } };
 
         Assert.Empty(TrustRefusalsTests.Find("1.13.9", halfway, done));
-        Assert.Equal("a former CA", Assert.Single(RollbackRefusals.Find(desired, Sample.Converged(desired), former)).Found);
+        Assert.Equal("a previous CA", Assert.Single(RollbackRefusals.Find(desired, Sample.Converged(desired), former)).Found);
     }
 
     [Theory]
@@ -101,7 +101,7 @@ public sealed class FormerCaTests
 
         var refusals = RollbackRefusals.Find(desired, Sample.Converged(desired with { Configs = configs }), former);
 
-        Assert.Equal("a former CA", Assert.Single(refusals).Found);
+        Assert.Equal("a previous CA", Assert.Single(refusals).Found);
     }
 
     private static DesiredState Desired(string talos, SecretsBundle secrets)

@@ -15,7 +15,7 @@ public sealed class PodNetworkRefusalsTests
     [InlineData("{}", "tunnelProtocol: geneve", "to a geneve tunnel")]
     [InlineData("{}", "tunnelPort: 4789", "to a vxlan tunnel on port 4789")]
     [InlineData("{}", "extraConfig: {routing-mode: native}", "to native routing")]
-    [InlineData("{}", "enableIPv4Masquerade: false", "NAT changes from iptables (IPv4) to none")]
+    [InlineData("{}", "enableIPv4Masquerade: false", "masquerading mode changes from iptables (IPv4) to none")]
     [InlineData("bpf: {masquerade: true}", "{}", "from eBPF (IPv4) to iptables (IPv4)")]
     [InlineData("{}", "ipam: {mode: kubernetes}", "IPAM changes from cluster-pool")]
     [InlineData("{}", "ipam: {operator: {clusterPoolIPv4PodCIDRList: [10.8.0.0/16]}}", "to cluster-pool (a /24 of 10.8.0.0/16")]

@@ -112,7 +112,7 @@ public sealed class PolicyRefusalsTests
         Assert.Empty(ChangeRefusals.Find(enforced, Open(enforced)));
         Assert.Empty(ChangeRefusals.Find(audited, Open(audited)));
         Assert.Contains(Planner.Plan(audited, Open(audited)).Warnings, warning =>
-            warning.Contains("is open to everybody", StringComparison.Ordinal)
+            warning.Contains("is open to anyone", StringComparison.Ordinal)
         );
     }
 
@@ -128,7 +128,7 @@ public sealed class PolicyRefusalsTests
 
         Assert.Empty(ValidatorPortRefusals.Find(enforced, live));
         Assert.All([unmarked, WithValidator(enforced.Spec.Policies with { Rpc = new(9899, 9900) })], desired =>
-            Assert.Contains("open to everybody", Assert.Single(ValidatorPortRefusals.Find(desired, live)).Message, StringComparison.Ordinal)
+            Assert.Contains("open to anyone", Assert.Single(ValidatorPortRefusals.Find(desired, live)).Message, StringComparison.Ordinal)
         );
     }
 

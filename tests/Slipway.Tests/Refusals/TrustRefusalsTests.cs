@@ -33,7 +33,7 @@ public sealed class TrustRefusalsTests
             ),
             "token" => (s_secrets with { KubernetesServiceAccountKey = s_secrets.Etcd.Key! }, "restore certs.k8sserviceaccount"),
             "kubernetes" => (s_secrets with { Kubernetes = s_secrets.KubernetesAggregator }, "restore certs.k8s "),
-            "talos" => (s_secrets with { Os = s_secrets.KubernetesAggregator }, "take machine.ca out of the patch"),
+            "talos" => (s_secrets with { Os = s_secrets.KubernetesAggregator }, "remove machine.ca from the patch"),
             _ => (s_secrets with { Etcd = s_secrets.KubernetesAggregator }, "restore certs.etcd"),
         };
 
@@ -68,11 +68,11 @@ public sealed class TrustRefusalsTests
     {
         foreach (var talos in new[] { "1.10.5", "1.13.9", "1.14.0" })
         {
-            Assert.Equal("take machine.token out", Hint(talos, secrets => secrets with { TrustdToken = new Sensitive("aaaaaa.b") }));
-            Assert.Equal("take cluster.token out", Hint(talos, secrets => secrets with { BootstrapToken = new Sensitive("aaaaaa.b") }));
-            Assert.Equal("take cluster.id out", Hint(talos, secrets => secrets with { ClusterId = "b" }));
-            Assert.Equal("take cluster.secret out", Hint(talos, secrets => secrets with { ClusterSecret = new Sensitive("b") }));
-            Assert.Equal("take machine.ca out", Hint(talos, secrets => secrets with { Os = secrets.KubernetesAggregator }));
+            Assert.Equal("remove machine.token from", Hint(talos, secrets => secrets with { TrustdToken = new Sensitive("aaaaaa.b") }));
+            Assert.Equal("remove cluster.token from", Hint(talos, secrets => secrets with { BootstrapToken = new Sensitive("aaaaaa.b") }));
+            Assert.Equal("remove cluster.id from", Hint(talos, secrets => secrets with { ClusterId = "b" }));
+            Assert.Equal("remove cluster.secret from", Hint(talos, secrets => secrets with { ClusterSecret = new Sensitive("b") }));
+            Assert.Equal("remove machine.ca from", Hint(talos, secrets => secrets with { Os = secrets.KubernetesAggregator }));
             Assert.Equal("restore certs.k8s in", Hint(talos, secrets => secrets with { Kubernetes = secrets.KubernetesAggregator }));
         }
 

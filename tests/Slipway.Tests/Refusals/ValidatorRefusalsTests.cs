@@ -47,8 +47,8 @@ public sealed class ValidatorRefusalsTests
     {
         var spec = Edit("name: main", "name: main, arguments: [--ledger=/data/ledger/new]");
 
-        Assert.Contains("another ledger folder", Refuse(spec, [Member with { Record = HolderRecord.Parse("holder 7 x") }]));
-        Assert.DoesNotContain("another ledger folder", Refuse(spec, [Member]));
+        Assert.Contains("a different ledger directory", Refuse(spec, [Member with { Record = HolderRecord.Parse("holder 7 x") }]));
+        Assert.DoesNotContain("a different ledger directory", Refuse(spec, [Member]));
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class VolumeRefusalsTests
         var refusal = Assert.Single(TrustRefusalsTests.Find("1.13.9", live, wanted, role: NodeRole.Worker));
 
         Assert.StartsWith(message, refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("wipe one node after the other", refusal.Hint, StringComparison.Ordinal);
+        Assert.Contains("wipe one node at a time", refusal.Hint, StringComparison.Ordinal);
         Assert.Contains("slipway node reset", refusal.Hint, StringComparison.Ordinal);
     }
 

@@ -304,7 +304,7 @@ public sealed class RollbackTests : RunTests
 
         var warning = Assert.Single(rollback.Plan.Warnings);
         Assert.Contains("w1 keeps its new boot image", warning, StringComparison.Ordinal);
-        Assert.EndsWith("'slipway rollback --boot w1' boots the former one", warning, StringComparison.Ordinal);
+        Assert.EndsWith("'slipway rollback --boot w1' boots the previous one", warning, StringComparison.Ordinal);
         Assert.Contains(warning, (await RunAsync(rollback)).Warnings);
         Fake.Nodes["w1"].Boot = former;
         Assert.Empty((await PrepareAsync(undone)).Plan.Warnings);

@@ -74,7 +74,7 @@ public sealed class FailedInstallTests : RunTests
         Assert.Matches("port 50001.*discovery service", error.Hint);
         Assert.Equal(1, Fake.Nodes.Values.Sum(node => node.Bootstraps));
         Assert.Single(Notices(), notice => notice.Contains("port 50001", StringComparison.Ordinal));
-        Assert.Matches("w1: silent.*an ISO halts", string.Concat((await JudgeAsync()).Pending.Warnings));
+        Assert.Matches("w1: unreachable.*an ISO halts", string.Concat((await JudgeAsync()).Pending.Warnings));
     }
 
     [Theory]

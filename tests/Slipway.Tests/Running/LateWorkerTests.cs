@@ -67,7 +67,7 @@ public sealed class LateWorkerTests : RunTests
 
         Assert.Equal(predicted?.Reason, error.Reason);
         Assert.Matches("would skip w1.*after the etcd bootstrap", predicted?.Message);
-        Assert.StartsWith("w1 did not answer and was skipped", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("w1 did not respond and was skipped", error.Message, StringComparison.Ordinal);
         Assert.True(Fake.CiliumRuns);
     }
 

@@ -22,9 +22,9 @@ public sealed class SilentNodesTests : IDisposable
         Assert.Equal((FailureReason.Unreachable, "w2", PhaseIds.Connect), (error.Reason, error.Node, error.Phase));
         Assert.All(_world.Nodes.Values, node => Assert.Equal(node.IsDead ? 0 : 1, node.Applies));
         Assert.True(_world.CiliumRuns);
-        Assert.Contains("silent until a control plane runs", error.Hint, StringComparison.Ordinal);
+        Assert.Contains("unreachable until a control plane runs", error.Hint, StringComparison.Ordinal);
         Assert.Contains(_world.Reporter.Events.OfType<ConditionChanged>(), waiting =>
-            waiting is { Phase: PhaseIds.Connect, Reason: "no answer from w2; 4 min left" }
+            waiting is { Phase: PhaseIds.Connect, Reason: "no response from w2; 4 min left" }
         );
     }
 
@@ -63,7 +63,7 @@ public sealed class SilentNodesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("w1", "cp3 did not answer and was skipped")]
+    [InlineData("w1", "cp3 did not respond and was skipped")]
     [InlineData("w1 cp1", "the changes of cp1 have to wait")]
     public async Task Beside_a_dead_control_plane_workers_change_and_control_planes_do_not(string edited, string said)
     {

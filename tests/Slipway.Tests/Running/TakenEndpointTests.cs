@@ -37,7 +37,7 @@ public sealed class TakenEndpointTests
         var error = await Record.ExceptionAsync(() => world.UpAsync(Cancel));
 
         // Otherwise it is a load balancer, which may have a certificate of its own until it has a backend.
-        var refusal = isVirtual ? "another server answers at the virtual IP 10.0.0.10" : null;
+        var refusal = isVirtual ? "another server responds at the virtual IP 10.0.0.10" : null;
         Assert.Equal((refusal, refusal), (plan.Refusal?.Message, error?.Message));
         Assert.Equal(isVirtual, world.Nodes["cp1"].Config is null);
     }

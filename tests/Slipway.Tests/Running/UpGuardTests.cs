@@ -67,7 +67,7 @@ public sealed class UpGuardTests : RunTests
 
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
-        Assert.Contains("the control plane cp3 does not answer", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the control plane cp3 does not respond", error.Message, StringComparison.Ordinal);
         Assert.Equal((reason, 1, workerConfigs), (error.Reason, Fake.Nodes["cp1"].Applies, Fake.Nodes["w1"].Applies));
     }
 

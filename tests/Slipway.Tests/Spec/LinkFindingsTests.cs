@@ -46,7 +46,7 @@ public sealed class LinkFindingsTests
     public Task Zero_copy_finds_the_slot_taken_by_a_value_of_Ciliums_chart() =>
         AssertFindingAsync(
             "zero-copy",
-            "Cilium takes.*loadBalancer.acceleration",
+            "Cilium uses.*loadBalancer.acceleration",
             Nic,
             Validator("arguments: [--xdp-zero-copy]") + "\ncilium: {version: v1.20.1, values: {loadBalancer: {acceleration: native}}}"
         );

@@ -82,7 +82,7 @@ public sealed class PracticeTests : IDisposable
 
         await stop.CancelAsync();
         await serving;
-        Assert.Contains("no rehearsal answers", (await RunAsync("rehearse --power-on cp1")).Error, StringComparison.Ordinal);
+        Assert.Contains("no rehearsal responds", (await RunAsync("rehearse --power-on cp1")).Error, StringComparison.Ordinal);
     }
 
     private static RehearsalOptions CreateOptions(VirtualClock clock) =>

@@ -92,7 +92,7 @@ public sealed class ConfigTraps
         );
 
         Assert.Contains(deleted.Findings, finding =>
-            finding.Severity == Severity.Warning && finding.Message.Contains("kube-proxy is on", StringComparison.Ordinal)
+            finding.Severity == Severity.Warning && finding.Message.Contains("kube-proxy is enabled", StringComparison.Ordinal)
         );
     }
 

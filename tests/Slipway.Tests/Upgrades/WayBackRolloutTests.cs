@@ -85,7 +85,7 @@ public sealed class WayBackRolloutTests : FourWorkers
 
         var refused = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
         Assert.Equal((FailureReason.Unsafe, "preflight", 1), (refused.Reason, refused.Phase, W1.UpgradedTo.Count));
-        Assert.Contains("would overwrite the former system", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("would overwrite the previous system", refused.Message, StringComparison.Ordinal);
 
         await BootFormerAsync();
         Assert.Equal(Former, W1.Talos);

@@ -97,7 +97,7 @@ public sealed class FailoverSafetyTests
     [InlineData("w1 Mute", "show", "w1 recovers", "w2 has seen a new vote", "")]
     [InlineData("w1 Mute", "show", "w1 stopped", "stopped on purpose", "")]
     [InlineData("w1 Mute", "prepare", "w1 recovers", "w2 has seen a new vote", "prepare w2")]
-    [InlineData("w1 Mute", "prepare", "w1 Frozen", "w1 has stopped answering", "prepare w2")]
+    [InlineData("w1 Mute", "prepare", "w1 Frozen", "w1 has stopped responding", "prepare w2")]
     [InlineData("w1 Frozen", "prepare", "w1 recovers", "w2 has seen a new vote", "prepare w2")]
     [InlineData("w1 off", "prepare", "w1 recovers", "w2 has seen a new vote", "prepare w2")]
     [InlineData("w1 off", "prepare", "w2 Frozen", "w2 does not confirm the outage", "prepare w2")]

@@ -184,7 +184,7 @@ public sealed class PairRolloutTests
         }
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => trial);
-        Assert.Equal("its client has stopped answering twice", error.Found);
+        Assert.Equal("its client has stopped responding twice", error.Found);
     }
 
     [Fact]

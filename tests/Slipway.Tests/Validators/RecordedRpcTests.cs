@@ -68,7 +68,7 @@ public sealed class RecordedRpcTests : IDisposable
     }
 
     [Theory]
-    [InlineData(int.MaxValue, 467, "stands still at slot 456")]
+    [InlineData(int.MaxValue, 467, "is stalled at slot 456")]
     [InlineData(250, 0, "is starting: it has received no shreds yet")]
     public async Task One_that_is_cut_off_or_has_just_started_has_not_caught_up(int milliseconds, long received, string reason)
     {

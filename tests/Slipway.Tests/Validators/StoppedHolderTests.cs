@@ -18,7 +18,7 @@ public sealed class StoppedHolderTests
 
     [Theory]
     [InlineData(Plain, "^$")]
-    [InlineData($"{Plain}, arguments: [--ledger=/data/ledger/new]", "another ledger folder")]
+    [InlineData($"{Plain}, arguments: [--ledger=/data/ledger/new]", "a different ledger directory")]
     [InlineData("name: other, nodes: [w2], cluster: testnet", "w1 has the vote account of other")]
     public void A_stop_lifts_no_refusal(string next, string expected)
     {

@@ -6,7 +6,7 @@ namespace Slipway.Tests.Validators;
 
 public sealed class SwitchLoopTests
 {
-    private const string WatchesSilence = "making sure that nobody else votes with the identity";
+    private const string WatchesSilence = "making sure that no other node votes with the identity";
 
     /// <summary>A restart takes 400 slots, so a switch that ends within 160 has waited for none.</summary>
     [Theory]

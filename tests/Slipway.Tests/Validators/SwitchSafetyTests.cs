@@ -98,7 +98,7 @@ public sealed class SwitchSafetyTests
         using var bench = PairBench.Create($"w1 Mute, {situation}");
         await bench.WaitAsync(seconds: 10);
         bench.After["release"] = () => bench.Arrange("votes elsewhere");
-        bench.After["making sure that nobody else votes with the identity"] = () => bench.Changes.Add("watch");
+        bench.After["making sure that no other node votes with the identity"] = () => bench.Changes.Add("watch");
 
         await MoveAsync(bench, new(PairBench.Validator, "w2"));
 

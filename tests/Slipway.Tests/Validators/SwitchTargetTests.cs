@@ -112,7 +112,7 @@ public sealed class SwitchTargetTests
     {
         using var bench = PairBench.Create($"w2 records spare 1 {new string('x', 200)}");
 
-        Assert.Equal("its answer makes no sense", (await bench.ObserveAsync()).On("w2")!.Problem);
+        Assert.Equal("its response cannot be parsed", (await bench.ObserveAsync()).On("w2")!.Problem);
     }
 
     [Fact]

@@ -191,7 +191,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         var report = (await AskAsync("w1"))[0];
 
         Assert.Equal((sign is not null, true), (report.ClusterHalted, report.IsFailing));
-        Assert.Contains(sign ?? "stands still", report.Detail, StringComparison.Ordinal);
+        Assert.Contains(sign ?? "is stalled", report.Detail, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -15,7 +15,7 @@ internal static class ConnectionVerdict
     {
         if (before.Value is null || after.Value is null)
         {
-            return new(after.Command, null, $"Hubble did not answer: {before.Problem ?? after.Problem}");
+            return new(after.Command, null, $"Hubble did not respond: {before.Problem ?? after.Problem}");
         }
 
         var old = before.Value.Flows.Select(flow => (flow.Time, flow.SourcePort)).ToHashSet();

@@ -17,7 +17,7 @@ internal sealed record Criterion(string Id, string Asked, Func<ClusterAnswers, I
         if (proofs.Count == 0)
         {
             // Nobody was asked, so nothing is known.
-            proofs.Add(Proof.From(null, Verdict.Unknown("no node answered")));
+            proofs.Add(Proof.From(null, Verdict.Unknown("no node responded")));
         }
 
         return new EvidenceLine

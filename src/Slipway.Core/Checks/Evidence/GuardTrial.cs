@@ -48,7 +48,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     public static string? FindObstacle(DesiredState desired) =>
         desired.Spec.Nodes.Count < 2 ? "the cluster has no other node, and packets of a node's own pods do not pass its NIC"
         : PodRouting.For(desired.Spec, desired.CiliumValues).IsTunnel
-            ? "with a tunnel, packets of pods arrive from their nodes' addresses, which are no strangers"
+            ? "with a tunnel, pod traffic arrives from node addresses, which the filter does not treat as unknown senders"
         : null;
 
     /// <summary>Why the guard cannot, or must not, be armed now; null when it may.</summary>
@@ -56,7 +56,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         status switch
         {
             { Mode: FilterMode.Enforce, Stake.HasNode: true } => null,
-            { Mode: FilterMode.Enforce } => "strangers have no limit while the stake table lacks this node",
+            { Mode: FilterMode.Enforce } => "unknown senders are not rate limited while this node is missing from the stake table",
             { Mode: not FilterMode.Guard } or { Guard: null } => "the node's filter is not in mode guard or enforce yet; run 'slipway up'",
             { Guard.Armed: true } => "the guard is armed already, and a node in a flood gets no more load",
             { Stake: not { HasNode: true } } => "the guard cannot arm while the stake table lacks this node",
@@ -69,7 +69,8 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     {
         var known = spec.Network.OperatorCidrs.Concat(Layouts.AgentConfigJson.KnownNetworks(spec));
         var match = known.FirstOrDefault(range => IPNetwork.TryParse(range, out var network) && network.Contains(pod));
-        return match is null ? null : $"the spec names {match} as a network of operators or known senders, so the pod {pod} is no stranger";
+        return match is null ? null :
+            $"the spec lists {match} as a network of operators or known senders, so the pod {pod} is not an unknown sender";
     }
 
     /// <summary>Checks that the guard armed and dropped the test pod's excess packets.</summary>
@@ -87,8 +88,8 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         if (Datagrams is null && mayBeWithinLimit && dropped == 0 && seen >= count / 2)
         {
             return Verdict.Unknown(
-                $"not measured: {sent}, which may be within the limit",
-                fix: "'slipway xdp limits' shows the limits of rpc"
+                $"not measured: {sent}, which may be within the rate limit",
+                fix: "'slipway xdp limits' shows the rate limits for rpc"
             );
         }
 
@@ -99,17 +100,18 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
 
         if (seen < count / 2)
         {
-            return Verdict.Unknown($"not measured: {sent}, and the filter counted {Number(seen)} of strangers", fix: TryFromOutside);
+            return Verdict.Unknown(
+                $"not measured: {sent}, and the filter counted {Number(seen)} from unknown senders", fix: TryFromOutside);
         }
 
         var done = IsEnforced ? sent : $"the guard armed; {sent}";
         if (dropped > 0)
         {
             var fate = Count(counter => IsTestTraffic(counter) && counter.Verdict == "Drop") > 0 ? "dropped" : "quarantined";
-            return Verdict.Pass($"{done}, and {Number(dropped)} of {Number(seen)} from strangers were {fate}");
+            return Verdict.Pass($"{done}, and {Number(dropped)} of {Number(seen)} from unknown senders were {fate}");
         }
 
-        return Verdict.Fail($"{done}, and none was dropped over a limit", Status);
+        return Verdict.Fail($"{done}, and none was dropped over a rate limit", Status);
 
         bool IsTestTraffic(FilterCounter counter) =>
             counter.Group == "Unknown" && (Datagrams is null ? counter.Role == "Rpc" : counter.Role is "Gossip" or "Guarded");
@@ -132,7 +134,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         var value = $"staked senders lost {Number(lost)} of {Number(seen)} packets in the filter meanwhile";
         if (HasRestarted || !HasArmed)
         {
-            return Verdict.Unknown("not measured: what stakeholders lose while the guard is armed");
+            return Verdict.Unknown("not measured: the packet loss of staked senders while the guard is armed");
         }
 
         if (seen == 0)
@@ -143,10 +145,10 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         var rateLimited = Count(counter => counter.Group == "Staked" && IsLoss(counter) && IsLimit(counter));
         if (rateLimited > 0)
         {
-            return Verdict.Fail(value, "'slipway xdp report' shows which limit they exceed");
+            return Verdict.Fail(value, "'slipway xdp report' shows which rate limit they exceed");
         }
 
-        return Verdict.Pass(lost == 0 ? value : $"{value}, none of them over a limit");
+        return Verdict.Pass(lost == 0 ? value : $"{value}, none of them over a rate limit");
     }
 
     /// <summary>The trial floods no pool of staked senders, so their packets that would be dropped count as lost too.</summary>

@@ -46,8 +46,8 @@ internal static class PriorityTrial
         if (trial.Datagrams is not { } sent)
         {
             return Verdict.Skipped(
-                "not measured: a stranger's limit on the gossip port is too high for a safe trial. The default is low enough "
-                    + "when xdp.stake.rpc is http://127.0.0.1:8899, which tells the agent the validator's ports"
+                "not measured: the rate limit for an unknown sender on the gossip port is too high to test safely. The default is low "
+                    + "enough when xdp.stake.rpc is http://127.0.0.1:8899, which tells the agent the validator's ports"
             );
         }
 
@@ -58,7 +58,7 @@ internal static class PriorityTrial
 
         var staked = CountLoss(trial, "Staked");
         var strangers = CountLoss(trial, "Unknown");
-        var both = $"staked senders lost {staked}, and strangers {strangers}";
+        var both = $"staked senders lost {staked}, and unknown senders {strangers}";
         if (strangers.Seen <= sent / 2)
         {
             return Verdict.Unknown($"not measured: the filter saw too few of the pod's datagrams; {both}", fix: GuardTrial.TryFromOutside);
@@ -76,7 +76,7 @@ internal static class PriorityTrial
 
         if (strangers.Lost < MinPodLoss * sent || strangers.Share <= staked.Share)
         {
-            return Verdict.Fail($"a pod sent twice its limit, but {both}", GuardTrial.Status);
+            return Verdict.Fail($"a pod sent twice its rate limit, but {both}", GuardTrial.Status);
         }
 
         // Nobody knows whose packets a full ring or socket lost, so all of them may have been staked.

@@ -87,7 +87,7 @@ public sealed record Proof
         where T : class => answer.Value is { } value ? judge(value) : Unanswered(answer);
 
     private static Finding Unanswered<T>(Answer<T> answer)
-        where T : class => Finding.Unknown(answer.Problem ?? "no answer") with { IsUnanswered = answer != Answer.NotAsked<T>() };
+        where T : class => Finding.Unknown(answer.Problem ?? "no response") with { IsUnanswered = answer != Answer.NotAsked<T>() };
 
     private static Proof From(string? command, Finding finding, IReadOnlyList<Finding> all, IReadOnlyList<string> nodes) =>
         new()

@@ -42,7 +42,7 @@ internal static class AddressRefusals
             {
                 yield return Refuse(
                     $"{unseen.Name}, which this run leaves out, may not have yet",
-                    NextStep.Run(AdvisedCommand.Up).Append($" without --node, while all nodes answer. If they lack it, {TwoSteps}")
+                    NextStep.Run(AdvisedCommand.Up).Append($" without --node, while all nodes respond. If they lack it, {TwoSteps}")
                 );
             }
 

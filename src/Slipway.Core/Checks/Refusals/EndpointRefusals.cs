@@ -34,7 +34,7 @@ internal static class EndpointRefusals
                 $"the worker would look for the Kubernetes API at {wanted}, and the spec has it at {endpoint}",
                 endpoint,
                 wanted,
-                "take cluster.controlPlane.endpoint out of the patch; to move the API, change endpoint in the spec"
+                "remove cluster.controlPlane.endpoint from the patch; to move the API, change endpoint in the spec"
             );
         }
 
@@ -44,7 +44,7 @@ internal static class EndpointRefusals
         {
             return new ChangeRefusal(
                 [node.Name],
-                $"the endpoint cannot change from {old} to {wanted}: this cluster's API does not answer there, so all nodes would lose it",
+                $"the endpoint cannot change from {old} to {wanted}: this cluster's API does not respond there, so all nodes would lose it",
                 $"the cluster's API at {wanted}",
                 silence,
                 SuggestWorkingEndpoint(desired.Spec, observed, old)
@@ -92,7 +92,7 @@ internal static class EndpointRefusals
             [
                 new ChangeRefusal(
                     [],
-                    $"another server answers at the virtual IP {desired.Spec.Network.VirtualIp}",
+                    $"another server responds at the virtual IP {desired.Spec.Network.VirtualIp}",
                     "a free address",
                     answer,
                     "choose a free address as endpoint and virtualIP; if that server is your load balancer, remove network.virtualIP"
@@ -112,12 +112,12 @@ internal static class EndpointRefusals
         {
             if (!FindUnraised(desired, observed).Any())
             {
-                yield return $"the endpoint does not answer, and {free.Cause}; {free.SuggestFix(desired.Spec, observed)}";
+                yield return $"the endpoint does not respond, and {free.Cause}; {free.SuggestFix(desired.Spec, observed)}";
             }
         }
         else if (observed.Cluster.ApiReady)
         {
-            yield return $"the endpoint {desired.Spec.Endpoint.Authority} does not answer, so Slipway uses a control plane's own address";
+            yield return $"the endpoint {desired.Spec.Endpoint.Authority} does not respond, so Slipway uses a control plane's own address";
         }
     }
 

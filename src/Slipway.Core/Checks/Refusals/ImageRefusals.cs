@@ -34,7 +34,7 @@ internal static class ImageRefusals
         where ReleaseVersion.TryParse(next, out var version) && version < NodeQuarantine.OldestExtension
         select new ChangeRefusal(
             [node.Name],
-            $"{FilterExtension.Name} {next} would refuse its configuration, because it cannot limit xdp.quarantine",
+            $"{FilterExtension.Name} {next} would refuse its configuration, because it cannot apply a rate limit to xdp.quarantine",
             $"{NodeQuarantine.OldestExtension} or later",
             next!,
             $"first run '{InstallerTag.Command}', or remove xdp.quarantine until the node has a newer installer"

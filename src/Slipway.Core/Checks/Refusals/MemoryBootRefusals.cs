@@ -30,7 +30,7 @@ internal static class MemoryBootRefusals
         if (neverJoined.Count > 0)
         {
             var names = string.Join(", ", neverJoined.Select(node => node.Name));
-            yield return $"{names}: silent, and not in the cluster; {MemoryBoot.IfHalted}";
+            yield return $"{names}: unreachable, and not in the cluster; {MemoryBoot.IfHalted}";
         }
     }
 

@@ -63,8 +63,8 @@ internal static class PodNetworkRefusals
             .Prepend("'slipway kubeconfig admin.kubeconfig'");
         yield return new ChangeRefusal(
             [],
-            $"Cilium cannot be installed beside {found}: both would handle the same packets",
-            "no other network plugin, and no kube-proxy",
+            $"Cilium cannot be installed alongside {found}: both would handle the same packets",
+            "no other CNI, and no kube-proxy",
             found,
             others.Exists(id => id.Name == CiliumPlanner.Release)
                 ? "to leave a Cilium in kube-system as it is, set cilium.owner: other. To let Slipway manage it, make it the release "

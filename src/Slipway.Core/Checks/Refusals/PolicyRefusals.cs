@@ -108,10 +108,12 @@ internal static class PolicyRefusals
             ? null
             : new ChangeRefusal(
                 [],
-                $"everybody can reach the pods in namespace {policies.JupiterNamespace} now; only nodes and that namespace still could",
+                $"anyone can reach the pods in namespace {policies.JupiterNamespace} now; afterwards, "
+                    + "only the nodes and that namespace could",
                 "policies.jupiter.clients with the namespaces and networks that use these pods",
                 "no policies.jupiter.clients",
-                $"name them, such as [ingress-nginx] or [0.0.0.0/0]; if nobody else uses the pods, write [{policies.JupiterNamespace}]"
+                "list the clients, such as [ingress-nginx] or [0.0.0.0/0]; if no one else uses the pods, write "
+                    + $"[{policies.JupiterNamespace}]"
             );
     }
 }

@@ -47,7 +47,7 @@ internal static class TrustRefusals
             {
                 yield return Key(
                     $"{path} of a running cluster cannot be exchanged: {harm}",
-                    $"take {path} out of the patch, or restore {secret} in {desired.Spec.SecretsFile}"
+                    $"remove {path} from the patch, or restore {secret} in {desired.Spec.SecretsFile}"
                 );
             }
         }
@@ -57,7 +57,7 @@ internal static class TrustRefusals
         {
             yield return Key(
                 "the Talos API's CA cannot be exchanged at once: the nodes would reject each other and every operator",
-                $"take machine.ca out of the patch, or restore certs.os in {desired.Spec.SecretsFile} if it was changed by mistake; "
+                $"remove machine.ca from the patch, or restore certs.os in {desired.Spec.SecretsFile} if it was changed by mistake; "
                     + CaRotation.WayOn
             );
         }

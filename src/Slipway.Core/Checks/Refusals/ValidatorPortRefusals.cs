@@ -25,7 +25,7 @@ internal static class ValidatorPortRefusals
             {
                 yield return new ChangeRefusal(
                     [node.Name],
-                    "the validator's RPC listens on all addresses, and would be open to everybody",
+                    "the validator's RPC listens on all addresses, and would be open to anyone",
                     "an RPC on 127.0.0.1, or a firewall before it",
                     $"neither enforced policies nor Talos' firewall before port {rpc} afterwards",
                     $"{RpcHint}; to stop policies at once, run 'slipway policy audit'"
@@ -40,7 +40,7 @@ internal static class ValidatorPortRefusals
                 yield return new ChangeRefusal(
                     [node.Name],
                     $"the validator listens on the ports {closed.Text}, and would be cut off from its peers",
-                    $"policies.gossip that includes {closed.Text}, on a node that is marked as a validator",
+                    $"policies.gossip that includes {closed.Text}, on a validator node",
                     "policies or a Talos firewall that close some of these ports",
                     "to move a validator, widen policies.gossip to the old and the new ports and run 'slipway up'; apply a manifest with "
                         + "the new --gossip-port and --dynamic-port-range, run 'slipway validator restart', and then narrow the range"
@@ -60,11 +60,11 @@ internal static class ValidatorPortRefusals
         var listens = $"{node.Name}: the validator's RPC listens on all addresses";
         if (after.Admit(rpc, Transport.Tcp))
         {
-            return IsGuardedNow(spec, observed, node, rpc) ? null : $"{listens}, and is open to everybody; {RpcHint}";
+            return IsGuardedNow(spec, observed, node, rpc) ? null : $"{listens}, and is open to anyone; {RpcHint}";
         }
 
         return after.Talos is null && LiveFirewall(spec, observed, node) is not null
-            ? $"{listens}; without Talos' firewall it is open to everybody after each boot, until Cilium has its policies; "
+            ? $"{listens}; without Talos' firewall it is open to anyone after each boot, until Cilium has its policies; "
                 + "print and apply its manifest, and run 'slipway validator restart'"
             : null;
     }

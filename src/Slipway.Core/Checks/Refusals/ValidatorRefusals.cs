@@ -79,7 +79,7 @@ internal static class ValidatorRefusals
             $"{set.Id} has the vote account of {one.Validator.Name}, and could start with its identity at any time",
             "one validator for a vote account",
             $"{set.Id}",
-            $"name that node under the nodes of {one.Validator.Name}, which takes it over, or delete that StatefulSet"
+            $"add that node to the nodes of {one.Validator.Name}, which then adopts the StatefulSet, or delete the StatefulSet"
         );
 
     private static IEnumerable<ChangeRefusal> FindDroppedHolders(DesiredState desired, ObservedState observed) =>
@@ -202,7 +202,7 @@ internal static class ValidatorRefusals
                 $"its validator votes with {account}, and would stop that",
                 $"voteAccount: {account}",
                 Validator.VoteAccount ?? "none",
-                $"correct the spec, or take the validator out of it and first run: {RetireCommand}"
+                $"correct the spec, or remove the validator from it and first run: {RetireCommand}"
             );
         }
 
@@ -220,10 +220,10 @@ internal static class ValidatorRefusals
             }
 
             return Refuse(
-                "another ledger folder has neither the vote history nor the record of the holder",
+                "a different ledger directory has neither the vote history nor the holder record",
                 $"--ledger={ledger}",
                 $"{next}",
-                $"keep the folder, or take the validator out of the spec and first run: {RetireCommand}"
+                $"keep the directory, or remove the validator from the spec and first run: {RetireCommand}"
             );
         }
 

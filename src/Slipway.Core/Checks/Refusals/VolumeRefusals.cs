@@ -27,8 +27,8 @@ internal static class VolumeRefusals
                 runs,
                 asked,
                 old.Count > 0 && wanted.Count > 0
-                    ? "add the new key in another slot, let the nodes reboot, and take the old key out after that"
-                    : "take the encryption back to what it was; or wipe one node after the other: run 'slipway node reset NAME', "
+                    ? "add the new key in another slot, let the nodes reboot, and then remove the old key"
+                    : "restore the previous encryption settings; or wipe one node at a time: run 'slipway node reset NAME', "
                         + "erase a volume on a data disk with 'talosctl wipe disk', "
                         + "move the patch to the patches of that node alone, and run 'slipway up'"
             )

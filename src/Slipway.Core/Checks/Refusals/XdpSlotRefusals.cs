@@ -17,7 +17,7 @@ internal static partial class XdpSlotRefusals
         where live is not null && Follows().IsMatch(live.Reveal()) && !Follows().IsMatch(desired.Configs[node.Name].Reveal())
         select new ChangeRefusal(
             [node.Name],
-            "the packet filter would take the XDP slot, and Agave with --xdp-zero-copy would then not start",
+            "the XDP filter would take the XDP slot, and Agave with --xdp-zero-copy would then not start",
             $"profiles.{node.Profile}.xdpSlot",
             "a filter that leaves the slot free, and no xdpSlot in the spec",
             $"in profiles.{node.Profile}, write 'xdpSlot: follow' to change nothing, or 'xdpSlot: own' if Agave runs without zero copy"

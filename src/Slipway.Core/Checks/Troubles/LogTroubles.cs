@@ -24,7 +24,7 @@ internal static class LogTroubles
         new(
             "xdp.mtu",
             LogPattern("XDP.*(result out of range|MTU [0-9]+ larger than|without XDP frag support)"),
-            "the NIC's driver takes no XDP program at this MTU",
+            "the NIC's driver does not support XDP programs at this MTU",
             $"{NoAcceleration}. Or lower network.mtu to 1500"
         ),
         new(
@@ -82,13 +82,13 @@ internal static class LogTroubles
                     + "|/api(s/|/v1).*(i/o timeout|connection refused|no route to host|context deadline exceeded)"
             ),
             "the agent cannot reach the Kubernetes API. On Talos it asks KubePrism at localhost:7445",
-            "check that KubePrism is on and the control planes answer: slipway doctor --brief",
+            "check that KubePrism is on and the control planes respond: slipway doctor --brief",
             LogPattern("Connected to apiserver|Successfully initialized Kubernetes|Daemon initialization completed")
         ),
         new(
             "route.gateway",
             LogPattern("must be directly reachable"),
-            "nodes sit behind a router, and Cilium can only route directly between neighbours",
+            "nodes sit behind a router, and Cilium can only route directly between neighbors",
             "set 'network.tunnel: vxlan' in cluster.yaml, then run 'slipway up --allow-pod-network-outage'. "
                 + "If your router knows the pod ranges (BGP), set "
                 + "cilium.values.directRoutingSkipUnreachable: true instead"

@@ -152,7 +152,8 @@ internal sealed class ClusterVerdict
         return new(
             takesApi ? FindingKind.NoKubernetes : FindingKind.NodeAway,
             name,
-            node.Problem + (takesApi ? "; the Kubernetes API does not answer without it, so the rest of the cluster is not seen" : ""),
+            node.Problem + (takesApi ?
+                "; the Kubernetes API does not respond without it, so the state of the rest of the cluster is unknown" : ""),
             FindApproval(name) ?? node.Advice!.Step
         )
         {
@@ -164,7 +165,7 @@ internal sealed class ClusterVerdict
                 NodeState.StaleMember => $"{name} is not a member of etcd",
                 NodeState.Dead => $"{name} is down",
                 NodeState.Stranger => $"another machine has the place of {name}",
-                _ => $"{name} does not answer",
+                _ => $"{name} does not respond",
             },
         };
     }
@@ -255,7 +256,7 @@ internal sealed class ClusterVerdict
                 FindingKind.RepairStopped,
                 failure.Target,
                 $"the daemon has given up a repair: {failure.Target}: {failure.Summary}: {failure.Message}",
-                new("mend the cause, then run", AdvisedCommand.Resume)
+                new("fix the cause, then run", AdvisedCommand.Resume)
             )
             {
                 Title = $"the repair of {failure.Target} has stopped",
@@ -283,7 +284,7 @@ internal sealed class ClusterVerdict
         {
             // Without a CNI no node is ready, and no Cilium pod can be queried.
             problems.RemoveAll(problem => problem.Phase is PhaseIds.Cilium or PhaseIds.Nodes or PhaseIds.Policies);
-            yield return new(FindingKind.NoNetwork, cluster, network.Cause, network.Step) { Title = "the cluster has no network plugin" };
+            yield return new(FindingKind.NoNetwork, cluster, network.Cause, network.Step) { Title = "the cluster has no CNI" };
         }
         else if (_facts.NotReady.Where(node => problems.TrueForAll(problem => problem.Node != node)).ToList() is [var first, ..] unready)
         {
@@ -314,7 +315,7 @@ internal sealed class ClusterVerdict
         var filters = _facts.UnwellFilters.Where(node => !ExplainsNode(node)).Except(reportedNodes).ToList();
         if (filters.Count > 0)
         {
-            var text = $"the packet filter has a problem on {Names(filters)}";
+            var text = $"the XDP filter has a problem on {Names(filters)}";
             yield return new(FindingKind.Filter, filters[0], text, NextStep.SeeWhy(AdvisedCommand.FilterStatus));
         }
     }

@@ -85,8 +85,8 @@ public static class ConnectionText
         return error switch
         {
             HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } =>
-                "the connection was closed before the answer was complete",
-            HttpIOException { HttpRequestError: HttpRequestError.InvalidResponse } => "the answer is not HTTP",
+                "the connection was closed before the response was complete",
+            HttpIOException { HttpRequestError: HttpRequestError.InvalidResponse } => "the response is not HTTP",
             _ => error.Message,
         };
     }

@@ -18,12 +18,12 @@ public static partial class FolderOwner
         var problem = Problem(folder) ?? FindParentProblem(folder);
         if (problem is not null)
         {
-            throw new SlipwayException(FailureReason.Unsafe, $"other users of this machine can change Slipway's state folder: {problem}")
+            throw new SlipwayException(FailureReason.Unsafe, $"other users of this machine can change Slipway's state directory: {problem}")
             {
-                Expected = "a state folder that only you can write to",
+                Expected = "a state directory that only you can write to",
                 Found = problem,
                 Hint =
-                    "check its contents before you trust them; then chown and chmod 700 the folder, or choose another one with "
+                    "check its contents before you trust them; then chown and chmod 700 the directory, or choose another one with "
                     + "--state-dir",
             };
         }

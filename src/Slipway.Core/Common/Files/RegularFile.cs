@@ -52,7 +52,7 @@ public static partial class RegularFile
     {
         if (Directory.Exists(path))
         {
-            throw new IOException($"{path} is a folder, not a file");
+            throw new IOException($"{path} is a directory, not a file");
         }
 
         var handle = OpenWithoutWaiting(path);

@@ -22,7 +22,7 @@ public static class UserPaths
         {
             throw Unclear(
                 path,
-                "only ~/ is expanded, not the home folder of another user",
+                "only ~/ is expanded, not the home directory of another user",
                 $"write the full path, or ./{path} for this very name"
             );
         }
@@ -32,15 +32,15 @@ public static class UserPaths
         {
             throw Unclear(
                 path,
-                $"~ is the home folder, but {literal} exists too",
-                $"move that to the home folder, or write ./{path} to use it"
+                $"~ is the home directory, but {literal} exists too",
+                $"move that to the home directory, or write ./{path} to use it"
             );
         }
 
         home ??= Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);
         return Path.IsPathRooted(home)
             ? Path.GetFullPath(home + path[1..])
-            : throw Unclear(path, "the home folder is unknown", "set HOME, or write the full path");
+            : throw Unclear(path, "the home directory is unknown", "set HOME, or write the full path");
     }
 
     private static BadInputException Unclear(string path, string message, string hint) =>

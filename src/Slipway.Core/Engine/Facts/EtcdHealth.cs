@@ -110,9 +110,10 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
         {
             var advice = Nodes.All(node => node.Status is not null)
                 ? "All members run and find no leader: check their load, their disks and the network between them"
-                : "Start the control planes that are away; if they are lost for good, "
-                    + $"'{AdvisedCommand.RestoreEtcd(file: null, UnreachableNodes, blank: null)}' starts again from the others' data";
-            return $"etcd has no quorum: Kubernetes takes no changes. {advice}";
+                : "Start the control planes that are down; if they are lost for good, "
+                    + $"'{AdvisedCommand.RestoreEtcd(file: null, UnreachableNodes, blank: null)}' restores etcd from the "
+                    + "data of the remaining ones";
+            return $"etcd has no quorum: Kubernetes accepts no changes. {advice}";
         }
 
         if (AwaitsQuorum)
@@ -126,10 +127,10 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
             // A member that has lost its data looks the same, until Talos gives up joining (Talos: EtcdJoinTimeout).
             return "the state of etcd is unknown: it is starting. On a new cluster 'slipway up' continues. If it stays so, "
                 + $"'slipway dmesg {starting.Node}' tells what it waits for; if that is members or data that are gone for good, "
-                + "see 'Restore etcd' in the manual";
+                + "see docs/how-to/back-up-and-restore.md#restore-etcd";
         }
 
-        return "the state of etcd is unknown: too few control planes answered";
+        return "the state of etcd is unknown: too few control planes responded";
     }
 
     private static IEnumerable<string> ListNodeProblems(EtcdNode node)

@@ -39,7 +39,7 @@ internal static class InstallerArchives
         var file = new FileInfo(path);
         return file.Exists
             ? s_seen.GetOrAdd((path, file.Length, file.LastWriteTimeUtc), _ => Read(path))
-            : Unusable(Directory.Exists(path) ? "it is a folder" : "file not found");
+            : Unusable(Directory.Exists(path) ? "it is a directory" : "file not found");
     }
 
     private static Archive Read(string path)

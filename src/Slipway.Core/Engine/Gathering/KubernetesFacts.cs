@@ -26,7 +26,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         await ObserveAsync(cancellationToken);
         if (latest.Cluster.Gaps.Kubernetes is { } gap)
         {
-            throw new SlipwayException(FailureReason.Unreachable, "the Kubernetes API does not answer")
+            throw new SlipwayException(FailureReason.Unreachable, "the Kubernetes API does not respond")
             {
                 Found = gap,
                 Hint = "'slipway status' shows the control planes",
@@ -59,7 +59,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
     /// <param name="gather">The phase's next query. When the API goes away under it, it is waited for and asked again.</param>
     public Task AwaitAsync(Func<CancellationToken, Task> gather, CancellationToken cancellationToken) =>
         clock.WaitUntilAsync(
-            "the Kubernetes API answers",
+            "the Kubernetes API responds",
             clock.Options.ControlPlaneTimeout,
             async token =>
             {

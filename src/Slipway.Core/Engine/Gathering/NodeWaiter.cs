@@ -35,7 +35,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
     {
         using var deadline = new CancellationTokenSource(timeout, clock.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        var last = "no answer yet";
+        var last = "no response yet";
         var isNotAnswering = false;
         var backoff = clock.StartBackoff();
         var waiting = new NodeProgress(node.Name, last)

@@ -11,7 +11,7 @@ internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList
     /// <summary>Nodes that one line names.</summary>
     private const int MaxNames = 5;
 
-    private const string Expected = "every node answers";
+    private const string Expected = "every node responds";
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(20);
 
@@ -53,7 +53,7 @@ internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList
             var silent = nodes.Where(node => !_answered.ContainsKey(node.Name)).ToList();
             if (silent.Count > 0 && left > TimeSpan.Zero)
             {
-                var text = $"no answer from {Names(silent)}; {DurationText.Format(left)} left";
+                var text = $"no response from {Names(silent)}; {DurationText.Format(left)} left";
                 log.Report(new ConditionChanged(log.Phase, Expected, ConditionState.Waiting, text) { Time = clock.Time.GetUtcNow() });
             }
         }

@@ -23,13 +23,13 @@ internal static partial class ArrayRules
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
         where seen is not null && Find(node, seen) is null
         from mirror in DiskArrays.FindMirrors(node, seen)
-        select $"{node.Name}: {mirror.Device} looks like a mirror of the install disk, and the firmware may start the former system from "
+        select $"{node.Name}: {mirror.Device} looks like a mirror of the install disk, and the firmware may boot the previous system from "
             + $"it; to delete all its data, {DescribeRemoval(node.Address, seen, [mirror])}";
 
     /// <summary>Returns instructions for wiping these disks and the arrays on them.</summary>
     public static string DescribeRemoval(string address, NodeObservation seen, IReadOnlyList<DiskObservation> disks)
     {
-        const string Rescue = "use wipefs in the hoster's rescue system";
+        const string Rescue = "use wipefs in the hosting provider's rescue system";
         var arrays = DiskArrays.FindOn(disks, seen.Disks);
         if (!CanWipeWithTalosctl(seen, arrays))
         {

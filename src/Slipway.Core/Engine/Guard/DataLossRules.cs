@@ -29,7 +29,7 @@ internal static class DataLossRules
         var isInSpec = spec.Nodes.Any(known => known.Name == node.Name);
         if (FindMismatch(node, seen, isInSpec) is { } mismatch)
         {
-            return Refuse($"another machine answers at {node.Address}: its {mismatch.Mark} is {mismatch.Found}", mismatch);
+            return Refuse($"another machine responds at {node.Address}: its {mismatch.Mark} is {mismatch.Found}", mismatch);
         }
 
         var runsWithoutName = seen is { Mode: NodeMode.Configured, Hostname: null };
@@ -247,7 +247,7 @@ internal static class DataLossRules
                 $"Talos is installed on {old} already, so it would stay there and ignore {name}",
                 "Talos on the install disk, or on no disk",
                 old,
-                SetInstallDisk(node, $"{old}. To move Talos, take that disk out of the machine and boot Talos' ISO")
+                SetInstallDisk(node, $"{old}. To move Talos, remove that disk from the machine and boot Talos' ISO")
             );
         }
 

@@ -55,8 +55,8 @@ internal static class NameRules
             [],
             $"the machine at {address} is {known.Name} in the spec",
             "a machine that the spec does not have",
-            $"the marks of {known.Name}",
-            step.Append($". If it is another machine with the same marks, add its own mac to the identity of {known.Name}")
+            $"the hardware identity of {known.Name}",
+            step.Append($". If it is another machine with the same hardware identity, add its own mac to the identity of {known.Name}")
         );
     }
 
@@ -100,9 +100,9 @@ internal static class NameRules
         node.Client.Votes() && observed.Cluster.Nodes is null
             ? new(
                 [node.Name],
-                $"Kubernetes does not answer, so it is unknown whether another machine runs as {node.Name} and has its validator",
+                $"Kubernetes does not respond, so it is unknown whether another machine runs as {node.Name} and has its validator",
                 "the nodes of the cluster",
-                observed.Cluster.Gaps.Kubernetes ?? "no answer",
+                observed.Cluster.Gaps.Kubernetes ?? "no response",
                 new NextStep("first bring back the control planes as advised by", AdvisedCommand.Status).Append(
                     " ('slipway etcd restore' restores lost ones), then run the same command again"
                 )

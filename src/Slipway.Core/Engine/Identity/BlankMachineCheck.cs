@@ -76,7 +76,7 @@ public static partial class BlankMachineCheck
 
         if (cluster.Nodes is null)
         {
-            return "the Kubernetes API does not answer, so it is unknown whether this machine was a node of the cluster before";
+            return "the Kubernetes API does not respond, so it is unknown whether this machine was a node of the cluster before";
         }
 
         return cluster.NodeFor(node) is null

@@ -58,7 +58,7 @@ internal static class NewCluster
             return null;
         }
 
-        return new(FailureReason.Unsafe, "every control plane is in maintenance mode, but the state folder records a cluster")
+        return new(FailureReason.Unsafe, "every control plane is in maintenance mode, but the state directory records a cluster")
         {
             Expected = "a control plane that has the cluster's etcd data",
             Found = "only blank control planes",
@@ -73,7 +73,7 @@ internal static class NewCluster
         {
             return RestoreRecorded(spec, observed)
                 .Append(
-                    $"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} " + "(see docs/how-to/start-over.md)"
+                    $"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} (see docs/how-to/start-over.md)"
                 );
         }
 

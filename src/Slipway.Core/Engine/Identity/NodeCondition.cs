@@ -240,7 +240,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             _ => fixes.CorrectEntry,
         };
         var difference = $"expected {mark.Mark} {mark.Expected}, found {Excerpt.Clean(mark.Found, 200)}";
-        return Create(node, NodeState.Stranger, $"another machine answers at {node.Address}: {difference}", step);
+        return Create(node, NodeState.Stranger, $"another machine responds at {node.Address}: {difference}", step);
     }
 
     /// <summary>Without a quorum, only the state folder, etcd's data and running nodes show that there was a cluster.</summary>
@@ -281,7 +281,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         if (mayHaveCluster && node.Role == NodeRole.Worker && cluster.Nodes is null)
         {
             var unknown = $"{node.Name} is in maintenance mode, and Kubernetes does not say whether it was a node";
-            return (NodeState.New, unknown, NextStep.Do(new ManualStep.Wait(), "ask 'slipway status' again when Kubernetes answers"));
+            return (NodeState.New, unknown, NextStep.Do(new ManualStep.Wait(), "run 'slipway status' again when Kubernetes responds"));
         }
 
         var notInstalled = $"{node.Name} is not installed: its machine is in maintenance mode";
@@ -303,7 +303,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         if (isLost && !mayBeBooting)
         {
             var cause =
-                $"{node.Name} is down: it does not answer at {node.Address}, and Kubernetes has lost it"
+                $"{node.Name} is down: it does not respond at {node.Address}, and Kubernetes has lost it"
                 + (registered!.IsCordonedByUs ? " since a run drained it" : "");
             return Create(
                 node,
@@ -318,7 +318,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         return Create(
             node,
             NodeState.Unknown,
-            $"{node.Name} does not answer at {node.Address}",
+            $"{node.Name} does not respond at {node.Address}",
             LockOut.AddChecks(step, fixes.Spec, observed)
         );
     }
@@ -352,7 +352,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         }
 
         var responder = foreignMark is null ? "nothing" : "another machine";
-        var moved = $"{node.Name} runs at {address}, and {responder} answers at {node.Address}, its address in the spec";
+        var moved = $"{node.Name} runs at {address}, and {responder} responds at {node.Address}, its address in the spec";
         return Create(node, NodeState.Moved, moved, fixes.FollowTo(address));
     }
 

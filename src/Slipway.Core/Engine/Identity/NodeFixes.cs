@@ -45,7 +45,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     }
 
     public NextStep AcceptStranger =>
-        Replace($"if it shall take the place of {Node.Name}", address: null)
+        Replace($"if it is meant to replace {Node.Name}", address: null)
             .Or(NextStep.Do(CorrectAddress, "otherwise correct the address in the spec"));
 
     public NextStep KeepRole =>

@@ -44,7 +44,7 @@ internal static class SkippedNodes
 
     public static string Notice(IReadOnlyList<NodeCondition> skipped) =>
         skipped.All(condition => condition.State == NodeState.Unknown)
-            ? $"no answer from {Names(skipped)}; continuing without {Pronoun(skipped)}"
+            ? $"no response from {Names(skipped)}; continuing without {Pronoun(skipped)}"
             : $"{ShortList.Sentences([.. skipped.Select(Describe)], MaxNames)}; continuing without {Pronoun(skipped)}";
 
     /// <summary>The error that ends a run which has done everything else.</summary>
@@ -62,7 +62,7 @@ internal static class SkippedNodes
             .All(one => one.State == NodeState.New);
         var happened = skipped switch
         {
-            _ when skipped.All(one => one.IsSilent) => $"{names} did not answer and {verb} skipped",
+            _ when skipped.All(one => one.IsSilent) => $"{names} did not respond and {verb} skipped",
             _ when skipped.All(one => one.State == NodeState.Wiped) => $"{names} {verb} wiped, and {verb} skipped",
             _ => $"{names} {verb} skipped",
         };
@@ -76,7 +76,7 @@ internal static class SkippedNodes
         {
             Node = skipped[0].Node.Name,
             Phase = PhaseIds.Connect,
-            Expected = "every node answers on its Talos API",
+            Expected = "every node responds on its Talos API",
             Found = ShortList.Sentences([.. skipped.Select(DescribeFound)], MaxNames),
             Step = isFirstRun
                 ? SuggestRetry(skipped[0].Node)
@@ -86,8 +86,8 @@ internal static class SkippedNodes
         NextStep SuggestRetry(NodeSpec node)
         {
             var retry = NextStep.Retry(
-                "run the same command again: a worker that has its config from an earlier run is silent until a control plane "
-                    + "runs. If it stays silent, check the machine's console and the network"
+                "run the same command again: a worker that received its config in an earlier run is unreachable until a control plane "
+                    + "runs. If it stays unreachable, check the machine's console and the network"
             );
             return LeasedMachine.AddStep(retry, desired.Spec, node, observed.Nodes[node.Name]);
         }

@@ -113,7 +113,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     {
         if (run.Wanted.Deferral is { } deferral)
         {
-            throw new SlipwayException(deferral.Reason, $"{deferral}; the other nodes that answer are done")
+            throw new SlipwayException(deferral.Reason, $"{deferral}; the other reachable nodes are done")
             {
                 Phase = PhaseIds.Connect,
                 Step = deferral.Step,

@@ -49,9 +49,9 @@ internal static class LeasedMachine
         var found = (node.MaintenanceAddress, seen.OtherAtLease) switch
         {
             (null, _) => "",
-            (var lease, null) when seen.LeaseFailure is { } failure => $"no blank machine answers at {lease} ({failure.Message}); ",
-            (var lease, null) => $"no blank machine answers at {lease}; ",
-            var (lease, mark) => $"another machine answers at {lease} ({mark}); ",
+            (var lease, null) when seen.LeaseFailure is { } failure => $"no blank machine responds at {lease} ({failure.Message}); ",
+            (var lease, null) => $"no blank machine responds at {lease}; ",
+            var (lease, mark) => $"another machine responds at {lease} ({mark}); ",
         };
         var setLease = NextStep.Do(
             new ManualStep.EditSpec(node.Name, "maintenanceAddress", Value: null),

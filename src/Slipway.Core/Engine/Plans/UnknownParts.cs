@@ -12,7 +12,7 @@ public static class UnknownParts
     public const string CiliumObjects = "Cilium's objects";
     public const string Policies = ClusterGaps.PoliciesTarget;
 
-    private const string NoAnswer = "no answer";
+    private const string NoAnswer = "no response";
 
     /// <summary>Returns why etcd and Kubernetes could not be observed. Before the bootstrap, their absence is not a gap.</summary>
     public static ClusterGaps Gaps(DesiredState desired, ObservedState observed)

@@ -25,7 +25,7 @@ internal static class ImageFixes
         NextStep.Do(
             SetInstaller(node),
             "check the machine's console. If the new image hangs, correct the image in the spec and choose the previous system in the "
-                + "boot menu (see docs/reference/upgrades.md). Then run the same command to continue"
+                + "boot menu (see docs/reference/upgrades.md#an-image-that-does-not-boot). Then run the same command to continue"
         );
 
     /// <summary>Puts the correction of a failed image before a step that would install it again.</summary>

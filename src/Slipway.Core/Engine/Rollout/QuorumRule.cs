@@ -87,7 +87,7 @@ internal static class QuorumRule
     {
         if (seen?.Failure?.IsLate == true)
         {
-            return $"no answer in time; {LateAnswer.Hint}";
+            return $"no response in time; {LateAnswer.Hint}";
         }
 
         if (!IsUp(seen))

@@ -105,7 +105,7 @@ internal sealed class EffectRecorder(
         {
             throw new SlipwayException(FailureReason.NotApproved, $"{action.Target}: not in the approved plan: {action.Summary}")
             {
-                Hint = "the cluster has changed since, or some nodes did not answer before; run the same command again for a new plan",
+                Hint = "the cluster has changed since, or some nodes did not respond before; run the same command again for a new plan",
             };
         }
     }

@@ -80,7 +80,7 @@ internal static class SealedConfig
         var text = kept.Reveal()[Header.Length..];
         return Base64.IsValid(text) && SealedFiles.For(desired).Open(node, Convert.FromBase64String(text)) is [var config]
             ? new(config.Text)
-            : throw new SlipwayException(FailureReason.LocalState, $"the former config of {node} is damaged, or belongs to other secrets")
+            : throw new SlipwayException(FailureReason.LocalState, $"the previous config of {node} is damaged, or belongs to other secrets")
             {
                 Hint = "undo the change in the spec, and run 'slipway up'",
             };

@@ -31,7 +31,7 @@ internal static class ReinstallPlanner
     {
         if (observed.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Maintenance, Fingerprint: { } fingerprint } seen)
         {
-            return new Reinstall.Refused(node.Name, "the machine does not answer in maintenance mode any more");
+            return new Reinstall.Refused(node.Name, "the machine no longer responds in maintenance mode");
         }
 
         var registered = observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
@@ -75,12 +75,12 @@ internal static class ReinstallPlanner
         var cluster = observed.Cluster;
         if (cluster.Nodes is null || cluster.Etcd is not { Count: > 0 } members)
         {
-            return "Kubernetes or etcd does not answer, so it is unknown what this node was";
+            return "Kubernetes or etcd does not respond, so it is unknown what this node was";
         }
 
         if (node.Identity.IsEmpty)
         {
-            return $"neither the spec nor Kubernetes knows its machine's marks: set its identity in the spec, or run {byHand}";
+            return $"neither the spec nor Kubernetes knows its machine's hardware identity: set its identity in the spec, or run {byHand}";
         }
 
         if (NodeCondition.Decide(desired, node, observed) is { State: NodeState.Stranger or NodeState.Moved } other)
@@ -118,7 +118,7 @@ internal static class ReinstallPlanner
 
         if (daemon.ReinstallWorkers != WorkerReinstall.Automatic)
         {
-            return "any machine can claim these marks, and would join as this node";
+            return "any machine can claim this hardware identity, and would join as this node";
         }
 
         // Talos cordons a node during every graceful reset, so its cordon does not show whether the node should return.

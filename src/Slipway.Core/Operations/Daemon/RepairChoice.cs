@@ -127,7 +127,7 @@ internal sealed class RepairChoice
         foreach (var missing in NodeCondition.DecideAll(_spec, _observed).Where(condition => condition.IsMissing))
         {
             var name = missing.Node.Name;
-            var reason = missing.IsSilent ? $"{name} does not answer" : missing.Problem;
+            var reason = missing.IsSilent ? $"{name} does not respond" : missing.Problem;
             Hold(HeldKind.Waiting, action => action.Node == name ? reason : null);
             Hold(HeldKind.Waiting, action =>
                 _rules.IsNew(name) && _rules.IsChange(action) ? $"a new spec is applied whole, and {reason}" : null

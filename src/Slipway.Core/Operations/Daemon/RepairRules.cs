@@ -111,7 +111,7 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
 
     private string? FindPolicyObstacle() =>
         observed.Cluster.Release is null || ChangesMode ? "it belongs to the change of Cilium's release"
-        : observed.Cluster.ReleaseDrift.TouchesEnforcement ? "somebody edited how Cilium enforces policies"
+        : observed.Cluster.ReleaseDrift.TouchesEnforcement ? "someone edited how Cilium enforces policies"
         : null;
 
     /// <summary>Allows restoring the taints that the node's config already has. Without them a new Node would get no labels.</summary>
@@ -141,13 +141,13 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
         var wanted = FilterSettings.Complete(desired.Configs[node.Name], node, seen);
         if (Disturbs(action) && observed.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: false })
         {
-            return $"somebody cordoned {node.Name}";
+            return $"someone cordoned {node.Name}";
         }
 
         // A staged config that is the spec's own was left by an interrupted run.
         if (seen is { ActiveConfig: not null, Config: { } saved } && ConfigDiff.Between(saved.Reveal(), wanted.Reveal()).Count > 0)
         {
-            return $"somebody is testing or has staged a config on {node.Name}";
+            return $"someone is testing or has staged a config on {node.Name}";
         }
 
         // 'slipway xdp mode observe' works without the Kubernetes API, and then cannot hold the daemon.

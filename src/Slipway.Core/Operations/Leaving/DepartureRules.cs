@@ -97,8 +97,8 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
 
         return new(
             [Node.Name],
-            $"it answers at {Node.Address}, so it is not dead",
-            "no answer",
+            $"it responds at {Node.Address}, so it is not dead",
+            "no response",
             "a running node",
             new NextStep($"this machine is {Node.Name} and runs: check it with", AdvisedCommand.Status).Append(
                 ". Only if it shall be drained and wiped, run the command without --dead"
@@ -165,7 +165,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
             [Node.Name],
             "it would be out of reach after the wipe: endpoints do not forward to a machine in maintenance mode",
             $"a direct connection to {Node.Address}",
-            $"an answer through the endpoint {endpoint}",
+            $"a response through the endpoint {endpoint}",
             "run the command where the node is reachable, or through a bastion with HTTPS_PROXY"
         );
     }
@@ -220,8 +220,9 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
         var names = string.Join(", ", unreachable);
         return new(
             [Node.Name],
-            $"{names} {(unreachable.Count == 1 ? "does" : "do")} not answer, and a machine joins only while all control planes do",
-            "all other control planes answer",
+            $"{names} {(unreachable.Count == 1 ? "does" : "do")} not respond, "
+                + "and a machine can join only while all control planes are reachable",
+            "all other control planes respond",
             names,
             SuggestForUnreachable(unreachable)
         );

@@ -131,7 +131,7 @@ internal static class DepartureWarnings
     {
         if (state.IsUnexpectedlyUnreachable)
         {
-            yield return $"{state.Node.Name} does not answer: nothing is done before it does, and it is not wiped by this plan";
+            yield return $"{state.Node.Name} does not respond: the run changes nothing until it does, and this plan does not wipe it";
         }
     }
 

@@ -109,7 +109,7 @@ internal static class ReplacementRefusals
             new ManualStep.EditSpec(node.Name, "maintenanceAddress", address),
             $"write the new machine's addresses and gateways into the interface or the patches of {node.Name}, and run this again; "
                 + $"'slipway init --nodes {address}' prints them. "
-                + $"If the machine shall take over {node.Address}, set 'maintenanceAddress: {address}' instead"
+                + $"If the machine is meant to take over {node.Address}, set 'maintenanceAddress: {address}' instead"
         );
     }
 

@@ -24,7 +24,7 @@ internal static class WipedNetwork
         var node = state.Node;
         if (KeptNetwork.Find(node, state.Machine).Gap is { } gap && state.NeedsWipe)
         {
-            yield return $"{node.Name} may not answer after the wipe, which deletes its network with its config: {gap}. "
+            yield return $"{node.Name} may not respond after the wipe, which deletes its network with its config: {gap}. "
                 + DescribeRecovery(node);
         }
     }
@@ -34,6 +34,6 @@ internal static class WipedNetwork
     /// partition do not run the installer.
     /// </summary>
     public static string DescribeRecovery(NodeSpec node) =>
-        $"If it stays silent, boot it by 'slipway boot-script {node.Name}': once with talos.experimental.wipe=system added to the kernel "
-        + "line, and once without. Then run the same command again";
+        $"If it stays unreachable, boot it with 'slipway boot-script {node.Name}': once with talos.experimental.wipe=system added to the "
+        + "kernel line, and once without. Then run the same command again";
 }

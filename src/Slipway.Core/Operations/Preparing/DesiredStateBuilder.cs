@@ -217,7 +217,7 @@ public static class NamedFiles
         var chart = spec.Cilium.Chart;
         if (chart.Kind == ChartSourceKind.Folder && !File.Exists(Path.Combine(chart.Location, "Chart.yaml")))
         {
-            yield return Error(file, "cilium.chart.folder", $"{chart.Location} has no Chart.yaml", "the folder of a chart");
+            yield return Error(file, "cilium.chart.folder", $"{chart.Location} has no Chart.yaml", "the directory of a chart");
         }
         else if (chart.Kind == ChartSourceKind.Archive && !File.Exists(chart.Location))
         {

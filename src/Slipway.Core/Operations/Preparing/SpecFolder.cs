@@ -73,7 +73,7 @@ public sealed class SpecFolder(string file, string folder)
                     line,
                     line > 0 ? 1 : 0,
                     $"cannot read {path}: {error.Message}",
-                    hint: "paths are relative to the folder of this file"
+                    hint: "paths are relative to the directory of this file"
                 )
             );
             return null;

@@ -18,7 +18,7 @@ internal static class BootRollback
                 node,
                 "an upgrade was interrupted, so it is unknown which system a rollback would boot",
                 "a finished upgrade",
-                $"no answer from the installer of {last.Mark.Image}",
+                $"no response from the installer of {last.Mark.Image}",
                 new NextStep("finish the upgrade with", AdvisedCommand.Up).Append(
                     $"; 'slipway reboot {node.Name}' boots its image if that was written"
                 )
@@ -146,14 +146,14 @@ internal static class BootRollback
 
         if (other.Talos is { } wanted && (wanted != seen.Talos || other.System?.LooksLike(booted) == false))
         {
-            throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): did not boot its former system")
+            throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): did not boot its previous system")
             {
                 Node = node.Name,
                 Expected = $"Talos {wanted}, as before the last upgrade",
                 Found = wanted == seen.Talos ? $"Talos {wanted} with other extensions or kernel arguments" : $"Talos {seen.Talos}",
                 Step = ImageFixes
                     .Correct(node.Name, "name its image in the spec")
-                    .After("another installer may have overwritten the former system"),
+                    .After("another installer may have overwritten the previous system"),
             };
         }
 

@@ -40,7 +40,7 @@ internal static class RebootPlanner
     {
         if (ValidatorNodes.Contains(node))
         {
-            yield return "its validator is away until the node is back";
+            yield return "its validator is down until the node is back";
         }
 
         if (entry is not null)

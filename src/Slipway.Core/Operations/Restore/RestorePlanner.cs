@@ -33,7 +33,7 @@ internal static class RestorePlanner
     private static PlannedAction PlanWipe(RestoreRequest request, NodeSpec node, NodeObservation seen)
     {
         var isSaved = request.Survivors.Contains(node.Name) && !request.HadQuorum;
-        string[] saving = isSaved ? ["its data of etcd are saved in the state folder first"] : [];
+        string[] saving = isSaved ? ["its etcd data is saved in the state directory first"] : [];
         var wipe = Action(
             node.Name,
             ActionCost.Reboot,

@@ -45,7 +45,7 @@ internal static class RestoreWarnings
         foreach (var node in nodes.Where(node => node.Mode == NodeMode.Unreachable))
         {
             var hint = node.Failure?.IsLate == true ? LateAnswer.Hint : $"if it is gone for good, add --dead {node.Name}";
-            yield return $"{node.Name} does not answer, and the run waits for it; {hint}";
+            yield return $"{node.Name} does not respond, and the run waits for it; {hint}";
         }
     }
 

@@ -23,8 +23,8 @@ internal static class LastingChanges
     {
         foreach (var name in removed)
         {
-            yield return $"{name} stays out of the cluster, but policies and packet filters may trust its address again until the next "
-                + "'slipway up'";
+            yield return $"{name} stays out of the cluster, "
+                + "but network policies and XDP filters may trust its address again until the next 'slipway up'";
         }
 
         if (effects.Any(effect => effect.Phase == PhaseIds.Bootstrap))
@@ -63,7 +63,7 @@ internal static class LastingChanges
             var config = former.Configs.GetValueOrDefault(node.Name);
             if (config is not null && found is not { Mode: NodeMode.Configured, Config: not null })
             {
-                yield return $"{node.Name} does not answer, so its config stays; run the same command again when it is back";
+                yield return $"{node.Name} does not respond, so its config stays; run the same command again when it is back";
             }
 
             if (config is null && installed.Contains(node.Name))
@@ -99,7 +99,7 @@ internal static class LastingChanges
             : $"{name} keeps its new boot image, with its kernel arguments and extensions";
         return isUpgradedAgain ? $"{kept}; it was upgraded again since, so correct the spec and run 'slipway up'"
             : isOtherVersion ? $"{kept}; {command} boots {version} again"
-            : boot is null || seen.Boot is null ? $"{kept}; {command} boots the former one, unless the node was switched back already"
-            : $"{kept}; {command} boots the former one";
+            : boot is null || seen.Boot is null ? $"{kept}; {command} boots the previous one, unless the node was switched back already"
+            : $"{kept}; {command} boots the previous one";
     }
 }

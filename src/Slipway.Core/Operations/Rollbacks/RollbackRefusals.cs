@@ -18,9 +18,9 @@ internal static class RollbackRefusals
             [
                 new(
                     rotated,
-                    "the former config has a CA that was replaced or removed since, and its key may have leaked",
+                    "the previous config has a CA that was replaced or removed since, and its key may have leaked",
                     "the CAs of the running cluster",
-                    "a former CA",
+                    "a previous CA",
                     "undo the change in the spec, and run 'slipway up'"
                 ),
             ];

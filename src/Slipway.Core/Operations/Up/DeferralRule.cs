@@ -72,7 +72,7 @@ internal static class DeferralRule
 
         var step = member.Advice!.Step.After("run 'slipway up' again when it is back");
         return member.IsSilent
-            ? new(nodes, FailureReason.Unreachable, $"the control plane {member.Node.Name} does not answer", step)
+            ? new(nodes, FailureReason.Unreachable, $"the control plane {member.Node.Name} does not respond", step)
             : new(nodes, FailureReason.Unsafe, member.Problem!, step);
     }
 

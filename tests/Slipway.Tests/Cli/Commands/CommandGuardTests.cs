@@ -178,6 +178,6 @@ public sealed class CommandGuardTests
             await Assert.ThrowsAsync<SlipwayException>(() => ClusterSession.OpenForRescueAsync(context, [], cancel)),
         ];
 
-        Assert.All(errors, error => Assert.Equal("a state folder that only you can write to", error.Expected));
+        Assert.All(errors, error => Assert.Equal("a state directory that only you can write to", error.Expected));
     }
 }

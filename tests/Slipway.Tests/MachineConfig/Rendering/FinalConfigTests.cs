@@ -47,20 +47,30 @@ public sealed class FinalConfigTests
         "cluster: {controllerManager: {extraArgs: {cluster-cidr: 10.42.0.0/16}}}",
         "the flag cluster-cidr is 10.42.0.0/16"
     )]
-    [InlineData("1.13.9", NodeRole.ControlPlane, "cluster: {network: {cni: {name: flannel}}}", "the CNI flannel would run beside Cilium")]
-    [InlineData("1.13.9", NodeRole.ControlPlane, "cluster: {network: {cni: {$patch: delete}}}", "the CNI flannel would run beside Cilium")]
+    [InlineData(
+        "1.13.9",
+        NodeRole.ControlPlane,
+        "cluster: {network: {cni: {name: flannel}}}",
+        "the CNI flannel would run alongside Cilium"
+    )]
+    [InlineData(
+        "1.13.9",
+        NodeRole.ControlPlane,
+        "cluster: {network: {cni: {$patch: delete}}}",
+        "the CNI flannel would run alongside Cilium"
+    )]
     [InlineData(
         "1.14.0",
         NodeRole.ControlPlane,
         "{apiVersion: v1alpha1, kind: KubeFlannelCNIConfig}",
-        "the CNI flannel would run beside Cilium"
+        "the CNI flannel would run alongside Cilium"
     )]
-    [InlineData("1.13.9", NodeRole.ControlPlane, "cluster: {proxy: {disabled: false}}", "kube-proxy would run beside Cilium")]
+    [InlineData("1.13.9", NodeRole.ControlPlane, "cluster: {proxy: {disabled: false}}", "kube-proxy would run alongside Cilium")]
     [InlineData(
         "1.14.0",
         NodeRole.ControlPlane,
         "{apiVersion: v1alpha1, kind: KubeProxyConfig, enabled: true}",
-        "kube-proxy would run beside Cilium"
+        "kube-proxy would run alongside Cilium"
     )]
     [InlineData(
         "1.13.9",

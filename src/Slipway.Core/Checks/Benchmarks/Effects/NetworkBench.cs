@@ -92,7 +92,7 @@ public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProv
     {
         var command = ProbeCommand.Rpc(node, policies.Rpc.First, Connections, s_latency);
         var measured = await TryAsync(probes, "jupiter", command, cancellationToken);
-        return measured.Problem is { } problem ? Measurement.Missing($"no validator answers on the node: {problem}") : measured;
+        return measured.Problem is { } problem ? Measurement.Missing($"no validator responds on the node: {problem}") : measured;
     }
 
     /// <summary>Null when there is none.</summary>

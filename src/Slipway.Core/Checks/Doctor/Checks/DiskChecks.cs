@@ -21,7 +21,7 @@ internal static partial class DiskChecks
         ),
         new(
             "disk.array",
-            "Talos starts the RAID arrays of a former system, and then cannot write to their disks",
+            "Talos starts the RAID arrays of a previous system, and then cannot write to their disks",
             JudgeArrays,
             CheckStages.BlankMachine
         ),

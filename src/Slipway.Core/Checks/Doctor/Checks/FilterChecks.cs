@@ -105,8 +105,8 @@ internal static class FilterChecks
         if (status is { Mode: FilterMode.Enforce, Counters.Count: > 0, Observation: null })
         {
             yield return Warn(
-                "the limits of 'slipway xdp limits'",
-                "an older agent, whose limits drop repair requests of honest nodes",
+                "the rate limits that 'slipway xdp limits' lists",
+                "an older agent, whose rate limits drop legitimate repair requests",
                 Rebuild,
                 "limits"
             );
@@ -143,8 +143,8 @@ internal static class FilterChecks
             stake switch
             {
                 { HasNode: true } => "this node is in the stake table",
-                { AgeSeconds: null } => "the stake source has not answered yet, so unknown senders are not limited",
-                _ => "this node is not in the stake table, so unknown senders are not limited",
+                { AgeSeconds: null } => "the stake source has not responded yet, so unknown senders are not rate limited",
+                _ => "this node is not in the stake table, so unknown senders are not rate limited",
             },
             "start the validator, or add this node's address to the stake list; 'slipway xdp status' shows the state of the source",
             "stake",

@@ -193,7 +193,7 @@ internal static class KubernetesChecks
             seen.Healthy && hasPort,
             wanted,
             $"{health}, on {seen.Host}",
-            "no API server answers: check kube-apiserver on the control planes, and the network to them"
+            "no API server responds: check kube-apiserver on the control planes, and the network to them"
         );
     }
 

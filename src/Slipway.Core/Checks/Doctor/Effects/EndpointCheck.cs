@@ -9,7 +9,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
 
     public static EndpointCheck For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts);
 
-    public Condition Condition => new($"the endpoint {desired.Spec.Endpoint.Authority} answers", null, CheckAsync);
+    public Condition Condition => new($"the endpoint {desired.Spec.Endpoint.Authority} responds", null, CheckAsync);
 
     /// <summary>If the endpoint is unreachable, replaces the advice for nodes that are not ready with the endpoint's fix.</summary>
     public static DoctorReport NameCause(DoctorReport report)
@@ -26,7 +26,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
         };
 
         CheckLine Explain(CheckLine line) =>
-            WaitsForNodeReady(line) ? line with { Fix = $"the endpoint does not answer: {cause.Fix}" } : line;
+            WaitsForNodeReady(line) ? line with { Fix = $"the endpoint does not respond: {cause.Fix}" } : line;
     }
 
     /// <summary>"nodeReady" is Talos' name for the unmet condition, which the check quotes.</summary>
@@ -76,7 +76,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
     /// <returns>Null when the control planes are unreachable too, so the endpoint may not be the cause.</returns>
     private Verdict? Judge(EndpointSilence silence, ObservedState observed)
     {
-        var expected = $"an answer at {desired.Spec.Endpoint.Authority}";
+        var expected = $"a response from {desired.Spec.Endpoint.Authority}";
         if (silence.Kind != SilenceKind.Refused && FindHolder(observed) is { } holder && observed.Cluster.ApiReady)
         {
             return Verdict.Warn(
@@ -103,7 +103,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
         return observed.Cluster.ApiReady
             ? Verdict.Fail(
                 expected,
-                $"only the control planes' own addresses answer; {silence.Reason}",
+                $"only the control planes' own addresses respond; {silence.Reason}",
                 "check the load balancer or DNS record; for a virtual IP, its link in 'talosctl get operatorspecs' and the API servers"
             )
             : null;

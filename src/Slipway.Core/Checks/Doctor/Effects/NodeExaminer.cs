@@ -122,12 +122,12 @@ public sealed class NodeExaminer(ITalosFleet fleet)
                     + "if it is gone for good, 'slipway node replace' puts another machine in its place. "
                     + $"On a new machine, {MemoryBoot.IfHalted}",
             FailureReason.MaintenanceMode => "run the command where the machine is reachable, or through a bastion with HTTPS_PROXY",
-            FailureReason.BadInput => "correct the setting that is named above",
+            FailureReason.BadInput => "correct the setting that the error names",
             _ => "another machine may have this address, or the secrets file belongs to another cluster"
                 + (seen.Failure.IsOfOtherCluster ? $"; {CaRotation.WayOn}" : ""),
         };
-        var verdict = Verdict.Unknown(seen.Failure?.Message ?? "its Talos API does not answer", fix: fix);
-        return CheckLine.From(SilentCheck, "without an answer the node's state is unknown", verdict);
+        var verdict = Verdict.Unknown(seen.Failure?.Message ?? "its Talos API does not respond", fix: fix);
+        return CheckLine.From(SilentCheck, "the state of an unreachable node is unknown", verdict);
     }
 
     /// <summary>The only line of a node that did not answer.</summary>

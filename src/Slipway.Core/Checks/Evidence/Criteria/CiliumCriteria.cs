@@ -163,7 +163,7 @@ internal static class CiliumCriteria
             return Verdict.Unknown($"the agent knows {probes.Count} of {nodes} nodes", fix: "try again in a minute");
         }
 
-        return Verdict.Pass(string.Create(CultureInfo.InvariantCulture, $"{probes.Count} of {probes.Count} nodes answer"));
+        return Verdict.Pass(string.Create(CultureInfo.InvariantCulture, $"{probes.Count} of {probes.Count} nodes respond"));
     }
 
     private static Verdict JudgeForwarding(IReadOnlyList<MetricSample> metrics)
@@ -290,7 +290,7 @@ internal static class IptablesJudge
         }
 
         return masquerades
-            ? Verdict.NotApplicable($"{total} rules, none for Services; the spec asks for NAT in iptables")
+            ? Verdict.NotApplicable($"{total} rules, none for Services; the spec selects iptables masquerading")
             : Verdict.Pass($"{total} rules, none for Services or NAT");
     }
 

@@ -9,8 +9,8 @@ namespace Slipway.Core.Evidence.Criteria;
 internal static class ConnectivityCriteria
 {
     private const string Routes =
-        "check the routes between the nodes: 'slipway flows' shows drops, 'cilium-health status' silent nodes. Nodes behind routers need "
-        + "network.tunnel, and its UDP port open between them";
+        "check the routes between the nodes: 'slipway flows' shows drops, and 'cilium-health status' shows unreachable nodes. Nodes "
+        + "behind routers need network.tunnel, with its UDP port open between them";
 
     public static IReadOnlyList<Criterion> All { get; } =
     [
@@ -49,10 +49,10 @@ internal static class ConnectivityCriteria
     public static string Describe(AnswerReport answer) =>
         answer.Outcome switch
         {
-            ProbeOutcome.Answered => string.Create(CultureInfo.InvariantCulture, $"answered after {answer.Milliseconds:0.0} ms"),
+            ProbeOutcome.Answered => string.Create(CultureInfo.InvariantCulture, $"responded after {answer.Milliseconds:0.0} ms"),
             ProbeOutcome.Refused => "refused: nothing listens there",
-            ProbeOutcome.TimedOut => "no answer",
-            ProbeOutcome.TooBig => $"too large for the path{(answer.PathMtu is { } mtu ? $", which takes {mtu} bytes" : "")}",
+            ProbeOutcome.TimedOut => "no response",
+            ProbeOutcome.TooBig => $"too large for the path{(answer.PathMtu is { } mtu ? $", whose MTU is {mtu} bytes" : "")}",
             ProbeOutcome.NoSuchName => "no such name",
             _ => answer.Detail ?? "unreachable",
         };
@@ -68,7 +68,7 @@ internal static class ConnectivityCriteria
     {
         const string Fix = "'kubectl -n kube-system get pods -l k8s-app=kube-dns' shows whether DNS runs";
         return answer is { Outcome: ProbeOutcome.Answered, Addresses.Count: 0 }
-            ? Verdict.Fail("answered without an address", Fix)
+            ? Verdict.Fail("the response contains no address", Fix)
             : Verdict.PassIf(answer.Outcome == ProbeOutcome.Answered, Describe(answer), Fix);
     }
 

@@ -16,7 +16,7 @@ internal static class FilterCriteria
         new("xdp.attached", "The XDP filter is attached to all NICs of validator nodes", answers => Judge(answers, JudgeAttached)),
         new("xdp.counters", "Its packet counters move", answers => Judge(answers, JudgeCounters)),
         new("xdp.priorities", "Validators with stake have priority", JudgePriorities),
-        new("xdp.limits", "Packets beyond a sender's limit are dropped", JudgeLimits),
+        new("xdp.limits", "Packets over a sender's rate limit are dropped", JudgeLimits),
     ];
 
     private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<IReadOnlyList<FilterStatus>, Verdict> judge) =>
@@ -141,7 +141,7 @@ internal static class FilterCriteria
         status switch
         {
             { Stake: null } => Verdict.Unknown("the agent does not report it", fix: Status),
-            { Stake.AgeSeconds: null } => Verdict.Fail("the stake source has not answered yet", Status),
+            { Stake.AgeSeconds: null } => Verdict.Fail("the stake source has not responded yet", Status),
             { Stake.HasNode: false } => Verdict.Fail(
                 "this node is not in the stake table",
                 "start the validator, or add the node to the stake list"
@@ -184,12 +184,12 @@ internal static class FilterCriteria
                 "the filter observes: it found packets to drop and let them pass. 'slipway xdp report' shows which"
             ),
             (Should: false, Does: false) => Verdict.NotApplicable("the filter observes, and found nothing to drop yet"),
-            _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a limit"),
-            _ when quarantined > 0 => Verdict.Counted(quarantined, "packets over a limit sent to the quarantine CPU"),
+            _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a rate limit"),
+            _ when quarantined > 0 => Verdict.Counted(quarantined, "packets over a rate limit sent to the quarantine CPU"),
             _ when last.Mode == FilterMode.Guard => Verdict.NotApplicable(
-                "the guard drops only in a flood, and has not dropped any packet over a limit yet; --provoke-guard tries it"
+                "the guard drops packets only during a flood, and has not dropped any over a rate limit yet; test it with --provoke-guard"
             ),
-            _ => Verdict.Skipped($"no source has exceeded a limit yet: 'slipway verify --provoke-guard {node.Name}' tries it"),
+            _ => Verdict.Skipped($"no source has exceeded a rate limit yet; test it with 'slipway verify --provoke-guard {node.Name}'"),
         };
 
         static bool Drops(FilterMode mode) => mode is FilterMode.Enforce or FilterMode.Guard;

@@ -16,7 +16,7 @@ internal static class ObservabilityCriteria
                     ? Weight.Warns
                     : Weight.Binds,
         },
-        new("hubble.ui", "Hubble's web page answers", JudgeUi) { AfterRun = answers => answers.MayLackPods ? Weight.Warns : Weight.Binds },
+        new("hubble.ui", "The Hubble UI responds", JudgeUi) { AfterRun = answers => answers.MayLackPods ? Weight.Warns : Weight.Binds },
         new("hubble.export", "Refused flows are kept in a file on each node", JudgeExport)
         {
             // The spec's values may choose other flows.
@@ -78,7 +78,7 @@ internal static class ObservabilityCriteria
         {
             var isIdle = metrics.Count == 0 && !HasTraceEvents(answers) && node.Status.Value?.Buffer is { Seen: 0 };
             return isIdle
-                ? Verdict.Pass("the metrics answer; Hubble has seen no flow on this node yet")
+                ? Verdict.Pass("the metrics endpoint responds; Hubble has seen no flow on this node yet")
                 : JudgeMetrics(metrics, AgentQuestions.Flows);
         }
     }

@@ -142,7 +142,7 @@ internal static class PerformanceCriteria
     {
         if (node.Status.Value is not { } status)
         {
-            return Verdict.Unknown(node.Status.Problem ?? "no answer");
+            return Verdict.Unknown(node.Status.Problem ?? "no response");
         }
 
         if (status.BandwidthDevices.Count == 0)

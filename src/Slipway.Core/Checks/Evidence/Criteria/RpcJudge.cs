@@ -51,7 +51,7 @@ internal static class RpcJudge
         {
             return Verdict.Skipped(
                 $"{Jupiter} is refused: the validator's RPC listens on 127.0.0.1 alone. If Jupiter needs it, turn Talos' firewall on, "
-                    + "take --rpc-bind-address out of the validator's arguments, and run 'slipway up'"
+                    + "remove --rpc-bind-address from the validator's arguments, and run 'slipway up'"
             );
         }
 
@@ -113,7 +113,7 @@ internal static class RpcJudge
 
         if (answer.Outcome == ProbeOutcome.TimedOut && trial.Jupiter.Value?.Outcome == ProbeOutcome.Answered)
         {
-            return Verdict.Pass("another pod: no answer from the port that answered Jupiter's pod");
+            return Verdict.Pass("another pod: no response from the port that responded to Jupiter's pod");
         }
 
         return Verdict.Unknown(value, fix: "repeat it while the validator runs");

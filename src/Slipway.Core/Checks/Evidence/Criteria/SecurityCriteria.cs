@@ -141,7 +141,7 @@ internal static class SecurityCriteria
 
         if (jupiter.Outcome is not (ProbeOutcome.NoSuchName or ProbeOutcome.Refused))
         {
-            return Verdict.Unknown($"Jupiter's pods got no answer for {name}", fix: "check the cluster's DNS");
+            return Verdict.Unknown($"Jupiter's pods got no response for {name}", fix: "check the cluster's DNS");
         }
 
         if (unrestricted?.Outcome != ProbeOutcome.Answered)
@@ -211,7 +211,7 @@ internal static class SecurityCriteria
             null,
             Verdict.NotApplicable(
                 answers.Desired.Spec.Policies.Enabled
-                    ? $"no node is marked as a validator: give a worker 'profile: {ValidatorNodes.SuggestProfile(answers.Desired.Spec)}'"
+                    ? $"no node is a validator node: give a worker 'profile: {ValidatorNodes.SuggestProfile(answers.Desired.Spec)}'"
                     : "policies.enabled is false in the spec"
             )
         );

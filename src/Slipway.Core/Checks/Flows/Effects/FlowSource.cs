@@ -118,7 +118,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
 
         FlowReach? reach = page.End switch
         {
-            null => new(TimeSpan.Zero, "the answer from the flow log broke off"),
+            null => new(TimeSpan.Zero, "the response from the flow log was truncated"),
             { } end when page.IsFull => new(
                 end.Now - (log.Flows is [var first, ..] ? first.Time : end.Now),
                 $"only the last {log.Flows.Count} refused packets were read"

@@ -28,7 +28,7 @@ internal static class PolicyAge
     {
         if (live is null)
         {
-            return new(TimeSpan.Zero, $"the policy {id.Name} is missing, and judges nothing; run 'slipway up'");
+            return new(TimeSpan.Zero, $"the policy {id.Name} is missing, so no traffic is checked against it; run 'slipway up'");
         }
 
         var changed = (live["metadata"]?["managedFields"] as JsonArray ?? [])

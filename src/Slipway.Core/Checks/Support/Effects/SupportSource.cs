@@ -102,7 +102,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
                             new SupportItem(
                                 wanted.Path,
                                 null,
-                                $"left out: other answers have {MostAnswers >> 20} MB; --node asks fewer nodes"
+                                $"left out: the other responses already total {MostAnswers >> 20} MB; use --node to query fewer nodes"
                             )
                         ),
                 cancellationToken

@@ -74,7 +74,7 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
         CiliumAgentStatus.Read(text) is { } status ? new(status, JsonAnswer.Read(text, json => json["ipam"]["status"].Text)) : null;
 
     private static CheckLine NoResponse(string check, string node, string? problem) =>
-        CheckLine.Unknown(check, problem, "an agent that does not answer may not work either", node);
+        CheckLine.Unknown(check, problem, "an agent that does not respond may not be working either", node);
 
     /// <summary>Reports dropped packets. Denied external traffic is expected, but denied pod traffic may explain a failure.</summary>
     private static IEnumerable<CheckLine> CheckDrops(GatheredFlows gathered, IReadOnlyList<NodeSpec> nodes)

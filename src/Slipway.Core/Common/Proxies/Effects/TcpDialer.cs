@@ -106,7 +106,7 @@ public static class TcpDialer
             header.AddRange(await ReadAsync(stream, 1, cancellationToken));
             if (header.Count > LongestHeader || header[0] != 'H')
             {
-                throw new IOException("its answer is not HTTP");
+                throw new IOException("its response is not HTTP");
             }
         }
 
@@ -181,7 +181,7 @@ public static class TcpDialer
         var chosen = await ExchangeAsync(stream, [SocksVersion, .. PrefixLength(methods, proxy)], 2, cancellationToken);
         if (chosen[0] != SocksVersion)
         {
-            throw new IOException("its answer is not SOCKS5");
+            throw new IOException("its response is not SOCKS5");
         }
 
         var user = PrefixLength(Encoding.UTF8.GetBytes(proxy.User), proxy);
@@ -205,7 +205,7 @@ public static class TcpDialer
     private static byte[] PrefixLength(byte[] bytes, ProxyServer proxy) =>
         bytes.Length <= byte.MaxValue
             ? [(byte)bytes.Length, .. bytes]
-            : throw new ProxyException(ProxyFailure.Settings, $"{proxy} takes names and passwords of at most 255 bytes");
+            : throw new ProxyException(ProxyFailure.Settings, $"{proxy} accepts names and passwords of at most 255 bytes");
 
     private static async Task<byte[]> ExchangeAsync(Stream stream, byte[] request, int answerLength, CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ namespace Slipway.Core.Identity.Effects;
 /// <remarks>This phase removes nodes from the run, so it creates its helpers again after each step.</remarks>
 internal sealed class ConnectPhase(RunContext run) : Phase
 {
-    private const string Answers = "the node answers on its Talos API";
+    private const string Answers = "the node responds on its Talos API";
 
     private readonly Dictionary<string, string> _reported = [];
 
@@ -153,6 +153,6 @@ internal sealed class ConnectPhase(RunContext run) : Phase
             Node = condition.Node.Name,
             Expected = Answers,
             Found = _reported[condition.Node.Name],
-            Step = condition.Advice!.Step.After("run the same command again when it answers"),
+            Step = condition.Advice!.Step.After("run the same command again when it responds"),
         };
 }

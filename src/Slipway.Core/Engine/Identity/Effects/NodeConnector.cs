@@ -38,7 +38,7 @@ internal sealed class NodeConnector(
             var timeout = left > s_minTime ? left : s_minTime;
             var machine = await waiter.WaitAsync(
                 node,
-                "the node answers on its Talos API",
+                "the node responds on its Talos API",
                 timeout,
                 seen => HasResponded(node, seen),
                 token

@@ -253,7 +253,7 @@ internal sealed class NodeDrain(
         );
         if (outcome == CordonOutcome.Foreign)
         {
-            log.Notice($"{node.Name}: already cordoned by somebody else; it stays cordoned after the reboot");
+            log.Notice($"{node.Name}: already cordoned by someone else; it stays cordoned after the reboot");
         }
 
         return outcome != CordonOutcome.NoNode;

@@ -92,7 +92,7 @@ internal sealed class RebootSequence(
         }
         catch (SlipwayException) when (drains)
         {
-            log.Notice($"{node.Name}: stays cordoned, so its pods stay away until it is mended", warning: true);
+            log.Notice($"{node.Name}: stays cordoned, so no pods are scheduled on it until it is repaired", warning: true);
             throw;
         }
 

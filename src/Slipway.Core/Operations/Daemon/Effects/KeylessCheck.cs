@@ -13,7 +13,7 @@ internal static class KeylessCheck
 {
     /// <summary>Machine configs and helm's release hold keys. The rest needs a command in a pod, or a file of a node.</summary>
     public const string LeftOut =
-        "machine configs, images, Cilium's values and objects, whether policies are in force, the packet filter, and the validators' RPC";
+        "machine configs, images, Cilium's values and objects, whether policies are in force, the XDP filter, and the validators' RPC";
 
     public static IReadOnlyList<ObjectQuery> Watched { get; } =
     [

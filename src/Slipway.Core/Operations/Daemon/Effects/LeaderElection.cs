@@ -70,7 +70,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
             var leads = Term is not null;
             return new LeaderState(Me, leads ? Me : null, leads)
             {
-                Problem = error is SlipwayException ? error.Message : "the Kubernetes API did not answer in time",
+                Problem = error is SlipwayException ? error.Message : "the Kubernetes API did not respond in time",
             };
         }
     }

@@ -62,7 +62,7 @@ public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet,
                 Node = request.Node,
                 Hint =
                     $"check for a typo. {BlankMachineCheck.KeyRenewal}. The daemon sees a new key at its next check. "
-                    + "If they still differ then, another machine answers at this address",
+                    + "If they still differ then, another machine responds at this address",
             };
         }
 
@@ -121,8 +121,8 @@ public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet,
         if (NodeIdentityCheck.Mismatches(node, seen) is [var mismatch, ..])
         {
             return (
-                $"another machine answers at {node.Address}: its {mismatch.Mark} is not {mismatch.Expected}",
-                $"if it shall take the node's place, run 'slipway node replace {node.Name}'"
+                $"another machine responds at {node.Address}: its {mismatch.Mark} is not {mismatch.Expected}",
+                $"if it is meant to replace the node, run 'slipway node replace {node.Name}'"
             );
         }
 

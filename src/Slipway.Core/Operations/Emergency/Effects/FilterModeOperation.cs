@@ -108,7 +108,7 @@ public static class FilterModeOperation
         {
             throw OperationInput.Invalid(
                 file,
-                "no node in the spec is marked as a validator, so no node has the filter",
+                "the spec has no validator node, so no node runs the XDP filter",
                 "a node with a validator's profile"
             );
         }

@@ -47,7 +47,7 @@ internal sealed class FilterModePhase(
             skip(
                 new(FailureReason.Unreachable, $"the mode was not sent to {string.Join("; ", away)}")
                 {
-                    Hint = "the other nodes and the spec have it; run the same command again when the node answers",
+                    Hint = "the other nodes and the spec have it; run the same command again when the node responds",
                 }
             );
         }

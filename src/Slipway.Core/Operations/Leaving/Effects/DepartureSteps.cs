@@ -174,7 +174,7 @@ internal sealed class DepartureSteps(
             {
                 Node = _node.Name,
                 Step = NextStep.Retry(
-                    "it was created since, or Kubernetes did not answer before; run the same command again for a new plan"
+                    "it was created since, or Kubernetes did not respond before; run the same command again for a new plan"
                 ),
             };
         }
@@ -221,11 +221,11 @@ internal sealed class DepartureSteps(
         var isLate = false;
         try
         {
-            await waiter.WaitAsync(_node, "the machine answers on its Talos API", clock.Options.InstallTimeout, IsUp, cancellationToken);
+            await waiter.WaitAsync(_node, "the machine responds on its Talos API", clock.Options.InstallTimeout, IsUp, cancellationToken);
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut)
         {
-            throw new SlipwayException(FailureReason.Unreachable, $"{_node.Name} ({_node.Address}) does not answer", error)
+            throw new SlipwayException(FailureReason.Unreachable, $"{_node.Name} ({_node.Address}) does not respond", error)
             {
                 Node = _node.Name,
                 Expected = error.Expected,

@@ -158,9 +158,9 @@ internal static class LeavingProposals
         LeavingRun.Refuse(
             new ChangeRefusal(
                 validators,
-                "nobody has confirmed that the old machine is switched off: its validator may still run",
+                "no one has confirmed that the old machine is switched off: its validator may still run",
                 "a machine that is switched off",
-                "no answer from it, which proves nothing",
+                "no response from it, which does not prove that it is off",
                 NextStep.Do(new ManualStep.Retry("--switched-off"), "switch it off, then add --switched-off")
             )
         );

@@ -93,7 +93,7 @@ public static class NodeOperations
         LeavingRun.Refuse(
             new ChangeRefusal(
                 [name],
-                "somebody has installed the machine since this command began",
+                "someone has installed the machine since this command began",
                 "a machine that need not be wiped",
                 "a running node",
                 new NextStep("see it with", AdvisedCommand.Status).Append("; only if it shall be wiped, run the same command again")

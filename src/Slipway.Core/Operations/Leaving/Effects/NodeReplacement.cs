@@ -71,7 +71,7 @@ internal sealed class NodeReplacement(
         var seen = await readOnly.Ports.Fleet.Node(anyMachine).ObserveAsync(ObservationDepth.Full, cancellationToken);
         if (seen.Mode == NodeMode.Unreachable && old.Mode != NodeMode.Configured)
         {
-            throw new SlipwayException(FailureReason.Unreachable, $"no machine answers at {address}")
+            throw new SlipwayException(FailureReason.Unreachable, $"no machine responds at {address}")
             {
                 Node = node.Name,
                 Expected = "a machine in maintenance mode",
@@ -110,13 +110,13 @@ internal sealed class NodeReplacement(
     {
         if (machine.FinalAddress != node.Address)
         {
-            throw new SlipwayException(FailureReason.Unsafe, $"not dead: it answers at {node.Address}")
+            throw new SlipwayException(FailureReason.Unsafe, $"not dead: it responds at {node.Address}")
             {
                 Node = node.Name,
-                Expected = $"no answer at {node.Address}",
+                Expected = $"no response at {node.Address}",
                 Found = "the machine in the spec",
                 Step = new(
-                    "nothing was changed. If another machine shall take its place, shut it down first; otherwise check it with",
+                    "nothing was changed. If another machine is meant to replace it, shut it down first; otherwise check it with",
                     AdvisedCommand.Status
                 ),
             };
@@ -138,8 +138,8 @@ internal sealed class NodeReplacement(
 
         return new Proposal(new Plan([], []), new RunPhases())
         {
-            Notes = [$"{node.Name} answers at {node.Address} and is the machine in the spec: nothing to replace"],
-            Unchanged = "To install it anew run 'slipway reprovision'; to take it out of the cluster, 'slipway node remove'.",
+            Notes = [$"{node.Name} responds at {node.Address} and is the machine in the spec: nothing to replace"],
+            Unchanged = "To reinstall it, run 'slipway reprovision'; to remove it from the cluster, run 'slipway node remove'.",
         };
     }
 
@@ -227,7 +227,7 @@ internal sealed class NodeReplacement(
     }
 
     private SlipwayException FingerprintNotConfirmed(string address, string confirmation) =>
-        new(FailureReason.Unsafe, $"the machine at {address} would get all keys of the cluster, and nobody has confirmed its fingerprint")
+        new(FailureReason.Unsafe, $"the machine at {address} would get all keys of the cluster, and no one has confirmed its fingerprint")
         {
             Node = name,
             Expected = "a fingerprint that was compared with the machine's console",

@@ -24,7 +24,7 @@ public sealed record SpecEdit(string Path, string Before, string After, string S
 
             if (now != Before)
             {
-                throw Problem("somebody changed it meanwhile", null);
+                throw Problem("someone changed it in the meantime", null);
             }
 
             UserFiles.Rewrite(Path, After);

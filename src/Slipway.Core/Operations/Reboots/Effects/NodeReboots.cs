@@ -66,7 +66,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
             )
             {
                 Node = unavailable[0].Name,
-                Expected = "nodes that answer and have their config",
+                Expected = "nodes that respond and have their config",
                 Found = condition.State == NodeState.Unknown ? unavailable[0].Failure?.Message : condition.Problem,
                 Step = condition.Advice?.Step,
             };
@@ -81,7 +81,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         var phases = new RunPhases(
             new PhaseDefinition(
                 RebootPlanner.Phase,
-                entry is null ? "Reboot nodes" : "Boot the former system",
+                entry is null ? "Reboot nodes" : "Boot the previous system",
                 (desired, observed) => RebootPlanner.Plan(names, entry, !run.Options.Drain.Skip, desired, observed),
                 run => RebootPhase.For(run, names, entry)
             )

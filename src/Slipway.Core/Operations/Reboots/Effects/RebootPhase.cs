@@ -58,7 +58,7 @@ internal sealed class RebootPhase(
         {
             throw new SlipwayException(
                 FailureReason.Unsafe,
-                "nothing was rebooted: the Kubernetes API does not answer, so no node can be drained"
+                "nothing was rebooted: the Kubernetes API does not respond, so no node can be drained"
             )
             {
                 Expected = "the Kubernetes API is ready",

@@ -35,7 +35,7 @@ internal static class RestoreRefusals
         {
             var found = request.OldMembers is [var old, ..]
                 ? $"only data from before the last restore, which 'slipway etcd snapshot SNAPSHOT --node {old}' saves"
-                : "no database on the control planes that answer";
+                : "no database on the control planes that respond";
             throw RestoreSource.NoData(found, fromFile);
         }
     }
@@ -90,7 +90,7 @@ internal static class RestoreRefusals
     }
 
     public static SlipwayException NotDead(NodeSpec alive) =>
-        new(FailureReason.Unsafe, $"{alive.Name} is not dead: it answers at {alive.Address}")
+        new(FailureReason.Unsafe, $"{alive.Name} is not dead: it responds at {alive.Address}")
         {
             Node = alive.Name,
             Step = new($"etcd may be well with it: before you restore without --dead {alive.Name}, run", AdvisedCommand.Status),

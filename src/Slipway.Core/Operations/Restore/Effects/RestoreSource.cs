@@ -34,7 +34,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
             Expected = "a control plane with etcd's database, or a file",
             Found = found,
             Step = new NextStep("no data were deleted; name a snapshot in", fromFile).Append(
-                ". Runs keep theirs in the state folder, as runs/*/former/etcd-*.db"
+                ". Runs keep their snapshots in the state directory, as runs/*/former/etcd-*.db"
             ),
         };
 

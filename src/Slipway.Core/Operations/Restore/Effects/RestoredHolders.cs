@@ -55,7 +55,7 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
             [
                 new(
                     PhaseIds.Identities,
-                    "Revoke former holders",
+                    "Revoke previous holders",
                     (_, _) => [.. Terms.Select(Plan)],
                     run => new RevokePhase(Terms, KubernetesFacts.For(run), run.Kubernetes, run.Effects)
                 ),
@@ -114,7 +114,7 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
         PlannedAction
             .Update(
                 ValidatorObjects.TargetOf(term.Validator.Name),
-                "revoke its former holders again, and stop a pod of theirs that ignores that"
+                "revoke its previous holders again, and stop any of their pods that ignores the revocation"
             )
             .On(TargetKind.KubernetesObject);
 

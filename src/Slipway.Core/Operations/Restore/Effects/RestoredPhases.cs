@@ -96,7 +96,7 @@ internal sealed class CiliumRestartPhase(
                 await api.AwaitAsync(async inner => reason = await ReplaceOperatorsAsync(old, inner), token);
                 return reason;
             },
-            reason => new SlipwayException(FailureReason.TimedOut, "no Cilium operator runs on a node that answers")
+            reason => new SlipwayException(FailureReason.TimedOut, "no Cilium operator runs on a reachable node")
             {
                 Found = reason,
                 Step = RestorePlanner.Resume.After("remove dead nodes with 'slipway node remove NAME --dead'"),

@@ -191,7 +191,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         PhaseDefinition[] network = endsAudit ? [.. cilium, .. policies] : [.. policies, .. cilium];
         return new([
             new(PhaseIds.Connect, "Connect and identify nodes", null, run => new ConnectPhase(run)),
-            new(PhaseIds.Preflight, "Test the former configs", null, run => new PreflightPhase(
+            new(PhaseIds.Preflight, "Test the previous configs", null, run => new PreflightPhase(
                 LocalFacts.For(run),
                 [ConfigDryRun.For(run)]
             )),

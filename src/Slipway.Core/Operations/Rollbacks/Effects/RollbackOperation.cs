@@ -75,7 +75,7 @@ public static class RollbackOperation
                     undoable.Count == 0
                         ? "a run that changed something in the last 30 days"
                         : $"one of {string.Join(", ", undoable.Select(Path.GetFileName).TakeLast(5))}",
-                    "'slipway rollback --list' shows them; for a node's former system, run 'slipway rollback --boot NODE'"
+                    "'slipway rollback --list' shows them; for a node's previous system, run 'slipway rollback --boot NODE'"
                 ),
             ]);
     }

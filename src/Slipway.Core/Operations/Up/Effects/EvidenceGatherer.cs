@@ -194,7 +194,7 @@ public static class EvidenceGatherer
 
         return observed.Nodes.Values.All(node => node.IsBlank)
             ? "the machines are blank; run 'slipway up'"
-            : "the Kubernetes API does not answer; 'slipway status' says why";
+            : "the Kubernetes API does not respond; 'slipway status' says why";
     }
 
     private static async Task<ClusterAnswers> AskUntilFreshAsync(

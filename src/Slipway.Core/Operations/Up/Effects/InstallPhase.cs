@@ -192,7 +192,7 @@ internal sealed class InstallPhase(
 
         if (wait.WithoutCertificate.HasHeld(asked, MayLackCertificate(node)) && Interlocked.Exchange(ref _hasWarned, 1) == 0)
         {
-            log.Notice($"{node.Name} is still silent: {ExplainWorkerCertificate()}", warning: true);
+            log.Notice($"{node.Name} is still unreachable: {ExplainWorkerCertificate()}", warning: true);
         }
 
         if (seen.InstallFailure is not null)
@@ -261,8 +261,9 @@ internal sealed class InstallPhase(
 
     private static string DescribeSilence(NodeSpec node) =>
         node.Role == NodeRole.Worker
-            ? "has its config; silent while it reboots, and until a control plane, found by endpoint or discovery, certifies it"
-            : "has its config; silent while it installs and reboots";
+            ? "has its config; unreachable while it reboots, and until a control plane, found by endpoint or discovery, "
+                + "issues its certificate"
+            : "has its config; unreachable while it installs and reboots";
 
     private SlipwayException CreateInstallError(NodeSpec node, NodeObservation seen, bool isBlank)
     {

@@ -16,7 +16,7 @@ internal sealed record Outage(OutageKind Kind, string? From, string Target, long
         {
             OutageKind.NoVotes when IsHolderUncertain => $"{Target} saw no vote for {VoteTally.Limit} slots",
             OutageKind.NoVotes => $"{Target} saw no vote of {From} for {VoteTally.Limit} slots",
-            OutageKind.Stalled => $"the replay of {From} stood still for {VoteTally.Limit} slots",
+            OutageKind.Stalled => $"the replay of {From} stalled for {VoteTally.Limit} slots",
             OutageKind.Ending => $"{From} votes again in a pod that the last failover has deleted",
             _ => "the identity was left without a holder",
         };

@@ -43,7 +43,7 @@ public static class BootstrapPlanner
             && desired.ActiveControlPlanes.All(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: not NodeMode.Unreachable })
         )
         {
-            yield return "no control plane reports an etcd member, and the state folder has no record of one; 'slipway up' "
+            yield return "no control plane reports an etcd member, and the state directory has no record of one; 'slipway up' "
                 + "will bootstrap etcd only with --bootstrap-etcd";
         }
     }

@@ -36,8 +36,8 @@ internal static class TaintPlanner
         var needsRoom = values.Flag("hubble/relay/enabled") && values.Node("hubble/relay/tolerations") is null;
         if (needsRoom && !desired.Spec.Workers.Any() && desired.Configs.Values.All(TaintsControlPlane))
         {
-            yield return "there is no worker, and the control planes' taint keeps pods away, such as Hubble's relay and UI; "
-                + "set 'allowSchedulingOnControlPlanes: true' in the spec, or add a worker";
+            yield return "there is no worker, and the control planes' taint prevents pods such as Hubble's relay and UI from being "
+                + "scheduled; set 'allowSchedulingOnControlPlanes: true' in the spec, or add a worker";
         }
     }
 

@@ -44,7 +44,7 @@ internal static class ApiServerRestarts
 
     private static string? DescribeEndpointOutage(ClusterSpec spec, NodeSpec node)
     {
-        const string Outage = "is silent for about 40 s";
+        const string Outage = "is unreachable for about 40 s";
         if (spec.ControlPlanes.Count() == 1)
         {
             return Outage;

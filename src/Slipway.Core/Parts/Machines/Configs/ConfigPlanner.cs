@@ -135,7 +135,7 @@ public static class ConfigPlanner
     }
 
     private static IEnumerable<string> DescribeMove(NodeSpec node, NodeObservation seen) =>
-        seen.Lease is { } lease ? [$"gets its config at {lease}, and answers at {node.Address} from then on"] : [];
+        seen.Lease is { } lease ? [$"gets its config at {lease}, and responds at {node.Address} from then on"] : [];
 
     /// <summary>An operator who builds installers locally may not expect the image factory to see their kernel arguments.</summary>
     private static IEnumerable<string> DescribeFirstInstaller(ClusterSpec spec, NodeSpec node)

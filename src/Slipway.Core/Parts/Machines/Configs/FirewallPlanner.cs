@@ -44,7 +44,7 @@ public static class FirewallPlanner
             .ToList();
         if (joining.Any() && unknown.Count > 0)
         {
-            yield return $"the firewall of {Names(unknown)} may stay closed to {Names(joining)}: the node does not answer, or another "
+            yield return $"the firewall of {Names(unknown)} may stay closed to {Names(joining)}: the node does not respond, or another "
                 + "config is staged there; run 'slipway up' afterwards";
         }
     }

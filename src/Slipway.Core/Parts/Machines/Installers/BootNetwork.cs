@@ -39,7 +39,7 @@ internal static class BootNetwork
         var repeated = arguments.GroupBy(argument => argument.Split('=')[0]).FirstOrDefault(same => same.Key != "ip" && same.Count() > 1);
         if (repeated is not null)
         {
-            throw Undescribable(node, $"Talos takes only one {repeated.Key}= argument");
+            throw Undescribable(node, $"Talos accepts only one {repeated.Key}= argument");
         }
 
         return first is { Kind: LinkKind.Nic, UsesDhcp: true, Addresses.Count: 0 } ? [] : arguments;

@@ -70,8 +70,8 @@ internal static class ImageLosses
             (
                 "",
                 boot.SecureBoot && !HasSecureBoot(image) ? ["Secure Boot"] : [],
-                "with an unsigned installer the machine would boot neither the new system nor the former one: set talos.secureBoot and use "
-                    + "a signed installer, or first turn Secure Boot off in the machine's firmware"
+                "with an unsigned installer the machine would boot neither the new system nor the previous one: set talos.secureBoot and "
+                    + "use a signed installer, or first turn Secure Boot off in the machine's firmware"
             ),
             (
                 "extension",

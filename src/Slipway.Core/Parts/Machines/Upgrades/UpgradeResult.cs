@@ -26,7 +26,7 @@ internal static class UpgradeResult
             Expected = "the node stays up until its installer has ended",
             Found = $"a new boot of Talos {seen.Talos}, with no sign of the new image",
             Step = NextStep.Retry(
-                "look for a power cut, a crash or somebody's reboot in the machine's event log, then run the same command to continue"
+                "look for a power cut, a crash or a manual reboot in the machine's event log, then run the same command to continue"
             ),
         };
 

@@ -89,7 +89,7 @@ internal static class UpgradeWarnings
         if (image is { IsBuiltHere: true, Archive: { } archive })
         {
             return local.Archives.GetValueOrDefault(archive)?.Digest is not null && local.FindUpgrade(node.Name, seen) is null
-                ? $"this state folder has no record that {image.Name} was sent; only a missing extension or kernel argument, or another "
+                ? $"this state directory has no record that {image.Name} was sent; only a missing extension or kernel argument, or another "
                     + $"version, leads to an upgrade. '{InstallerTag.Command} --push REGISTRY/NAME' needs no record"
                 : null;
         }

@@ -71,7 +71,8 @@ internal static class WayBack
 
         if (last.Progress == UpgradeProgress.Unknown)
         {
-            return $"overwrites the former system if {name} has booted the image of an interrupted upgrade, which the node does not tell";
+            return $"overwrites the previous system if {name} has booted the image of an interrupted upgrade, "
+                + "which the node does not report";
         }
 
         if (last.HasUnknownDefault)
@@ -103,9 +104,9 @@ internal static class WayBack
         var name = last.Seen.Name;
         return new ChangeRefusal(
             [name],
-            $"{image} has booted on {name} and failed; to install it again would overwrite the former system",
+            $"{image} has booted on {name} and failed; installing it again would overwrite the previous system",
             "an image that has not failed on the node",
-            $"{image} beside the former Talos {last.Mark.Former.Talos}",
+            $"{image} installed next to the previous Talos {last.Mark.Former.Talos}",
             isRunning
                 ? ImageFixes.CorrectOrRollBack(name).Append(", after which an image of the same name can be tried again")
                 : NextStep.Do(ImageFixes.SetInstaller(name), "name a corrected image in the spec, then run the same command again")

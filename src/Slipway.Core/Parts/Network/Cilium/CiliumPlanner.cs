@@ -95,7 +95,7 @@ public static class CiliumPlanner
     /// <summary>Returns advice if the cluster has no Cilium agents; null if it has them or that is unknown.</summary>
     internal static Advice? FindMissing(ClusterObservation cluster)
     {
-        const string Cause = "the cluster has no network plugin";
+        const string Cause = "the cluster has no CNI";
         var step = NextStep.Run(AdvisedCommand.Up);
         return cluster switch
         {
@@ -244,8 +244,8 @@ public static class CiliumPlanner
                 + "this for some seconds first";
             if (desired.Spec.Policies is { Enabled: true, JupiterClients.Count: 0 } policies)
             {
-                yield return $"pods in namespace {policies.JupiterNamespace} answer only each other and the nodes; name further clients "
-                    + "in policies.jupiter.clients";
+                yield return $"pods in namespace {policies.JupiterNamespace} accept connections only from each other and the nodes; list "
+                    + "further clients in policies.jupiter.clients";
             }
         }
         else if (EndsAudit(desired.CiliumValues, before))
@@ -293,8 +293,8 @@ public static class CiliumPlanner
             && ValidatorNodes.Find(desired.Spec).Count > 0
         )
         {
-            yield return $"Cilium {desired.Spec.Cilium.Version.Line} cannot limit its events, so a small flood keeps its agent busy on a "
-                + "validator's CPUs; for validators, set cilium.version to 1.17 or later";
+            yield return $"Cilium {desired.Spec.Cilium.Version.Line} has no rate limit for its events, so a small flood keeps its agent "
+                + "busy on a validator's CPUs; for validators, set cilium.version to 1.17 or later";
         }
 
         if (
@@ -303,9 +303,10 @@ public static class CiliumPlanner
             && desired.CiliumValues["enableIPv6Masquerade"]?.ToString() != "true"
         )
         {
-            yield return $"pods use their own addresses outside the cluster (cilium.masquerade: none): this needs a router "
-                + $"with a route to {string.Join(", ", desired.Spec.Network.PodCidrs)} and NAT for the Internet; without one, "
-                + $"set cilium.masquerade: ebpf";
+            yield return "pods use their own addresses outside the cluster (cilium.masquerade: none): this needs a router with a route to "
+                + $"{string.Join(", ", desired.Spec.Network.PodCidrs)} and NAT for the Internet. Without such a router, set "
+                + "cilium.masquerade to ebpf (masquerades in eBPF, adds no iptables rules) or iptables (adds iptables NAT rules, and "
+                + "turns off eBPF host routing)";
         }
     }
 }

@@ -32,12 +32,12 @@ internal static class EventValues
             Traces,
             false,
             "with the host firewall, every packet that a validator sends would be reported, at 4 times its cost, and crowd out "
-                + "the verdicts of policies; Hubble still shows new connections that policies judge, and drops"
+                + "the verdicts of policies; Hubble still shows new connections that policies evaluate, and drops"
         );
         if (CanLimit(spec.Cilium.Version))
         {
-            yield return new(RateLimit, Limit, "events a second on a node; without a limit, a small flood keeps the agent busy");
-            yield return new("bpf/events/default/burstLimit", Limit, "the agent needs it beside rateLimit");
+            yield return new(RateLimit, Limit, "events per second on a node; without a rate limit, a small flood keeps the agent busy");
+            yield return new("bpf/events/default/burstLimit", Limit, "the agent needs it together with rateLimit");
         }
     }
 

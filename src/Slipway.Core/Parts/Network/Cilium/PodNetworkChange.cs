@@ -15,7 +15,7 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
             "pods on different nodes lose contact until all agents have restarted, and running pods keep their old MTU",
             "network.tunnel and cilium.autoDirectNodeRoutes"
         ),
-        ("NAT", Nat, "connections of pods to addresses outside the cluster break", "cilium.masquerade"),
+        ("masquerading mode", Nat, "connections of pods to addresses outside the cluster break", "cilium.masquerade"),
         ("IPAM", Ipam, "running pods may lose their network until they are recreated", "ipam in cilium.values"),
         ("Service handling", Services, "connections to Services break", "kubeProxyReplacement in cilium.values"),
     ];
@@ -25,8 +25,8 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
         "configuration",
         "an unknown one (its agents run, but helm has no record of the release)",
         "that of the spec",
-        "pods lose their network if routing, NAT or IPAM differ",
-        "'helm upgrade --install' and its former values"
+        "pods lose their network if routing, masquerading or IPAM differ",
+        "'helm upgrade --install' and its previous values"
     );
 
     /// <summary>The changes when helm gives the running release these values; none while no agent runs.</summary>

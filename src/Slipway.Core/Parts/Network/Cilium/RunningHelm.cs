@@ -27,7 +27,7 @@ internal static class RunningHelm
         return new(
             [],
             $"another helm may still be changing Cilium: revision {release.Revision} is {release.Status}, for less than {Minutes} min",
-            "a release that nobody is changing",
+            "a release that no one is changing",
             $"revision {release.Revision}, {release.Status}",
             $"wait until that helm ends, then run the same command again; if you know that it was killed, first run '{wayOut}'"
         );

@@ -89,7 +89,8 @@ internal static class EndpointFit
 
         return new(
             "endpoint",
-            $"the virtual IP {vip} is outside the networks of {outside.Link.Name} on {outside.Node.Name}: nobody looks for it there",
+            $"the virtual IP {vip} is outside the networks of {outside.Link.Name} on {outside.Node.Name}: "
+                + "no traffic for it would reach that link",
             $"an address in {outside.Link.Addresses[0].Network}",
             "choose another address or link, unless your router sends this address to that link"
         );

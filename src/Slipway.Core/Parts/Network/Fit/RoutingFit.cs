@@ -190,7 +190,8 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
 
         return new(
             TunnelKey,
-            $"{path.ThroughRouter}, and routers of a hoster do not carry the pod range {PrivatePods(path.To.Address.AddressFamily)}",
+            $"{path.ThroughRouter}, and a hosting provider's routers do not carry the pod range "
+                + $"{PrivatePods(path.To.Address.AddressFamily)}",
             "a tunnel, or routers that know each node's pod range",
             SetTunnel
         );
@@ -206,7 +207,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
 
         return new(
             "nodes",
-            $"{path.ThroughRouter}, and routers of a hoster do not know that private address",
+            $"{path.ThroughRouter}, and a hosting provider's routers do not know that private address",
             path.From.IsPublic ? "all nodes on the private network, or none" : "one private subnet, or routes between the subnets",
             path.From.IsPublic
                 ? $"give {path.From.Node.Name} a privateInterface, or a route to {path.To.Address}"
@@ -232,7 +233,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
         return new(
             "cilium.values",
             $"{path.ThroughRouter}: routers often drop the IP options of DSR, and replies with another node's address, so "
-                + "NodePorts and load balancers may not answer",
+                + "NodePorts and load balancers may not respond",
             "load balancing by SNAT",
             routing.IsTunnel ? "remove loadBalancer.mode" : "set 'loadBalancer: {mode: snat}' in cilium.values"
         );
@@ -250,7 +251,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             : new(
                 "cilium.masquerade",
                 $"pods cannot reach anything outside the cluster: they keep their private addresses, and {why}",
-                "NAT on the nodes",
+                "masquerading on the nodes",
                 "set 'masquerade: ebpf' under cilium"
             );
     }
@@ -259,7 +260,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
         routing is { IsTunnel: true, IsEncrypted: false } && !HasKubeSpan && Paths.FirstOrDefault(path => path.IsPublic) is { } path
             ? new(
                 TunnelKey,
-                $"the tunnel between {path.From} and {path.To} is not encrypted: others on the way can read and forge the traffic of pods",
+                $"the tunnel between {path.From} and {path.To} is not encrypted: anyone on the path can read and spoof pod traffic",
                 "a private network, or encryption",
                 "give the nodes a privateInterface, or set 'encryption: {enabled: true, type: wireguard}' in cilium.values"
             )

@@ -60,14 +60,14 @@ internal static class OpeningPolicies
             yield return CreateError(
                 file,
                 opening,
-                $"{opening.Text} would open {covered.Name} ({covered.Ports.Text}) to everybody",
+                $"{opening.Text} would open {covered.Name} ({covered.Ports.Text}) to anyone",
                 Expected
             );
         }
 
         if (opening.Protocol == "udp" && PodRouting.For(spec).TunnelPort is { } tunnel && ports.Overlaps(new PortRange(tunnel, tunnel)))
         {
-            yield return CreateError(file, opening, $"{opening.Text} would open Cilium's tunnel ({tunnel}) to everybody", Expected);
+            yield return CreateError(file, opening, $"{opening.Text} would open Cilium's tunnel ({tunnel}) to anyone", Expected);
         }
     }
 
@@ -79,7 +79,7 @@ internal static class OpeningPolicies
             yield return CreateError(
                 file,
                 opening,
-                $"{network} lies within policies.denyCIDRs, which wins",
+                $"{network} is inside policies.denyCIDRs, which has precedence",
                 "a network that is not denied"
             );
         }
@@ -122,7 +122,7 @@ internal static class OpeningPolicies
             var finding = CreateError(
                 file,
                 opening,
-                "Talos' firewall has no rules for GRE: it passes only answers, so the tunnel works only while the node itself sends",
+                "Talos' firewall has no rules for GRE: it passes only replies, so the tunnel works only while the node itself sends",
                 "a tunnel that the node starts and keeps alive, or policies.hostFirewall: false"
             );
             yield return finding with

@@ -145,7 +145,7 @@ public static class PolicyRules
         // pkg/policy counts the rules of a direction, not the lists.
         foreach (var section in sections.Where(section => spec[section] is JsonArray { Count: 0 }))
         {
-            findings.Warning($"{path}.{section}", "an empty list restricts nothing", "[{}], which allows nobody, or no list");
+            findings.Warning($"{path}.{section}", "an empty list restricts nothing", "[{}], which allows no one, or no list");
         }
 
         LearnsNames(path, spec, findings);

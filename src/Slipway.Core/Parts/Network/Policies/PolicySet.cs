@@ -65,7 +65,7 @@ public static class PolicySet
                     Severity.Warning,
                     file,
                     "policies",
-                    "no node is marked as a validator, so host policies protect nothing",
+                    "the spec has no validator node, so host policies protect nothing",
                     $"a worker with `profile: {ValidatorNodes.SuggestProfile(spec)}`, or a node with the label "
                         + $"{ValidatorNodes.LabelKey}: {ValidatorNodes.LabelValue}"
                 )
@@ -111,7 +111,7 @@ public static class PolicySet
                     Severity.Warning,
                     file,
                     "policies.hostFirewall",
-                    $"after a reboot, validator nodes are open to everybody until Cilium's agent has its rules: {reason}, so Talos' "
+                    $"after a reboot, validator nodes are open to anyone until Cilium's agent has its rules: {reason}, so Talos' "
                         + "firewall is off",
                     "network.operatorCIDRs and IPv4 addresses for all nodes, or hostFirewall: false"
                 )

@@ -73,7 +73,7 @@ internal static class PortChecks
         }
         else if (first is null)
         {
-            findings.Error($"{path}.endPort", "a range needs a number in port", "port: \"8000\" beside endPort: 8002");
+            findings.Error($"{path}.endPort", "a range needs a number in port", "port: \"8000\" together with endPort: 8002");
         }
         else if (last < first)
         {

@@ -32,14 +32,15 @@ internal static class ProxyChecks
         {
             findings.Error(
                 $"{path}.listener",
-                "a listener is not allowed on ingress, or beside rules",
+                "a listener is not allowed on ingress, or together with rules",
                 "a listener in an egress rule of its own"
             );
         }
 
         if (entry["serverNames"] is JsonArray { Count: > 0 } && rules.Count > 0 && entry["terminatingTLS"] is null)
         {
-            findings.Error($"{path}.serverNames", "not allowed beside rules while TLS is not terminated", "terminatingTLS, or no rules");
+            findings.Error($"{path}.serverNames",
+                "not allowed together with rules while TLS is not terminated", "terminatingTLS, or no rules");
         }
 
         if (rules.Count == 0)

@@ -29,7 +29,8 @@ public static class TalosFirewall
     /// </summary>
     public static string? Ipv6Risk(NodeSpec node) =>
         NodeAddresses.Collect([node]).FirstOrDefault(IsIpv6) is { } address
-            ? $"{node.Name} has the IPv6 address {address.Split('/')[0]}, and with this firewall 20 pings a second from anybody cut it off"
+            ? $"{node.Name} has the IPv6 address {address.Split('/')[0]}, "
+                + "and with this firewall anyone can cut it off with 20 pings per second"
             : null;
 
     /// <summary>Control planes are left out: load balancers must reach them, and no spec names those.</summary>

@@ -80,7 +80,7 @@ internal static class AgentRules
             {
                 findings.Warning(
                     path,
-                    $"Hubble's {name} has no login, and a {type} bypasses host policies and Talos' firewall: strangers can read all flows",
+                    $"Hubble's {name} has no login, and a {type} bypasses host policies and Talos' firewall: anyone can read all flows",
                     "ClusterIP",
                     "'slipway hubble ui' and 'slipway flows' need no open port"
                 );
@@ -137,7 +137,7 @@ internal static class TalosRules
         {
             findings.Warning(
                 "k8sServiceHost",
-                $"{host} is neither the cluster's endpoint nor a control plane; agents start only if an API server answers there",
+                $"{host} is neither the cluster's endpoint nor a control plane; agents start only if an API server responds there",
                 "localhost (Talos' own load balancer)"
             );
         }

@@ -66,7 +66,7 @@ internal static class GeneratedValues
         yield return new("routingMode", "tunnel", "network.tunnel in the spec: routers between the nodes see only node addresses");
         yield return new("tunnelProtocol", spec.Network.Tunnel == TunnelProtocol.Geneve ? "geneve" : "vxlan", "network.tunnel in the spec");
         yield return new("autoDirectNodeRoutes", false, "the tunnel replaces direct routes; the agent refuses both together");
-        yield return Mtu(spec, "from which Cilium takes the tunnel's headers by itself");
+        yield return Mtu(spec, "from which Cilium subtracts the tunnel's headers by itself");
         if (PodCidr(spec, ipv6: false) is null && spec.Cilium.Version.IsAtLeast(1, 18))
         {
             yield return new("underlayProtocol", "ipv6", "network.podCIDRs has no IPv4 range");
@@ -111,7 +111,7 @@ internal static class GeneratedValues
                     AccelerationProfile.BestEffort => "best-effort",
                     _ => "disabled",
                 },
-                "cilium.acceleration in the spec; a NIC has one XDP hook, and Slipway's packet filter uses it"
+                "cilium.acceleration in the spec; a NIC has one XDP hook, and Slipway's XDP filter uses it"
             ),
             new("bandwidthManager/enabled", true, "paces sent packets with the fq queue discipline"),
             new("bandwidthManager/bbr", false, "BBR for pods needs eBPF host routing, and would change TCP for the whole node"),
@@ -121,12 +121,14 @@ internal static class GeneratedValues
     {
         if (spec.Network.Tunnel == TunnelProtocol.None)
         {
-            yield return new("loadBalancer/mode", "dsr", "backends answer clients directly and see their real addresses");
+            yield return new("loadBalancer/mode", "dsr", "backends reply to clients directly and see their real addresses");
             yield return new("loadBalancer/dsrDispatch", "opt", "the only way of DSR without a tunnel");
             yield break;
         }
 
-        yield return new("loadBalancer/mode", "snat", "with DSR a node answers from another node's address, which routers of hosters drop");
+        yield return new("loadBalancer/mode", "snat",
+            "with DSR a node replies from another node's address, and hosting providers' routers drop such packets"
+        );
         if (spec.Network.Tunnel == TunnelProtocol.Geneve && user.Text("loadBalancer/mode") is "dsr" or "hybrid")
         {
             yield return new("loadBalancer/dsrDispatch", "geneve", "the only way of DSR in a tunnel");
@@ -150,7 +152,7 @@ internal static class GeneratedValues
             new("l7Proxy", true, "rules on DNS names need the proxy"),
             // REFUSED ends musl's walk along the search list; NXDOMAIN lets it go on to the name that is allowed.
             new("dnsProxy/dnsRejectResponseCode", "nameError", "with 'refused', pods on Alpine stop before they try the allowed name"),
-            new("dnsProxy/enableDnsCompression", true, "keeps long DNS answers in one packet"),
+            new("dnsProxy/enableDnsCompression", true, "keeps long DNS responses in one packet"),
         ];
 
     private static IEnumerable<ChartValue> Workloads(ClusterSpec spec)
@@ -195,7 +197,7 @@ internal static class GeneratedValues
             new("cgroup/hostRoot", "/sys/fs/cgroup", "the path on Talos"),
             new("bpf/autoMount/enabled", true, "without it chart 1.16 loses the BPF maps when an agent restarts"),
             new("sysctlfix/enabled", false, "it writes to /etc/sysctl.d, which Talos does not have"),
-            new("cni/exclusive", true, "no other network plugin may take over pods"),
+            new("cni/exclusive", true, "no other CNI may take over pods"),
             new(
                 "securityContext/capabilities/ciliumAgent",
                 List(

@@ -18,7 +18,7 @@ internal static class HostRoutingRules
         }
         else if (!bbr && isHostOnly && values.Flag("bandwidthManager/enabled"))
         {
-            findings.Error(hostOnly, "true without bandwidthManager.bbr: the agent would not start", "bbr: true beside it");
+            findings.Error(hostOnly, "true without bandwidthManager.bbr: the agent would not start", "bbr: true together with it");
         }
 
         bool HasHostOnly() => KnownCharts.Nearest(spec.Cilium.Version).Reads(hostOnly);
@@ -94,7 +94,7 @@ internal static class HostRoutingRules
 
         if (natInIptables)
         {
-            return new("needs eBPF host routing, which the agent turns off beside NAT in iptables");
+            return new("needs eBPF host routing, which the agent turns off with iptables masquerading");
         }
 
         if (!values.Flag("kubeProxyReplacement"))
@@ -104,7 +104,7 @@ internal static class HostRoutingRules
 
         if (values.HasIpsec && !spec.Cilium.Version.IsAtLeast(1, 19))
         {
-            return new("needs eBPF host routing, which the agent turns off beside IPsec");
+            return new("needs eBPF host routing, which the agent turns off with IPsec");
         }
 
         return null;

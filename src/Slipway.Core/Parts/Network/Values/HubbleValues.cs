@@ -87,13 +87,13 @@ internal static class HubbleValues
                         ["readOnly"] = false,
                     }
                 ),
-                "folder of the flow log on the node's disk"
+                "directory of the flow log on the node's disk"
             );
         }
 
         yield return new(PlaceLimit("fileMaxSizeMb", spec, user), 10, "with 3 old files, the flow log takes 40 MB of a node at most");
         yield return new(PlaceLimit("fileMaxBackups", spec, user), 3, "old files to keep");
-        yield return new("hubble/export/static/enabled", true, "keeps refused connections in a file, also when nobody watches");
+        yield return new("hubble/export/static/enabled", true, "keeps refused connections in a file, even when no one is watching");
         yield return new(
             "hubble/export/static/filePath",
             disk ? $"{Disk}/events.log" : "/var/run/cilium/hubble/events.log",

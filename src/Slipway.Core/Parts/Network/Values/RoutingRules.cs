@@ -127,9 +127,9 @@ internal static class RoutingRules
         {
             findings.Warning(
                 "loadBalancer/dsrDispatch",
-                $"with DSR by Geneve and NAT in iptables, Cilium {spec.Cilium.Version.Line} may send replies "
+                $"with DSR by Geneve and iptables masquerading, Cilium {spec.Cilium.Version.Line} may send replies "
                     + "from the wrong address, which resets connections to Services (cilium/cilium#32189)",
-                "NAT in eBPF, or Cilium 1.18 or later",
+                "eBPF masquerading, or Cilium 1.18 or later",
                 "set 'masquerade: ebpf' under cilium"
             );
         }

@@ -42,7 +42,7 @@ internal static class GateTexts
             ),
             _ when isHolder => RetryWith(
                 SkipCatchUp,
-                $"mend the spare {other} first; with --skip-catch-up the holder stops anyway, and nobody votes meanwhile"
+                $"fix the spare {other} first; with --skip-catch-up the holder stops anyway, and no node votes meanwhile"
             ),
             _ => new NextStep($"if {other} does not recover,", AdvisedCommand.Switch(pair.Name, node.Name))
                 .Append($" makes {node.Name} vote")
@@ -100,7 +100,7 @@ internal static class GateTexts
         NoWindow(node, FailureReason.Unsafe, "its validator does not say when it is leader", found, UnwellHint);
 
     public static SlipwayException NeedsNoRestart(NodeSpec node, Advice trouble) =>
-        NoWindow(node, FailureReason.Unsafe, "its validator stands, and a restart would not free it", trouble.Cause, trouble.Step);
+        NoWindow(node, FailureReason.Unsafe, "its validator is stalled, and a restart would not fix that", trouble.Cause, trouble.Step);
 
     public static SlipwayException NeverIdle(NodeSpec node, RestartWindowOptions options, string found, NextStep hint) =>
         NoWindow(node, FailureReason.TimedOut, $"its validator was not idle for {Describe(options)}", found, hint);

@@ -68,7 +68,8 @@ internal static class IdentitySecrets
                 : Refuse(
                     $"{ValidatorObjects.SecretOf(validator)} holds {present}, and is never overwritten",
                     "the key that the Secret holds",
-                    "name the right file, or leave out --identity. To replace a key, see docs/reference/validators.md#the-identity-key"
+                    "name the right file, or leave out --identity. "
+                        + "docs/reference/validators.md#the-identity-key explains how to replace a key"
                 );
         }
 

@@ -48,13 +48,13 @@ internal static class RestoredValidators
 
         string Explain(SetView live, string node)
         {
-            const string BySpec = "write the former settings into the spec and run 'slipway up'";
+            const string BySpec = "write the previous settings into the spec and run 'slipway up'";
             return SetView.Pick(desired.FormerValidators ?? []).FirstOrDefault(kept => kept.Id == live.Id) switch
             {
-                null => $"the run took it over from a manifest; {BySpec}",
+                null => $"the run adopted it from a manifest; {BySpec}",
                 var kept when kept.VoteAccount != live.VoteAccount => $"it has another vote account now; {BySpec}",
                 _ when desired.Spec.ValidatorOn(node) is null => "the spec does not name it; add it, and run the same command again",
-                _ => $"{node} does not answer; run the same command again when it is back",
+                _ => $"{node} does not respond; run the same command again when it is back",
             };
         }
     }

@@ -89,7 +89,7 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
     private Advice? CheckPeers() =>
         Key?.Found is { } own
         && PodJson.ReadOptions(Pod).FirstOrDefault(option => option.NamesPeers && option.Values.Contains(own)) is { } peers
-            ? new($"{peers.Written} names its own identity {own}, and Agave refuses that", $"take it out of that list, and {Apply}")
+            ? new($"{peers.Written} names its own identity {own}, and Agave refuses that", $"remove it from that list, and {Apply}")
             : null;
 
     private Advice? CheckAdmission() =>

@@ -66,7 +66,7 @@ internal static class ValidatorPlanner
         ];
 
     public const string NoHistory =
-        "there is no current vote history, so it votes only after every slot that a former holder could have voted on is final";
+        "there is no current vote history, so it votes only after every slot that a previous holder could have voted on is final";
 
     /// <summary>Lists each validator with its observed state. Empty while that state is unknown.</summary>
     public static IEnumerable<(ValidatorSpec Validator, PairObservation Pair)> Pairs(DesiredState desired, ObservedState observed)

@@ -84,7 +84,7 @@ internal sealed class RpcAnswers(RpcQuestion[] asked, Answer<string> output)
         where T : class =>
         _responses.ElementAtOrDefault(Array.FindIndex(asked, other => other.Request == question.Request)) is { } response
             ? Answer.Read(output.Command, response, question.Read)
-            : new(output.Command, null, output.Problem ?? "its answer breaks off") { ExitCode = output.ExitCode };
+            : new(output.Command, null, output.Problem ?? "its response is truncated") { ExitCode = output.ExitCode };
 
     /// <returns>Null when the client does not tell.</returns>
     public VoteProgress? ReadVotes(string address)

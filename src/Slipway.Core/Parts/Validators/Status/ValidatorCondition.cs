@@ -63,7 +63,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
         this with
         {
             Fault = new(
-                $"{Fault!.Cause}; {holder} stood still when it last answered, so it may only vote to skip",
+                $"{Fault!.Cause}; {holder} was stalled when it last responded, so it may only vote to skip",
                 SwitchHint
                     .Create(Name, Members.First(node => node != holder), isLost ? holder : null)
                     .After("check in a Solana explorer that it makes no blocks")

@@ -83,8 +83,8 @@ internal static class ValidatorRoles
             ),
             { LacksOwnBlock: true, Pair: null } => new("if that lasts, give it an identity without stake until it has caught up"),
             { Role: Holder, AccountIdentity: { } next } when next != report.Identity => new(
-                $"its vote account names the new identity {next}; to finish the change, "
-                    + "see docs/how-to/switch-and-fail-over.md#change-the-identity"
+                $"its vote account names the new identity {next}; to finish the change, see "
+                    + "docs/how-to/switch-and-fail-over.md#change-the-identity"
             ),
             _ => null,
         };

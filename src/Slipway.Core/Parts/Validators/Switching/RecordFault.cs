@@ -81,7 +81,7 @@ internal sealed record RecordFault(RecordFaultKind Kind, string Cause, NextStep 
 
         if (pair.NewestTerm > pair.Term)
         {
-            return new(RecordFaultKind.LostTerm, $"{map} has an older term than the disks, so a former holder could start", RunUp);
+            return new(RecordFaultKind.LostTerm, $"{map} has an older term than the disks, so a previous holder could start", RunUp);
         }
 
         return null;

@@ -61,7 +61,7 @@ internal static class SwitchFailures
     /// <summary>Adds where the identity is now.</summary>
     public static SlipwayException WithOutcome(SlipwayException error, string validator, string? holder)
     {
-        var step = error.Step?.UnlessOnlyText() ?? NextStep.Retry(error.Hint ?? "mend the cause, and run the same command again");
+        var step = error.Step?.UnlessOnlyText() ?? NextStep.Retry(error.Hint ?? "fix the cause, and run the same command again");
         return new(error.Reason, error.Message, error)
         {
             Kind = error.Kind,
@@ -73,13 +73,14 @@ internal static class SwitchFailures
     }
 
     public static SlipwayException ClusterHalted(string validator, string node, string reason) =>
-        new(FailureReason.Unsafe, $"{node} cannot take the identity of {validator} while the Solana cluster stands still")
+        new(FailureReason.Unsafe, $"{node} cannot take the identity of {validator} while the Solana cluster is halted")
         {
             Kind = SwitchFault.CannotVote,
             Node = node,
             Found = $"its validator {reason}",
             Step = NextStep.Retry(
-                "run the same command again when the cluster goes on; " + "docs/how-to/join-a-cluster-restart.md says what works meanwhile"
+                "run the same command again when the cluster resumes; "
+                    + "docs/how-to/join-a-cluster-restart.md explains what works until then"
             ),
         };
 
@@ -126,7 +127,7 @@ internal static class SwitchFailures
             loss,
             NextStep
                 .Do(new ManualStep.PowerOn(node), $"start {node}, and run the same command again")
-                .Append($"; if it is gone for good, take it out of the nodes of {validator} in the spec")
+                .Append($"; if it is gone for good, remove it from the nodes of {validator} in the spec")
         );
 
     public static SlipwayException NotAsInSpec(string validator) =>
@@ -162,7 +163,7 @@ internal static class SwitchFailures
     public static SlipwayException KeepsFailing(string validator, string node) =>
         new(FailureReason.Unsafe, $"the validator of {node} keeps failing, and {validator} may have no holder")
         {
-            Step = new("'slipway validator status' shows why; mend that, and run", AdvisedCommand.Switch(validator, target: null)),
+            Step = new("'slipway validator status' shows why; fix that, and run", AdvisedCommand.Switch(validator, target: null)),
         };
 
     public static SlipwayException NotSwitchedOff(PairObservation pair, string node, string found) =>
@@ -170,16 +171,16 @@ internal static class SwitchFailures
         {
             Kind = SwitchFault.NotEnded,
             Node = node,
-            Expected = "a holder that answers, or one that is switched off",
+            Expected = "a holder that responds, or one that is switched off",
             Found = found,
             Step = pair.Members.FirstOrDefault(member => member.Node != node) is { } other
                 ? new(
-                    "switch its machine off, at the console or at the hoster; then run",
+                    "switch its machine off, at the console or through the hosting provider; then run",
                     AdvisedCommand.Switch(pair.Name, other.Node, switchedOff: true)
                 )
                 : NextStep.Do(
                     new ManualStep.PowerOn(node),
-                    "restart its machine, at the console or at the hoster; then run",
+                    "restart its machine, at the console or through the hosting provider; then run",
                     AdvisedCommand.Switch(pair.Name, target: null)
                 ),
         };
@@ -255,7 +256,7 @@ internal static class SwitchFailures
     public static SlipwayException SilentButVoting(string validator, PairMember silent, string spare) =>
         new(
             FailureReason.Unsafe,
-            $"the validator of {silent.Node} was not ended: it does not answer, but the identity of {validator} votes"
+            $"the validator of {silent.Node} was not ended: it does not respond, but the identity of {validator} votes"
         )
         {
             Found = silent.Problem,

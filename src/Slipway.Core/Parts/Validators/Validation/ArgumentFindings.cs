@@ -48,7 +48,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
 
         return option switch
         {
-            { IsSwitch: true, Values.Count: > 0 } => Error(option, $"takes no value, and found '{option.Value}'", "the option alone"),
+            { IsSwitch: true, Values.Count: > 0 } => Error(option, $"accepts no value, but has '{option.Value}'", "the option alone"),
             { NeedsValue: true, Values.Count: 0 } => Error(option, "lacks its value", "a value after the option"),
             _ => null,
         };
@@ -71,7 +71,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             option,
             $"is given twice{alias}, and Agave refuses that",
             "each option once",
-            "if your client takes several values here, write them all after one option"
+            "if your client accepts several values here, write them all after one option"
         );
     }
 
@@ -162,12 +162,12 @@ internal sealed class ArgumentFindings(FinalPod pod)
             { Name: "--allow-private-addr" } when _arguments.UsesXdp && _request.HasXdpByDefault => Error(
                 option,
                 "does not work with XDP",
-                $"{AgaveOption.NoXdp} beside it"
+                $"{AgaveOption.NoXdp} together with it"
             ),
             { Name: "--bind-address" } when _arguments.UsesXdp && _request.HasXdpByDefault && CountValues(option.Name) > 1 => Error(
                 option,
                 "does not work with XDP for more than one address",
-                $"one address, or {AgaveOption.NoXdp} beside it"
+                $"one address, or {AgaveOption.NoXdp} together with it"
             ),
             { Name: "--check-vote-account" } when pod.Node.Client == ValidatorClient.Rpc => Error(
                 option,
@@ -186,7 +186,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             ),
             { Name: AgaveOption.PublicRpc } when pod.Spec.Policies.Enabled => Error(
                 option,
-                "announces the RPC to everybody, and the policies close it to strangers",
+                "announces the RPC publicly, but the network policies block it for unknown senders",
                 "a private RPC, or policies.enabled: false"
             ),
             _ => null,
@@ -217,7 +217,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             or "--identity"
             or "--vote-account" when option.Values.Count > 1 => Error(
                 option,
-                $"takes one value, and found '{option.Values[1]}' too",
+                $"accepts one value, but also has '{option.Values[1]}'",
                 "one value"
             ),
             FullInterval or IncrementalInterval when !pod.Has("--no-snapshots") && !pod.IsLate(option.Value) => CheckInterval(option),
@@ -260,7 +260,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
                 ? null
                 : Warning(
                     option,
-                    "opens the RPC to everybody whenever policies are not enforced: Talos' firewall is off",
+                    "opens the RPC to anyone whenever policies are not enforced: Talos' firewall is off",
                     "policies.hostFirewall: true"
                 ),
             _ => Error(

@@ -46,7 +46,7 @@ internal static class ChainValueFindings
     {
         if (option is { MayRepeat: false, Values.Count: > 1 })
         {
-            return Warning(option, $"takes one value, and has {option.Values.Count}", expected);
+            return Warning(option, $"accepts one value, but has {option.Values.Count}", expected);
         }
 
         if (option.Values.DefaultIfEmpty("").FirstOrDefault(value => !pod.IsLate(value) && !isValid(value)) is not { } wrong)

@@ -35,8 +35,8 @@ internal static class PathFindings
 
         return Error(
             cause,
-            $"means that accounts and snapshots would both lie in {snapshots}, and Agave refuses that",
-            "a folder of its own for each of --accounts and --snapshots"
+            $"means that accounts and snapshots would both be stored in {snapshots}, and Agave refuses that",
+            "separate directories for --accounts and --snapshots"
         );
 
         static IEnumerable<string> Parts(string path) => path.Split('/').Where(part => part is not ("" or "."));
@@ -93,7 +93,8 @@ internal static class PathFindings
                 option,
                 $"'{path}' is on a data disk, which Talos mounts noexec from 1.14 on: a plugin's library there does not load",
                 "the library in the image or in an emptyDir",
-                "let an init container copy the library and its config into an emptyDir, as docs/reference/validators.md shows"
+                "let an init container copy the library and its config into an emptyDir, "
+                    + "as docs/reference/validators.md#patch-the-pod shows"
             )
             : null;
 }

@@ -80,7 +80,7 @@ internal static class SpecValidatorFindings
         {
             yield return Warning(
                 "knownValidators",
-                "without known validators it takes a snapshot from anybody, even a forged one",
+                "without known validators it accepts a snapshot from any node, even a tampered one",
                 "identities that you trust",
                 $"for Anza's list, add {FormatKnownValidators(cluster)}"
             ) with
@@ -233,7 +233,7 @@ internal static class SpecValidatorFindings
         {
             ("--vote-account", var account) when option.Value != account => "its address under voteAccount",
             ("--identity", not null) => "the key in the Secret, by 'slipway up --identity FILE': only the holder starts with it",
-            ("--tower", not null) => "the tower in the ledger's folder, from where a switch copies it",
+            ("--tower", not null) => "the tower in the ledger directory, from where a switch copies it",
             ("--require-tower" or "--check-vote-account", not null) => "a command line without it: a spare would not start",
             ("--no-voting", not null) => "either voteAccount or this option",
             _ => null,

@@ -61,7 +61,7 @@ public static class ValidatorFindings
         {
             yield return Warning(
                 "arguments",
-                "the RPC listens on 127.0.0.1 alone: without Talos' firewall, audit mode would open it to everybody",
+                "the RPC listens on 127.0.0.1 alone: without Talos' firewall, audit mode would open it to anyone",
                 "network.operatorCIDRs and policies.hostFirewall: true",
                 $"to take that risk, add {AgaveOption.RpcAddress} {AgaveArguments.AnyAddress} to the arguments"
             );
@@ -151,7 +151,7 @@ public static class ValidatorFindings
         {
             return (
                 "Slipway writes no manifest for Firedancer, which needs a config file of its own",
-                "docs/reference/validators.md says what a pod of your own needs for it"
+                "docs/reference/validators.md#firedancer explains what a pod of your own needs for it"
             );
         }
 

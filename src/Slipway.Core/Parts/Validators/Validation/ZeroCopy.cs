@@ -31,14 +31,14 @@ internal static class ZeroCopy
         if (pod.Spec.Xdp.Mode != FilterMode.Off && XdpSlots.Choose(pod.Node) == XdpSlots.Own)
         {
             yield return (
-                "needs the XDP slot of the NIC, which the packet filter takes",
+                "needs the XDP slot of the NIC, which the XDP filter uses",
                 "'xdpSlot: follow' in the node's profile with the NIC's name under 'interface'"
             );
         }
 
         if (CiliumXdp.Find(pod.Spec.Cilium) is { } cilium)
         {
-            yield return ("needs the XDP slot of the NIC, which Cilium takes", $"{cilium.Key}: disabled");
+            yield return ("needs the XDP slot of the NIC, which Cilium uses", $"{cilium.Key}: disabled");
         }
 
         var network = pod.Spec.NetworkOf(pod.Node);

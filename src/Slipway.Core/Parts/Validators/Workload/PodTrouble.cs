@@ -64,7 +64,7 @@ internal static class PodTrouble
         {
             "CrashLoopBackOff" when container.Restarts >= MinRestarts => new(
                 $"{subject} fails again and again" + (exit is null ? "" : $", last with exit code {exit}"),
-                $"read the cause with 'kubectl logs {pod} -c {name} --previous', and mend it"
+                $"read the cause with 'kubectl logs {pod} -c {name} --previous', and fix it"
             ),
             "ImagePullBackOff" or "ErrImagePull" or "ErrImageNeverPull" or "InvalidImageName" => new(
                 $"the image {Clean(container.Image)} cannot be pulled: {Clean(container.Message)}",

@@ -96,7 +96,7 @@ internal sealed class FailoverGuard(
             holderSlot = await clients.FindBriefly(member).AskSlotAsync(cancellationToken);
             if (holderSlot is null)
             {
-                throw Unconfirmed($"{member.Node} has stopped answering");
+                throw Unconfirmed($"{member.Node} has stopped responding");
             }
         }
 

@@ -154,7 +154,7 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
         {
             NewsKind.ResumedVoting => $"{name} votes again.",
             NewsKind.WellAgain => $"{name} is well again: {condition.StateText}.",
-            NewsKind.NeedsPerson => $"{name} needs a person.",
+            NewsKind.NeedsPerson => $"{name} needs an operator.",
             _ => null,
         };
         if (condition.Fault is not { } fault)

@@ -241,7 +241,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         }
 
         Advice fault = isApiDown
-            ? new("the Kubernetes API does not answer, and without it there is no failover", NextStep.SeeWhy(AdvisedCommand.Status))
+            ? new("the Kubernetes API does not respond, and without it there is no failover", NextStep.SeeWhy(AdvisedCommand.Status))
             : new("its StatefulSets are gone", NextStep.Run(AdvisedCommand.Up));
         _news.NoteState(ValidatorCondition.ForUnseen(validator.Name, fault), asked, new() { IsInDoubt = true });
     }

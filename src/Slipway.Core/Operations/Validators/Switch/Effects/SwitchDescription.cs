@@ -37,7 +37,7 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
         {
             var hasJustVoted = pair.On(Target)?.Votes?.SlotsSinceVote <= CatchUp.MaxSlotsMissed;
             return hasJustVoted && request.Silent is [var silent]
-                ? $"move the staked identity from {silent.Node}, which does not answer but has just voted, to {Target}"
+                ? $"move the staked identity from {silent.Node}, which does not respond but has just voted, to {Target}"
                 : $"give the staked identity, which no node is seen to have, to {Target}";
         }
 
@@ -73,7 +73,7 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
             );
         }
 
-        lines.Add("a validator that does not let go or take over within seconds is ended, and starts again as a spare");
+        lines.Add("a validator that does not release or take the identity within seconds is terminated, and restarts as a spare");
         return lines;
     }
 
@@ -96,7 +96,7 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
         {
             return member.IsStopped
                 ? $"{node} stays stopped, and will start as a spare"
-                : $"the validator of {node} does not answer: {Restart}";
+                : $"the validator of {node} does not respond: {Restart}";
         }
 
         if (node == Target && request.IsTargetHung)

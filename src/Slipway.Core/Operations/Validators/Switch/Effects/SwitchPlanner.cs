@@ -241,7 +241,7 @@ internal sealed class SwitchPlanner(
         && pair.Members.All(member => Handover.StateOf(pair, member) != MemberState.Taking);
 
     private SlipwayException StillRunning(string node, string target) =>
-        new(FailureReason.Unsafe, $"{node} is not switched off: it answers")
+        new(FailureReason.Unsafe, $"{node} is not switched off: it responds")
         {
             Node = node,
             Step = new NextStep("to switch without --switched-off, run", AdvisedCommand.Switch(validator.Name, target)).Or(

@@ -20,7 +20,7 @@ internal static class ValidatorRemoval
             throw new SlipwayException(FailureReason.BadInput, $"{validatorOrNode} runs {name}, which is still in the spec")
             {
                 Hint =
-                    $"take {name} out of the spec first. To stop it only on {validatorOrNode}, take that node out of its nodes "
+                    $"remove {name} from the spec first. To stop it only on {validatorOrNode}, remove that node from its nodes "
                     + "and run 'slipway up'",
             };
         }
@@ -65,7 +65,7 @@ internal static class ValidatorRemoval
             TargetKind = TargetKind.KubernetesObject,
             Consequences =
             [
-                "its Secret and its disks stay; the last vote history is in the holder's ledger folder, with the ending .released",
+                "its Secret and its disks stay; the last vote history is in the holder's ledger directory, with the suffix .released",
                 .. unreachable.Select(member =>
                     $"{member.Node} cannot be asked, and keeps its record: restoring an older etcd may start it again"
                 ),

@@ -39,14 +39,14 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
         if (account is not null && !target.Set.Template.ObeysRecord)
         {
             throw target.Refuse(
-                "it always starts with the staked identity, and could then stand still at one of its own blocks",
+                "it always starts with the staked identity, and could then stall at one of its own blocks",
                 "first list it under validators in the spec, and run 'slipway up'"
             );
         }
 
         var folders = DataFolders.Find(target.Set)
             ?? throw target.Refuse(
-                $"its arguments do not name all its folders by plain paths in {ValidatorVolumes.Folder}",
+                $"its arguments do not name all its directories by plain paths in {ValidatorVolumes.Folder}",
                 "write these paths without variables and '..', and run 'slipway up'"
             );
         var keepsRole =

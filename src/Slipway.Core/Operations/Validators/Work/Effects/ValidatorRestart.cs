@@ -17,7 +17,7 @@ public static class ValidatorRestart
             await KubernetesFacts.For(readOnly).ObserveAsync(cancellationToken);
             if (readOnly.Facts.Cluster.Gaps.Kubernetes is { } gap)
             {
-                throw new SlipwayException(FailureReason.Unreachable, "no validator was restarted: the Kubernetes API does not answer")
+                throw new SlipwayException(FailureReason.Unreachable, "no validator was restarted: the Kubernetes API does not respond")
                 {
                     Found = gap,
                     Hint = "'slipway status' shows the control planes",

@@ -90,10 +90,10 @@ internal sealed class BootstrapPhase(
         );
 
     private SlipwayException EtcdTimedOut() =>
-        new(FailureReason.TimedOut, "the state of etcd is unknown: a control plane gave no answer in time")
+        new(FailureReason.TimedOut, "the state of etcd is unknown: a control plane did not respond in time")
         {
             Expected = "a control plane that lists the members of etcd",
-            Found = latest.Cluster.Gaps.Etcd ?? "no answer in time",
+            Found = latest.Cluster.Gaps.Etcd ?? "no response in time",
             Hint = LateAnswer.Hint,
         };
 
@@ -103,7 +103,7 @@ internal sealed class BootstrapPhase(
             "refusing to bootstrap etcd: the machines were configured before, and bootstrapping again would create an empty cluster"
         )
         {
-            Expected = "an etcd member, or a state folder from the run that installed these machines",
+            Expected = "an etcd member, or a state directory from the run that installed these machines",
             Found = $"{reason}, and {latest.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
             Step = new NextStep(
                 "start the control planes again; only if their data is lost for good, run",

@@ -56,7 +56,7 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
             var late = desired
                 .ActiveControlPlanes.Select(node => latest.Nodes.GetValueOrDefault(node.Name))
                 .FirstOrDefault(seen => seen?.Failure?.IsLate == true);
-            var reason = late?.Failure!.Message ?? latest.Cluster.Gaps.Etcd ?? "no answer in time";
+            var reason = late?.Failure!.Message ?? latest.Cluster.Gaps.Etcd ?? "no response in time";
             return Verdict.Waiting($"the members are unknown: {reason}", late?.Name, FailureReason.TimedOut);
         }
 

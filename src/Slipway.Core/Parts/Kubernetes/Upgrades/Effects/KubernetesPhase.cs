@@ -113,7 +113,7 @@ internal sealed class KubernetesPhase(
         var changes = KubernetesPlanner.Changes(desired, node, seen).Where(change => step.Parts.Contains(change.Part)).ToList();
         if (changes.Count == 0)
         {
-            log.Notice($"{node.Name}: the {step.Title} was already upgraded by somebody else; skipping it");
+            log.Notice($"{node.Name}: the {step.Title} was already upgraded by someone else; skipping it");
             return;
         }
 

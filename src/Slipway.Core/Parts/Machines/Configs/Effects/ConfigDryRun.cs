@@ -125,7 +125,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
         new(FailureReason.Unsafe, $"{action.Target}: this network change cannot be tested first, because {action.Trial!.Refusal}")
         {
             Node = action.Target,
-            Expected = "a network change that Talos can revert by itself when the node does not answer",
+            Expected = "a network change that Talos can revert by itself when the node does not respond",
             Found = string.Join(
                 ", ",
                 action.Changes.Where(NetworkChanges.Touches).Select(change => $"{change.Document} {change.Path}".TrimEnd()).Take(5)
@@ -134,7 +134,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
                 "nothing was sent to the node; "
                 + (
                     action.Cost == ActionCost.Install
-                        ? $"first apply the change with 'slipway up --node {action.Target}', which tests it, or take it out of the spec"
+                        ? $"first apply the change with 'slipway up --node {action.Target}', which tests it, or remove it from the spec"
                         : "apply the network change and the other changes in separate runs"
                 )
                 + ", or add --allow-untested-network-change if you can reach its console",

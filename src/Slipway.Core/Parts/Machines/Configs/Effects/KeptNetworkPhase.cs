@@ -14,7 +14,7 @@ internal sealed class KeptNetworkPhase(
     RunOptions options
 ) : Phase, INodeChanger
 {
-    private const string Expected = "the node answers without a network in META";
+    private const string Expected = "the node responds without a network in META";
 
     public static KeptNetworkPhase For(RunContext run) =>
         new(

@@ -103,7 +103,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             }
             else if (!IsActive(seen, config))
             {
-                answer ??= "an answer, but the new settings are not active";
+                answer ??= "a response, but the new settings are not active";
             }
             else
             {
@@ -119,7 +119,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             if (!started.IsWithin(trial.Length))
             {
                 // A node that was silent and answers only at the very end has already reverted.
-                return silence ?? answer ?? "an answer, but too late to know whether the new settings are active";
+                return silence ?? answer ?? "a response, but too late to know whether the new settings are active";
             }
 
             seen = await LookAsync(node, cancellationToken);
@@ -142,13 +142,13 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
         var wanted = NodeIntentReader.Read(desired.Configs[node.Name].Reveal()).Links;
         return seen
             .Links.Where(link => wanted.GetValueOrDefault(link.Name)?.Mtu is { } mtu && mtu != link.Mtu)
-            .Select(link => $"an answer, but {link.Name} still has MTU {link.Mtu} instead of {wanted[link.Name].Mtu}")
+            .Select(link => $"a response, but {link.Name} still has MTU {link.Mtu} instead of {wanted[link.Name].Mtu}")
             .FirstOrDefault();
     }
 
     private async Task ReturnAsync(NodeSpec node, NetworkTrial trial, CancellationToken cancellationToken)
     {
-        log.Report(node, "no answer with the new network settings; waiting until the node reverts them");
+        log.Report(node, "no response with the new network settings; waiting until the node reverts them");
         // Until the trial is surely over: what answers before may still be the network that was tried.
         await Task.Delay(Shorter(clock.Options.SettleTime, trial.Length), clock.Time, cancellationToken);
         fleet.Node(node).Disconnect();
@@ -167,7 +167,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             Node = node.Name,
             Expected = string.Create(
                 CultureInfo.InvariantCulture,
-                $"an answer with the new network settings within {trial.Length.TotalSeconds:0} s"
+                $"a response with the new network settings within {trial.Length.TotalSeconds:0} s"
             ),
             Found = problem,
             Hint =

@@ -159,7 +159,7 @@ internal static class AddressRules
             {
                 var hint = config.IsGenerated(setting.Value!)
                     ? "give the node a privateInterface in network.privateCIDRs"
-                    : "a subnet with ! takes away from those before it, and adds none";
+                    : "a subnet with ! only excludes addresses from the subnets before it, and adds none";
                 config.Error(setting.Value, setting.Path, message, expected, hint);
             }
         }

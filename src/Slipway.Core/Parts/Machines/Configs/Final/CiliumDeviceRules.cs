@@ -56,7 +56,7 @@ internal static class CiliumDeviceRules
                 config.Warning(
                     link.Place,
                     Key,
-                    $"{lack}, which leads outside the cluster: host policies, NodePorts and NAT in eBPF would not work there",
+                    $"{lack}, which leads outside the cluster: host policies, NodePorts and eBPF masquerading would not work there",
                     "every link with a default route or a public address among them",
                     hint
                 );

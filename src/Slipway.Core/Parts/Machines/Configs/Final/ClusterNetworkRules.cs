@@ -122,7 +122,7 @@ internal static class ClusterNetworkRules
             config.Warning(
                 node,
                 path,
-                $"the endpoint is {node.Text()} here, but {expected} in the spec: the cluster's API must answer at both",
+                $"the endpoint is {node.Text()} here, but {expected} in the spec: the cluster's API must respond at both",
                 expected,
                 "set endpoint in the spec and remove it from the patch"
             );
@@ -219,7 +219,7 @@ internal static class ClusterNetworkRules
             config.Error(
                 at,
                 path,
-                $"the CNI {cni} would run beside Cilium; {Forever}",
+                $"the CNI {cni} would run alongside Cilium; {Forever}",
                 "none",
                 "remove it from the patch: Cilium is the cluster's CNI"
             );
@@ -235,7 +235,7 @@ internal static class ClusterNetworkRules
             config.Error(
                 proxy.Location,
                 proxy.Path,
-                $"kube-proxy would run beside Cilium, which replaces it; {Forever}",
+                $"kube-proxy would run alongside Cilium, which replaces it; {Forever}",
                 proxy.OffValue,
                 "remove it from the patch"
             );
@@ -245,7 +245,7 @@ internal static class ClusterNetworkRules
             config.Warning(
                 proxy.Location,
                 proxy.Path,
-                "kube-proxy is on beside Cilium, which replaces it",
+                "kube-proxy is enabled alongside Cilium, which replaces it",
                 proxy.OffValue,
                 "remove it from the patch"
             );

@@ -38,7 +38,7 @@ internal static class DiskKeyRules
                 key,
                 "nodeID",
                 $"Talos makes no key from the UUID of {request.Node.Name}, so this key cannot encrypt a volume",
-                "a UUID in which no digit stands more than 18 times",
+                "a UUID in which no digit appears more than 18 times",
                 "use a key of the kind kms on this machine, or tpm with Secure Boot"
             );
         }

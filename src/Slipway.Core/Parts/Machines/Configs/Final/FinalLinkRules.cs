@@ -92,7 +92,7 @@ internal static class FinalLinkRules
                     Path(link),
                     $"{node.Name} has the address {own[0]} and no gateway: it would not reach other machines",
                     "a default route",
-                    "set 'gateway' beside the addresses; beside a /32 it may be in any network"
+                    "set 'gateway' next to the addresses; with a /32 address, the gateway may be in any network"
                 );
             }
             else if (own.Count > 0 && link.Routes.Any(route => route.IsDefault))

@@ -6,7 +6,7 @@ namespace Slipway.Core.Configs.Final;
 /// <summary>Sources that Talos' firewall allows, according to a node's fully patched config.</summary>
 internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
 {
-    public const string Ended = "Talos' firewall lets everybody in again; only Cilium's policies may still drop connections to the node";
+    public const string Ended = "Talos' firewall admits anyone again; only Cilium's policies may still drop connections to the node";
 
     private const int MaxNamed = 4;
 

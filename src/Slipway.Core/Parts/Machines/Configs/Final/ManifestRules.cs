@@ -10,8 +10,8 @@ namespace Slipway.Core.Configs.Final;
 /// <summary>Finds Cilium and other network plugins among the manifests that Talos applies.</summary>
 internal static partial class ManifestRules
 {
-    private const string Expected = "no network plugin among Talos' manifests";
-    private const string Beside = "beside Cilium's release; Talos applies it at the bootstrap, and again at 'talosctl upgrade-k8s'";
+    private const string Expected = "no CNI among Talos' manifests";
+    private const string Beside = "in addition to Cilium's release; Talos applies it at the bootstrap, and again at 'talosctl upgrade-k8s'";
 
     /// <summary>A rendered chart of Cilium repeats keys.</summary>
     private static readonly YamlLimits s_limits = new()
@@ -56,7 +56,7 @@ internal static partial class ManifestRules
             }
             else if (path.Contains("cilium", StringComparison.OrdinalIgnoreCase) && !Accessory().IsMatch(path))
             {
-                url.Advice("this manifest may install Cilium beside the helm release", "if it has Cilium's DaemonSet, remove it");
+                url.Advice("this manifest may install Cilium in addition to the helm release", "if it has Cilium's DaemonSet, remove it");
             }
         }
     }

@@ -44,7 +44,7 @@ internal sealed partial class NodeUpgrader
                         progress == UpgradeProgress.Unknown
                             ? "the node tells nothing in which that system and the new one differ"
                             : $"Talos {upgrade.Running.Talos} from another image",
-                    Step = NextStep.Retry("run the same command again: its plan says whether the former system is overwritten"),
+                    Step = NextStep.Retry("run the same command again: its plan says whether the previous system is overwritten"),
                 };
         }
     }

@@ -57,7 +57,7 @@ internal sealed partial class NodeUpgrader(
         await marks.ReadAsync(before, cancellationToken);
         if (UpgradePlanner.ForNode(stage, desired.Spec, node, before, latest.Local) is null)
         {
-            log.Notice($"{node.Name}: already upgraded by somebody else; skipping it");
+            log.Notice($"{node.Name}: already upgraded by someone else; skipping it");
             return null;
         }
 
@@ -161,10 +161,12 @@ internal sealed partial class NodeUpgrader(
             var unapproved = upgrade.Action.LosesWayBack ? null : WayBack.FindLoss(mark, last, latest.Local);
             if ((WayBack.FindRefusal(upgrade.Image.Name, mark, last, latest.Local)?.Message ?? unapproved) is { } harm)
             {
-                throw new SlipwayException(FailureReason.Unsafe, $"{node.Name} ({node.Address}): the upgrade would lose its way back")
+                throw new SlipwayException(FailureReason.Unsafe,
+                    $"{node.Name} ({node.Address}): the upgrade would make a rollback impossible"
+                )
                 {
                     Node = node.Name,
-                    Expected = "the former system stays, as the plan showed",
+                    Expected = "the previous system is kept, as the plan showed",
                     Found = harm,
                     Step = NextStep.Retry("the node was not upgraded; run the same command again for a new plan"),
                 };

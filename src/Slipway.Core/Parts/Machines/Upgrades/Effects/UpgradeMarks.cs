@@ -28,7 +28,7 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         if (latest.Cluster.NodeFor(node) is null && !latest.Local.IsDayZero)
         {
             log.Notice(
-                $"{node.Name}: its upgrade cannot be marked in Kubernetes; if it is interrupted, continue it from this state folder",
+                $"{node.Name}: its upgrade cannot be recorded in Kubernetes; if it is interrupted, continue it from this state directory",
                 warning: true
             );
         }

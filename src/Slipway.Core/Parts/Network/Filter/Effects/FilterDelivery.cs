@@ -104,7 +104,7 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
         private string? CheckSettings(FilterStatus status) =>
             status.Config switch
             {
-                { LoadedAt: var loadedAt } when loadedAt == outdatedLoad => "the agent still has its former settings",
+                { LoadedAt: var loadedAt } when loadedAt == outdatedLoad => "the agent still has its previous settings",
                 { HasFile: true, Findings: [var finding, ..] } => throw CreateRejection(FilterJudge.AgentTooOld(status) ?? finding),
                 _ => FilterJudge.FindOtherSettings(status, mode),
             };

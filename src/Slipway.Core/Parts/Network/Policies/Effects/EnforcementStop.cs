@@ -101,7 +101,7 @@ public sealed class EnforcementStop
                 .. names is null ? (string[])[] : [$"DNS names of Jupiter's pods: {names}"],
                 .. nodes.Where(node => node.Problem is not null).Select(node => $"{node.Key}: {node.Problem}"),
                 .. openRpc.Select(node =>
-                    $"{node}: not switched: its validator's RPC listens on all addresses, and would be open to everybody without Talos' "
+                    $"{node}: not switched: its validator's RPC listens on all addresses, and would be open to anyone without Talos' "
                     + "firewall; to accept that, run 'slipway policy audit --allow-open-rpc'"
                 ),
             ]
@@ -140,7 +140,7 @@ public sealed class EnforcementStop
 
             if (await interview.RunAsync(EnforcementSwitch.EndAll, text => text, cancellationToken) is { Value: null } answer)
             {
-                throw new SlipwayException(FailureReason.Unreachable, answer.Problem ?? "no answer");
+                throw new SlipwayException(FailureReason.Unreachable, answer.Problem ?? "no response");
             }
         });
 
@@ -149,7 +149,7 @@ public sealed class EnforcementStop
     {
         var agent = new AgentQueries(_kubernetes, pod, null);
         return await _clock.AttemptsAsync(s_rebuilding, cancellationToken).UntilAsync(LookAsync, cancellationToken) is { } found
-            ? $"its agent took the command, but may still drop packets: {found}; run 'slipway policy audit' again"
+            ? $"its agent accepted the command, but may still drop packets: {found}; run 'slipway policy audit' again"
             : null;
 
         async Task<string?> LookAsync(CancellationToken token)
@@ -163,7 +163,7 @@ public sealed class EnforcementStop
             var answer = await agent.AskEndpointsAsync(token);
             if (answer.Value is not { } endpoints)
             {
-                return answer.Problem ?? "no answer";
+                return answer.Problem ?? "no response";
             }
 
             // A new option of the agent raises its revision, and rebuilds every endpoint.

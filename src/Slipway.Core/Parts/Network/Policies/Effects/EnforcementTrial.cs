@@ -83,7 +83,7 @@ internal sealed class EnforcementTrial(
             var mark = $"{clock.Time.GetUtcNow().UtcTicks}";
             var begun = await agent.RunAsync(EnforcementSwitch.Begin(host, s_timeLimit, mark), text => text, cancellationToken);
             problem = begun.Value is null
-                ? new(AgentFailure, begun.Problem ?? "no answer")
+                ? new(AgentFailure, begun.Problem ?? "no response")
                 : await WatchAsync(node, agent, dns, started, cancellationToken);
         }
         finally
@@ -100,7 +100,7 @@ internal sealed class EnforcementTrial(
             throw Failed(
                 node,
                 problem.Cause,
-                "an answer from the node while its policies are enforced",
+                "a response from the node while its policies are enforced",
                 problem.Found,
                 "all nodes are in audit mode, as before; 'slipway flows' shows what was dropped" + retry
             );
@@ -157,8 +157,8 @@ internal sealed class EnforcementTrial(
             return new(AgentFailure, "the agent has not enforced the policies yet");
         }
 
-        var found = $"less than {s_minHealthyTime.TotalSeconds} s of answers in a trial of {s_timeLimit.TotalSeconds} s";
-        return new("the node answered too slowly with them", found, MayBeTransient: true);
+        var found = $"less than {s_minHealthyTime.TotalSeconds} s of responses in a trial of {s_timeLimit.TotalSeconds} s";
+        return new("the node responded too slowly with them", found, MayBeTransient: true);
     }
 
     private static bool IsEnforced(EndpointPolicy endpoint) =>

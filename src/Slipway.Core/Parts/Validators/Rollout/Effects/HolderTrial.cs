@@ -127,7 +127,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
                 proof.Restart();
                 if (lastMissedResponse?.IsWithin(s_crashLoopWindow) == true)
                 {
-                    return "its client has stopped answering twice";
+                    return "its client has stopped responding twice";
                 }
 
                 lastMissedResponse = clock.Now;
@@ -138,7 +138,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
                 throw GateTexts.Unproven(
                     spare,
                     holder,
-                    own is null ? "it does not answer" : $"it has not got past slot {HolderProof.FindWorkedSlot(own)}"
+                    own is null ? "it does not respond" : $"it has not got past slot {HolderProof.FindWorkedSlot(own)}"
                 );
             }
 

@@ -54,9 +54,9 @@ internal sealed class IdentitySecretsPhase(
         }
         catch (SlipwayException error) when (error.Reason is not (FailureReason.Unreachable or FailureReason.TimedOut))
         {
-            throw new SlipwayException(error.Reason, $"Kubernetes refused {id}; its answer is not shown, because it may quote the key")
+            throw new SlipwayException(error.Reason, $"Kubernetes refused {id}; its response is not shown, because it may quote the key")
             {
-                Hint = $"run the same command again. To see the answer, run '{IdentitySecrets.KubectlCommand(validator)}'",
+                Hint = $"run the same command again. To see the response, run '{IdentitySecrets.KubectlCommand(validator)}'",
             };
         }
     }

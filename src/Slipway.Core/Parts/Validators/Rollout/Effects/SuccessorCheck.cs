@@ -252,7 +252,7 @@ internal sealed class SuccessorCheck(
         if (PodJson.ListContainers(successor.Pod).Any(container => container.FieldText("imagePullPolicy") == "Always"))
         {
             log.Notice(
-                $"{node.Name}: its validator starts only if the registry answers then; use a fixed tag, not 'latest'",
+                $"{node.Name}: its validator starts only if the registry responds then; use a fixed tag, not 'latest'",
                 warning: true
             );
         }

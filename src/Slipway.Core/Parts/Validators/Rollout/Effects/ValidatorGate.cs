@@ -271,7 +271,7 @@ internal sealed class ValidatorGate(
             own is { IsDown: true, Halt: null } && FindPartner(node) is { } other ? await roster.AskAsync(other, cancellationToken) : own;
         if (seen.Halt is not null)
         {
-            HintOnce(node, "the Solana cluster stands still, so the run does not wait for its slots");
+            HintOnce(node, "the Solana cluster has halted, so the run does not wait for its slots");
         }
 
         return seen.Halt is not null;

@@ -211,7 +211,7 @@ internal sealed class ValidatorRoster(
             rpc = await clients.FindAsync(node, cancellationToken);
             if (!await rpc.VotesAsync(voter, cancellationToken))
             {
-                return new(ValidatorState.Behind, $"runs as {status.Identity}, and its former identity {voter} votes nowhere");
+                return new(ValidatorState.Behind, $"runs as {status.Identity}, and its previous identity {voter} votes nowhere");
             }
         }
 

@@ -60,7 +60,7 @@ internal sealed class VoteConditions(
         var reports = await survey([.. desired.ActiveNodes.Where(node => validator.Nodes.Contains(node.Name))], cancellationToken);
         if (reports.Any(report => report.ClusterHalted))
         {
-            return Excuse(pair, "the Solana cluster stands still");
+            return Excuse(pair, "the Solana cluster has halted");
         }
 
         // With a spare that is ready, a switch brings the votes back sooner than any wait.
@@ -97,7 +97,7 @@ internal sealed class VoteConditions(
         return await rpc.AskStatusAsync(cancellationToken) switch
         {
             { State: ValidatorState.CaughtUp, IsDelinquent: false } => Verdict.Met,
-            { Halt: not null } => Excuse(pair, "the Solana cluster stands still"),
+            { Halt: not null } => Excuse(pair, "the Solana cluster has halted"),
             _ => null,
         };
     }

@@ -70,7 +70,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
         {
             ReplayState.Starting => ValidatorStatus.Replaying,
             ReplayState.Stalled when behind > CatchUp.MaxSlotsBehind => await ExplainStuckAsync(signs.Now, behind, cancellationToken),
-            ReplayState.Stalled => new(ValidatorState.Behind, $"stands still at slot {signs.Now.Replayed}")
+            ReplayState.Stalled => new(ValidatorState.Behind, $"is stalled at slot {signs.Now.Replayed}")
             {
                 WaitsForCluster = signs.Now.Received >= signs.Now.Replayed,
             },
@@ -162,7 +162,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
         var cause = own is null
             ? " while the cluster goes on"
             : $": its own identity leads slot {own}, and it cannot fetch a block of that slot if there is one";
-        return new(ValidatorState.Behind, $"stands still at slot {now.Replayed}{cause}")
+        return new(ValidatorState.Behind, $"is stalled at slot {now.Replayed}{cause}")
         {
             IsStuck = true,
             LacksOwnBlock = own is not null,

@@ -17,11 +17,12 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
 
         var sign = await FindSignAsync(waits, cancellationToken);
         var halted = status with { Halt = sign, IsStarting = false, StartStage = null };
-        var stands = $"stands still at slot {status.Slot}";
+        var stands = $"is stalled at slot {status.Slot}";
         return sign switch
         {
             HaltSign.Gossip => halted with { Reason = $"{stands} with the Solana cluster: it hears other nodes, and gets no blocks" },
-            HaltSign.Partner => halted with { Reason = $"{stands} with the other node: the Solana cluster stands, or both are cut off" },
+            HaltSign.Partner => halted with { Reason =
+                $"{stands} with the other node: the Solana cluster has halted, or both are cut off" },
             _ => status with { Halt = sign },
         };
     }

@@ -190,7 +190,7 @@ internal sealed class ValidatorRpc(
             : null;
 
         static RestartObstacle Silent<T>(Answer<T> answer)
-            where T : class => new($"its RPC does not answer: {answer.Problem}", IsSilence: true);
+            where T : class => new($"its RPC does not respond: {answer.Problem}", IsSilence: true);
     }
 
     /// <param name="measures">False for a validator that catches up: its slots pass faster than the cluster's.</param>

@@ -24,7 +24,7 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     public static ValidatorStatus Replaying { get; } =
         new(ValidatorState.Behind, "is starting: it has received no shreds yet") { IsStarting = true };
 
-    public static ValidatorStatus NoAnswer(string? problem) => new(ValidatorState.Silent, $"does not answer: {problem}");
+    public static ValidatorStatus NoAnswer(string? problem) => new(ValidatorState.Silent, $"does not respond: {problem}");
 
     public static ValidatorStatus NotVoting(long lag) =>
         new(ValidatorState.Behind, $"keeps up, but its last vote is {lag} slots old") { SlotsBehind = lag, HasStoppedVoting = true };

@@ -188,12 +188,12 @@ public static class ValidatorSurvey
         var isStalled = isSameSlot && !member.IsLevel;
         if (isStalled && isBehind)
         {
-            return new(ValidatorState.Behind, $"stands still at slot {votes.Slot} while the cluster goes on") { IsStuck = true };
+            return new(ValidatorState.Behind, $"is stalled at slot {votes.Slot} while the cluster goes on") { IsStuck = true };
         }
 
         if (isStalled)
         {
-            return new(ValidatorState.Behind, $"gets no blocks after slot {votes.Slot}: it is cut off, or the Solana cluster stands still")
+            return new(ValidatorState.Behind, $"gets no blocks after slot {votes.Slot}: it is cut off, or the Solana cluster has halted")
             {
                 WaitsForCluster = true,
             };

@@ -33,8 +33,8 @@ internal sealed class HolderFacts(ClusterSpec spec, PairAccess pairs)
         if (spare is null && isWiped && specNodes.Count == 0)
         {
             return Refuse(
-                $"name {node} under the nodes of {deployed.Name} until a spare has the identity. To stop "
-                    + $"the validator for good, take it out of the spec and run: slipway validator remove {deployed.Name}"
+                $"list {node} under the nodes of {deployed.Name} until a spare has the identity. To stop the validator for good, remove it "
+                    + $"from the spec and run: slipway validator remove {deployed.Name}"
             );
         }
 

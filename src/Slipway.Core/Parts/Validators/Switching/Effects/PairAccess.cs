@@ -172,7 +172,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             var output = PodSteps.ReadOutput(member.Node, "show", result);
             if (output.Split('\n', 4) is not [{ Length: <= MaxRecordLength } record, var secret, var unstaked, var responses])
             {
-                return member with { Problem = "its answer makes no sense" };
+                return member with { Problem = "its response cannot be parsed" };
             }
 
             var answers = new RpcAnswers(questions, new("", responses));

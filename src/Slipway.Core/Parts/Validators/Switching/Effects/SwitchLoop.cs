@@ -295,7 +295,7 @@ internal sealed class SwitchLoop(
             return $"{TargetObstacles.DescribeSilence(pair, member)}; 'slipway validator switch {Name}' does not wait for it";
         }
 
-        return course.Memory.HasStayedSilent(member, asked, s_answerTimeout) ? null : $"the validator of {member.Node} does not answer";
+        return course.Memory.HasStayedSilent(member, asked, s_answerTimeout) ? null : $"the validator of {member.Node} does not respond";
     }
 
     /// <summary>

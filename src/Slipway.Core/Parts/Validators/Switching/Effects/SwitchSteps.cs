@@ -137,7 +137,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
     }
 
     public Task RaiseTermAsync(PairObservation pair, long term, CancellationToken cancellationToken) =>
-        term <= pair.Term ? Task.CompletedTask : WriteTermAsync(pair, term, "revoke the records of former holders", cancellationToken);
+        term <= pair.Term ? Task.CompletedTask : WriteTermAsync(pair, term, "revoke the records of previous holders", cancellationToken);
 
     /// <summary>Kubelet refreshes a mounted ConfigMap about once a minute, and at once when the pod's annotations change.</summary>
     public Task RefreshMountsAsync(PairMember member, CancellationToken cancellationToken)

@@ -117,7 +117,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     {
         var watch = new SilenceWatch(pairs.FindRpc(pair, target), pair, vacancy.HasHistory) { FirstSlot = FindFirstSlot(vacancy) };
         var began = clock.Now;
-        Report(target, "making sure that nobody else votes with the identity", s_waitTimeout, detail: null);
+        Report(target, "making sure that no other node votes with the identity", s_waitTimeout, detail: null);
         while (true)
         {
             var slotBefore = watch.ReplayedSlot;
@@ -398,7 +398,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 
             if (IsStalled)
             {
-                return $"its replay stands at slot {votes.Slot}";
+                return $"its replay is stalled at slot {votes.Slot}";
             }
 
             return HasVotedSince(votes, firstSlot) ? null : $"the last vote is for slot {votes.LastVote}, and it is at slot {votes.Slot}";

@@ -24,7 +24,7 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
             throw SwitchFailures.DoesNotStart(pair.Name, member.Node, trouble.Cause, trouble.Step);
         }
 
-        return $"the validator of {member.Node} does not answer: {member.Problem ?? "it may be starting"}";
+        return $"the validator of {member.Node} does not respond: {member.Problem ?? "it may be starting"}";
     }
 
     /// <summary>Says why the target does not respond, with the next step if there is one.</summary>
