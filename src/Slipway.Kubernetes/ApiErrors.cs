@@ -28,18 +28,18 @@ internal static class ApiErrors
             {
                 Expected = "a certificate that is valid for this address and signed by the cluster's CA",
                 Hint =
-                    $"check the address: another cluster or a proxy may answer there; {CaRotation.WayOn}"
+                    $"check the address: another cluster or a proxy may be responding there; {CaRotation.WayOn}"
                     + (OperatingSystem.IsMacOS() ? Tls13OnMacOS : ""),
             };
         }
 
         return new SlipwayException(
             FailureReason.Unreachable,
-            $"the Kubernetes API at {server} does not answer {call}: {ConnectionText.Describe(error)}",
+            $"the Kubernetes API at {server} does not respond to {call}: {ConnectionText.Describe(error)}",
             error
         )
         {
-            Expected = "an answer from the Kubernetes API",
+            Expected = "a response from the Kubernetes API",
             Found = ConnectionText.Describe(error),
             Hint = "check that a control plane is running and that the endpoint points to it",
         };
@@ -53,12 +53,12 @@ internal static class ApiErrors
         OperationCanceledException error,
         ApiFault? kind = null
     ) =>
-        new(FailureReason.TimedOut, $"the Kubernetes API at {server} did not answer {call} within {deadline.TotalSeconds:0} s", error)
+        new(FailureReason.TimedOut, $"the Kubernetes API at {server} did not respond to {call} within {deadline.TotalSeconds:0} s", error)
         {
-            Expected = "an answer from the Kubernetes API",
+            Expected = "a response from the Kubernetes API",
             Found = "none",
             Kind = kind,
-            Hint = $"check that a control plane runs and the endpoint points to it; {LateAnswer.Hint}",
+            Hint = $"check that a control plane is running and that the endpoint points to it; {LateAnswer.Hint}",
         };
 
     /// <param name="what">The failed operation, such as <c>applying CiliumNetworkPolicy/ns/name</c>.</param>
@@ -73,7 +73,7 @@ internal static class ApiErrors
             // Not a permission problem: the namespace can be created again after its deletion.
             403 when answer.Json() is { } status && Causes(status).Any(cause => cause.Reason == "NamespaceTerminating") => (
                 FailureReason.NotYet,
-                "its namespace is being deleted; 'kubectl get namespace -o yaml' shows what delays that"
+                "its namespace is being deleted; 'kubectl get namespace -o yaml' shows what delays the deletion"
             ),
             403 => (FailureReason.PermissionDenied, null),
             404 => (FailureReason.NotFound, null),
@@ -91,7 +91,7 @@ internal static class ApiErrors
             _ when Message(answer).Contains("failed calling webhook", StringComparison.Ordinal) => ApiFault.WebhookDown,
             _ => null,
         };
-        return new SlipwayException(reason, $"{what}: the Kubernetes API answered {(int)answer.Status} {Reason(answer)}: {Message(answer)}")
+        return new SlipwayException(reason, $"{what}: the Kubernetes API returned {(int)answer.Status} {Reason(answer)}: {Message(answer)}")
         {
             Hint = hint,
             Kind = kind,

@@ -133,7 +133,7 @@ internal sealed class KubernetesApiClient : IDisposable
                 ApiAnswer.Parse(line)
                 ?? throw new SlipwayException(
                     FailureReason.Kubernetes,
-                    $"GET {path}: the Kubernetes API sent a line that is no JSON object"
+                    $"GET {path}: the Kubernetes API sent a line that is not a JSON object"
                 )
             );
 

@@ -30,7 +30,7 @@ internal sealed class UpgradeRefusals(HttpMessageHandler inner) : DelegatingHand
     }
 }
 
-internal sealed class UpgradeRefusedException(ApiAnswer answer) : Exception($"the server answered {(int)answer.Status}")
+internal sealed class UpgradeRefusedException(ApiAnswer answer) : Exception($"the server returned {(int)answer.Status}")
 {
     public ApiAnswer Answer => answer;
 }

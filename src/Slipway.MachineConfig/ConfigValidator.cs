@@ -34,7 +34,7 @@ public static class ConfigValidator
                     file,
                     1,
                     1,
-                    "there is no document in it, and a node takes no empty config",
+                    "the config has no documents, and a node does not accept an empty config",
                     "machine and cluster at the top, or documents with apiVersion and kind"
                 )
             );

@@ -50,7 +50,7 @@ public abstract class ContractTests(TestCluster cluster)
 
         Assert.Equal(FailureReason.PermissionDenied, error.Reason);
         Assert.Contains("401 Unauthorized", error.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("no answer", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("not respond", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -6,9 +6,10 @@ namespace Slipway.Core.Spec;
 /// <summary>A node's address that its config replaces by a static one of the same network, so that no NAT explains the two.</summary>
 internal sealed record LostAddress(NodeSpec Node, NetworkLink Link, IPAddress Static)
 {
-    public string Problem => $"{Node.Name} would not answer at {Node.Address}, because its config gives it {Static} instead";
+    public string Problem => $"{Node.Name} would be unreachable at {Node.Address}, because its config gives it {Static} instead";
 
-    public string Fix => $"{DescribeSteps(Node.MaintenanceAddress ?? Node.Address, Static)}. To keep both addresses, give the link both";
+    public string Fix =>
+        $"{DescribeSteps(Node.MaintenanceAddress ?? Node.Address, Static)}. To keep both addresses, assign both to the link";
 
     public static LostAddress? Find(NodeSpec node, NodeNetwork network)
     {

@@ -47,7 +47,7 @@ internal sealed record NicDriver(string Name)
             LacksZeroCopy = true,
         },
         // i40e_set_ringparam
-        WithXdp("i40e", frags: true, 3046, "its fragments are known to be faulty: try it before relying on it") with
+        WithXdp("i40e", frags: true, 3046, "its support for XDP fragments has known bugs: test it before you rely on it") with
         {
             ZeroCopyLocksRings = true,
         },
@@ -168,7 +168,7 @@ internal sealed record NicDriver(string Name)
 
         if (ExcludesVirtualFunctions && setup.HasVirtualFunctions)
         {
-            yield return new($"{Name} refuses XDP beside virtual functions", "set sriov_numvfs to 0");
+            yield return new($"{Name} refuses XDP while virtual functions are enabled", "set sriov_numvfs to 0");
         }
 
         if (NeedsCombinedChannels && setup.Channels.Any(channel => channel is { Key: "rx" or "tx", Value: > 0 }))
@@ -197,7 +197,7 @@ internal sealed record NicDriver(string Name)
         }
 
         return new(
-            $"{Name} refuses another number of queues on a card with RDMA, while the module {module} is loaded",
+            $"{Name} refuses to change the number of queues on a card with RDMA, while the module {module} is loaded",
             $"add module_blacklist={module} to kernelArgs of the node's profile, or remove nic.queues"
         );
     }

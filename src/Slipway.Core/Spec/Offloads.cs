@@ -76,7 +76,7 @@ internal static class Offloads
         Expand(name) switch
         {
             [] => "Linux no longer has this offload: remove it",
-            var features when !features.Contains(name) => $"Talos takes only the kernel's names: write {string.Join(", ", features)}",
+            var features when !features.Contains(name) => $"Talos accepts only the kernel's names: write {string.Join(", ", features)}",
             _ => DidYouMean.Suggest(name, listed) is { } similar
                 ? $"did you mean '{similar}'?"
                 : "'talosctl get ethernetstatus -o yaml' lists the names",

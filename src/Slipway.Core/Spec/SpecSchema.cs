@@ -25,7 +25,7 @@ public static class SpecSchema
         {
             ["$schema"] = "https://json-schema.org/draft/2020-12/schema",
             ["title"] = "Slipway cluster",
-            ["description"] = "One Talos Linux cluster for Solana validators: cluster.yaml of Slipway.",
+            ["description"] = "Slipway's cluster.yaml, which describes one Talos Linux cluster for Solana validators.",
         };
         foreach (var (name, value) in Render(ClusterKeys.Root.Shape).ToList())
         {

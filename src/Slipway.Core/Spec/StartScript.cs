@@ -203,12 +203,12 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         refused[0] switch
         {
             '\'' or '"' => ($"the quote {refused} is not closed", "close it"),
-            '$' or '`' => ($"'{refused}' needs a shell here, and Slipway runs none", "write the value, or a variable as ${NAME}"),
-            '{' => ("these braces need a shell or a template engine, and Slipway runs none", "write each value"),
-            ';' => ("';' ends the command before this option", "remove it, or put a comment on a line of its own"),
-            '(' or ')' => ("arrays and functions need a shell, and Slipway runs none", "write the options one below the other"),
+            '$' or '`' => ($"'{refused}' needs a shell here, but Slipway does not run one", "write the value, or a variable as ${NAME}"),
+            '{' => ("these braces need a shell or a template engine, but Slipway runs neither", "write each value"),
+            ';' => ("';' ends the command before this option", "remove it, or put the comment on a separate line"),
+            '(' or ')' => ("arrays and functions need a shell, but Slipway does not run one", "write one option per line"),
             '|' or '&' or '<' or '>' => (
-                $"'{refused}' needs a shell, and Slipway runs none",
+                $"'{refused}' needs a shell, but Slipway does not run one",
                 "remove it, since Kubernetes keeps the log; put quotes around a value that has this character"
             ),
             _ => ($"found the character U+{(int)refused[0]:X4}", "type plain quotes and hyphens"),
@@ -273,7 +273,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         line[0].Text.Split('=') switch
         {
             ["if" or "then" or "elif" or "else" or "fi" or "case" or "esac"] => (
-                "a condition needs a shell, and Slipway runs none",
+                "a condition needs a shell, but Slipway does not run one",
                 "keep only the lines of the branch that applies"
             ),
             ["EnvironmentFile", _] => ("the pod does not have this file", "set its variables under variables, or in variablesFrom"),
@@ -287,21 +287,21 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             ),
             ["set" or "export"] => (
                 "Slipway reads only 'export NAME=VALUE', and a 'set' that changes no variables",
-                "write one export a line in its place, in a text that begins with '|'"
+                "write one export per line instead, in a text that begins with '|'"
             ),
             _ when !_hasBegun && line.Exists(word => Program().IsMatch(word.Text)) => (
-                "another program starts the client here, and Slipway runs none",
+                "another program starts the client here, but Slipway runs only agave-validator",
                 "remove the words before agave-validator"
             ),
             _ when line.Exists(word => Program().IsMatch(word.Text)) => (
-                "the client or one of its options already stands above this line",
+                "the client or one of its options already appears above this line",
                 "name agave-validator once, before all options"
             ),
             ["ExecStart", ..] when !_hasBegun => (
                 "this unit starts a script or another program, which Slipway cannot read",
                 "paste the script that has the options of agave-validator instead"
             ),
-            _ => ("this is another command, and Slipway runs none", "keep only variables, agave-validator and its options"),
+            _ => ("this is another command, but Slipway runs only agave-validator", "keep only variables, agave-validator and its options"),
         };
 
     private bool TryAssign(ArgumentWord word)
@@ -330,8 +330,8 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             where part.Variable is not null
             select new ScriptProblem(
                 variable.Value.Place,
-                $"{variable.Key} is made of {part.Text}, which the script does not set",
-                $"remove the line, and set {variable.Key} under variables or in a Secret of variablesFrom"
+                $"{variable.Key} uses {part.Text}, which the script does not set",
+                $"remove the line, and set {variable.Key} under variables or in a Secret that variablesFrom lists"
             )
         );
         return exports.ToDictionary(variable => variable.Key, variable => variable.Value.Text);

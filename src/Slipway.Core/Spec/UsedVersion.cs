@@ -29,7 +29,7 @@ internal sealed record UsedVersion(KnownProduct Product, ReleaseVersion Version,
             file,
             Math.Max(place.Line, 1),
             Math.Max(place.Column, 1),
-            $"{used.Product.Name} {line.Line} gets no fixes any more: its life ended on {VersionTable.Format(line.Ends!.Value)}",
+            $"{used.Product.Name} {line.Line} no longer gets fixes: it reached its end of life on {VersionTable.Format(line.Ends!.Value)}",
             null,
             "'slipway versions' shows the next step of an upgrade"
         ) with

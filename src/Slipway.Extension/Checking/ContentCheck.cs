@@ -54,7 +54,7 @@ internal sealed class ContentCheck(FileTree tree, CheckLimits limits, FindingLis
 
         if (!tree.HasFolder(ExtensionLayout.Rootfs))
         {
-            findings.Error(ExtensionLayout.Rootfs, "is missing", "a folder, even if it is empty");
+            findings.Error(ExtensionLayout.Rootfs, "is missing", "a directory, even if it is empty");
         }
     }
 
@@ -91,7 +91,7 @@ internal sealed class ServiceCheck(FileTree tree, FindingList findings)
                 || entry.Path[Folder.Length..].Contains('/', StringComparison.Ordinal)
             )
             {
-                findings.Warning(entry.Path, "Talos ignores this file", "a name ending in .yaml, directly in this folder");
+                findings.Warning(entry.Path, "Talos ignores this file", "a name ending in .yaml, directly in this directory");
             }
             else if (entry.Content is { } content && findings.Read(entry.Path, content, ServiceDefinitionReader.Read) is { } service)
             {
@@ -177,7 +177,7 @@ internal static class PathRules
                 findings.Error(
                     entry.Path,
                     "is a device, a pipe or of an unknown type; Talos rejects it",
-                    "files, folders and symbolic links"
+                    "files, directories and symbolic links"
                 );
                 continue;
             }

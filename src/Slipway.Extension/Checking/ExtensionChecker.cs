@@ -49,8 +49,8 @@ public static class ExtensionChecker
 
             findings.Error(
                 "",
-                "this folder is not an OCI layout",
-                $"a folder with {LayoutFiles.Marker} and {LayoutFiles.Index}",
+                "this directory is not an OCI layout",
+                $"a directory with {LayoutFiles.Marker} and {LayoutFiles.Index}",
                 "'slipway extension build' creates one; 'skopeo copy docker://REF oci-archive:FILE.tar' downloads one"
             );
             return null;
@@ -58,7 +58,7 @@ public static class ExtensionChecker
 
         if (!File.Exists(path))
         {
-            findings.Error("", "file or folder not found");
+            findings.Error("", "file or directory not found");
             return null;
         }
 

@@ -54,7 +54,7 @@ internal sealed class FileTree(FindingList findings, CheckLimits limits)
                     path,
                     entry.Kind == TarEntryKind.SymbolicLink
                         ? $"is below the link {above}, which points to {entry.Link}"
-                        : $"is below {above}, which is not a folder"
+                        : $"is below {above}, which is not a directory"
                 );
                 return false;
             }

@@ -29,7 +29,7 @@ public static class LayoutWriter
     {
         if (Directory.Exists(path))
         {
-            throw Occupied(path, "a folder of that name");
+            throw Occupied(path, "a directory of that name");
         }
 
         using var bytes = new MemoryStream();
@@ -52,7 +52,7 @@ public static class LayoutWriter
             && !File.Exists(Path.Combine(path, LayoutFiles.Marker))
         )
         {
-            throw Occupied(path, "a folder with other files");
+            throw Occupied(path, "a directory with other files");
         }
 
         var draft = path.TrimEnd('/') + ".partial";

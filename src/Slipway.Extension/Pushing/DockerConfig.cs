@@ -66,7 +66,7 @@ public static class DockerConfig
             )
             {
                 Expected = $"'auths' with {registry} in {path}",
-                Hint = "set DOCKER_CONFIG to an empty folder, log in again, and push with the same setting; or push with skopeo",
+                Hint = "set DOCKER_CONFIG to an empty directory, log in again, and push with the same setting; or push with skopeo",
             };
     }
 

@@ -56,7 +56,7 @@ internal sealed record PatchSearch(string Registry, string Repository, string Pr
             }
         }
 
-        throw Failure($"has no other patch up to {last}");
+        throw Failure($"has no other patch release up to {last}");
     }
 
     private async Task<bool> HasAsync(RegistrySession session, ReleaseVersion version, CancellationToken cancellationToken)
@@ -70,7 +70,7 @@ internal sealed record PatchSearch(string Registry, string Repository, string Pr
         {
             { IsSuccessStatusCode: true } => true,
             { StatusCode: HttpStatusCode.NotFound } => false,
-            _ => throw Failure($"answered with status {(int)answer.StatusCode}"),
+            _ => throw Failure($"returned status {(int)answer.StatusCode}"),
         };
     }
 

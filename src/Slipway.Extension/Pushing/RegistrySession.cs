@@ -56,7 +56,7 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
         {
             throw new SlipwayException(
                 FailureReason.Unreachable,
-                $"the registry at {request.RequestUri!.GetLeftPart(UriPartial.Authority)} does not answer: "
+                $"the registry at {request.RequestUri!.GetLeftPart(UriPartial.Authority)} does not respond: "
                     + $"{ConnectionText.Describe(error)}",
                 error
             )
@@ -68,7 +68,7 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
         {
             throw new SlipwayException(
                 FailureReason.TimedOut,
-                $"the registry at {request.RequestUri!.GetLeftPart(UriPartial.Authority)} did not answer within "
+                $"the registry at {request.RequestUri!.GetLeftPart(UriPartial.Authority)} did not respond within "
                     + $"{http.Timeout.TotalMinutes:N0} minutes",
                 error
             );

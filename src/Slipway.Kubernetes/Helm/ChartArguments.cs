@@ -19,11 +19,11 @@ internal static class ChartArguments
             ChartSourceKind.StandIn => [StandInChart.Copy(Path.Combine(workFolder, "stand-in"), version)],
             ChartSourceKind.Folder when !File.Exists(Path.Combine(chart.Location, "Chart.yaml")) => throw Missing(
                 $"{chart.Location} has no Chart.yaml",
-                "the folder of a chart"
+                "a chart directory"
             ),
             ChartSourceKind.Archive when !File.Exists(chart.Location) => throw Missing(
                 $"file not found: {chart.Location}",
-                "a chart as .tgz"
+                "a chart archive (.tgz)"
             ),
             _ => [Path.GetFullPath(chart.Location)],
         };
@@ -50,9 +50,9 @@ public static class StandInChart
         var target = Path.Combine(folder, "cilium");
         if (!Directory.Exists(source))
         {
-            throw new SlipwayException(FailureReason.BadInput, $"cilium.chart.standIn: folder not found: {source}")
+            throw new SlipwayException(FailureReason.BadInput, $"cilium.chart.standIn: directory not found: {source}")
             {
-                Hint = "it comes with slipway-rehearsal; install the whole published folder",
+                Hint = "the stub chart ships with slipway-rehearsal; install the whole published directory",
             };
         }
 

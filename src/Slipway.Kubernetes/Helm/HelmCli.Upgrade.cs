@@ -39,7 +39,7 @@ public sealed partial class HelmCli
         var result = await ApplyAsync(target, arguments, upgrade.Timeout + s_margin, upgrade.Progress, upgrade.Values, cancellationToken);
         Succeeded(
             result,
-            $"installing {(upgrade.Chart.Kind == ChartSourceKind.StandIn ? "the stand-in chart" : upgrade.Chart.Location)} "
+            $"installing {(upgrade.Chart.Kind == ChartSourceKind.StandIn ? "the stub chart" : upgrade.Chart.Location)} "
                 + $"{upgrade.ChartVersion} as {target.Namespace}/{target.Release}"
         );
     }

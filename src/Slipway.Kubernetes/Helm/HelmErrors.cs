@@ -61,7 +61,7 @@ internal static partial class HelmErrors
         if (s_fetching.IsMatch(result.Errors))
         {
             reason = FailureReason.Helm;
-            hint = "check that cilium.chart is correct and reachable; a folder or .tgz works without network";
+            hint = "check that cilium.chart is correct and reachable; a local directory or .tgz archive needs no network";
         }
 
         return new SlipwayException(

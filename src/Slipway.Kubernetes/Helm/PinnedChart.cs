@@ -89,7 +89,7 @@ internal sealed class PinnedChart(HelmProcess helm, string workFolder)
         {
             throw new SlipwayException(FailureReason.BadInput, $"cilium.chart: {error.Message}", error)
             {
-                Expected = $"a chart as .tgz, of at most {Largest >> 20} MiB",
+                Expected = $"a chart archive (.tgz), of at most {Largest >> 20} MiB",
                 Hint = "nothing was installed; check that cilium.chart names Cilium's chart",
             };
         }

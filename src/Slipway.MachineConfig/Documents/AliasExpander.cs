@@ -51,7 +51,7 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
 
         if (!IsPlain(node.Tag))
         {
-            Fail(node, "a tag of one's own");
+            Fail(node, "a custom tag");
             return node;
         }
 
@@ -89,7 +89,7 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
             // It has several spellings, and would not be found again under the one that is written.
             if (Scalars.TypeOf(scalar) == YamlScalarKind.Null || !IsPlain(scalar.Tag))
             {
-                Fail(key, IsPlain(scalar.Tag) ? "a key that is null" : "a tag of one's own");
+                Fail(key, IsPlain(scalar.Tag) ? "a key that is null" : "a custom tag");
                 return;
             }
 

@@ -48,7 +48,7 @@ public static class MachineConfigText
             if (!lines.TryAdd(document.Identity, document.Line))
             {
                 findings.Add(
-                    Finding(file, root, $"the document {document.Label} is here twice; the first is at line {lines[document.Identity]}")
+                    Finding(file, root, $"the document {document.Label} appears twice; the first is at line {lines[document.Identity]}")
                 );
                 continue;
             }

@@ -36,7 +36,7 @@ internal static partial class NameFormats
     public static TextFormat DevicePattern { get; } =
         new(
             "a link name",
-            "a link name such as bond0, or a beginning with '+' such as eth+",
+            "a link name such as bond0, or a prefix followed by '+', such as eth+",
             @"^[A-Za-z0-9_][A-Za-z0-9._-]{0,14}\+?$",
             "bond0"
         );
@@ -45,7 +45,7 @@ internal static partial class NameFormats
     public static TextFormat LabelKey { get; } =
         new(
             "a label key",
-            "[prefix/]name as Kubernetes has it: the prefix a DNS domain, the name at most 63 letters, digits, '-', '_', '.'",
+            "[prefix/]name, where the prefix is a DNS domain and the name has at most 63 letters, digits, '-', '_', '.'",
             $@"^({Label}(\.{Label})*/)?{QualifiedName}$",
             "example.org/role"
         )
@@ -77,7 +77,7 @@ internal static partial class NameFormats
     public static TextFormat DomainPattern { get; } =
         new(
             "a DNS name or pattern",
-            "a DNS name in which '*' may stand for letters, such as *.solana.com",
+            "a DNS name that may have '*' as a wildcard, such as *.solana.com",
             @"^[-a-zA-Z0-9_*]{1,63}(\.[-a-zA-Z0-9_*]{1,63})*$",
             "*.solana.com"
         )

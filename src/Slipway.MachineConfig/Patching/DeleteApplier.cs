@@ -49,7 +49,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
         var isWorker = config.Any(other => other.IsLegacy && other.Root.FindPath("machine.type").Text() == "worker");
         if (isWorker && s_ofControlPlanes.Any(part => path.Contains(part, StringComparison.Ordinal)))
         {
-            hints.Add("a worker never has this: move it to a patch for control planes, such as patches.controlPlane");
+            hints.Add("workers never have this field: move the deletion to a patch for control planes, such as patches.controlPlane");
         }
 
         if (document.IsLegacy && EarlierPlace.Around(path) is { } place && config.Any(other => other.Kind == place.Kind))
@@ -59,7 +59,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
 
         return hints.Count > 0
             ? string.Join("; ", hints)
-            : "only what is there can be deleted; look at the config with the earlier patches applied";
+            : "only existing fields can be deleted; check the config with the earlier patches applied";
     }
 
     /// <summary>Null when done, or what was missing.</summary>
@@ -74,7 +74,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
         return type.Form switch
         {
             MergeForm.Map when type.Of.Form == MergeForm.Any && !_findsAll =>
-                $"there is no {Step(selector, depth)} that Talos {talos} finds",
+                $"Talos {talos} cannot find {Step(selector, depth)}",
             MergeForm.Struct => Field(type.Struct!, node as YamlMappingNode, selector, depth),
             MergeForm.Map or MergeForm.Arguments or MergeForm.Any or MergeForm.Unknown when node is YamlMappingNode map => Key(
                 type,
@@ -95,7 +95,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
         {
             // Not Talos' as we know it; when the config has it all the same, it is as good as a map's key.
             return edits.Find(map, name) is null
-                ? $"{name} is no field here"
+                ? $"{name} is not a field here"
                 : Key(new MergeType(MergeForm.Unknown), map!, selector, depth);
         }
 
@@ -151,7 +151,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
     {
         if (depth + 1 != selector.Path.Count || selector.Key is not { } key)
         {
-            return "a list takes only elements found by one key";
+            return "a list element must be selected by one key";
         }
 
         for (var i = 0; i < list.Children.Count; i++)

@@ -106,7 +106,7 @@ internal sealed class DeleteExtractor(PatchFindings findings)
                 at,
                 path,
                 "a key inside a list element cannot be deleted",
-                hint: "delete the whole element and write it anew in the same patch"
+                hint: "delete the whole element and add it again in the same patch"
             );
             return;
         }
@@ -127,7 +127,7 @@ internal sealed class DeleteExtractor(PatchFindings findings)
                     at,
                     path,
                     "the element to delete is not named",
-                    "one simple key beside $patch: delete, such as interface: eth0"
+                    "one simple key next to $patch: delete, such as interface: eth0"
                 );
                 return;
             }
@@ -151,7 +151,7 @@ internal sealed class DeleteExtractor(PatchFindings findings)
                 at,
                 path,
                 "the document to delete has no kind and apiVersion; the v1alpha1 document itself cannot be deleted",
-                "apiVersion and kind beside $patch: delete"
+                "apiVersion and kind next to $patch: delete"
             );
             return null;
         }

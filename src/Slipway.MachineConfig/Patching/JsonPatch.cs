@@ -16,7 +16,7 @@ internal static class JsonPatch
             findings.Error(
                 operations,
                 "",
-                $"JSON patches are not supported for machine configs of several documents; this one has {config.Count}: "
+                $"JSON patches are not supported for multi-document machine configs; this one has {config.Count}: "
                     + $"{string.Join(", ", config.Select(document => document.Label))}",
                 hint: "write the change as a strategic merge patch"
             );

@@ -42,7 +42,7 @@ internal sealed class JsonPatchTarget(YamlNode root, MapEdits edits)
         }
 
         // The found value may be a secret: it is not printed.
-        return NodeComparer.Same(Flushed(found!), expected) ? null : $"the value at {path} is another";
+        return NodeComparer.Same(Flushed(found!), expected) ? null : $"the value at {path} is different";
     }
 
     /// <summary>For a value that is read as a whole.</summary>
@@ -139,7 +139,7 @@ internal sealed class JsonPatchTarget(YamlNode root, MapEdits edits)
         last = "";
         if (path[0] != '/')
         {
-            return $"'{path}' is no JSON pointer: it does not start with /";
+            return $"'{path}' is not a JSON pointer: it does not start with /";
         }
 
         var steps = path[1..]

@@ -108,8 +108,8 @@ internal sealed partial class StrategicMerge
                 findings.Error(
                     right,
                     path,
-                    $"{right.FormName()} cannot be merged over {left.FormName()}: Talos merges values of one type only",
-                    hint: "delete the old value first, in a patch of its own with $patch: delete"
+                    $"{right.FormName()} cannot be merged over {left.FormName()}: Talos merges only values of the same type",
+                    hint: "delete the old value first, in a separate patch with $patch: delete"
                 );
                 return left;
         }
@@ -149,7 +149,7 @@ internal sealed partial class StrategicMerge
                     findings.Warning(
                         right,
                         Join(path, name),
-                        "the value is lost: Talos' merge empties what a patch of a certificate leaves out",
+                        "the value is lost: Talos clears the fields that a patch of a certificate omits",
                         "repeat the value in the patch"
                     );
                 }

@@ -106,7 +106,7 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
         findings.Warning(
             _patch,
             path,
-            "the value is lost: Talos' merge overrides it with nothing when a patch of this document does not repeat it",
+            "the value is lost: Talos clears it when a patch of this document does not repeat it",
             "repeat the value in the patch"
         );
         return null;
@@ -189,8 +189,8 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
         findings.Error(
             right,
             path,
-            "Talos cannot merge this value with the one that is there",
-            hint: "delete the old one first, in a patch of its own with $patch: delete"
+            "Talos cannot merge this value with the existing value",
+            hint: "delete the old one first, in a separate patch with $patch: delete"
         );
         return left;
     }

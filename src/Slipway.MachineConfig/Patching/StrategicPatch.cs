@@ -96,9 +96,9 @@ internal sealed class StrategicPatch(PatchSource patch, ReleaseVersion talos, So
             findings.Error(
                 root,
                 "",
-                $"the document {document.Label} is here twice; the first is at line {_lines[document.Identity]}",
+                $"the document {document.Label} appears twice; the first is at line {_lines[document.Identity]}",
                 "one document in each patch",
-                "put both into one document, or the second into a patch of its own"
+                "put both into one document, or the second into a separate patch"
             );
         }
 

@@ -105,7 +105,7 @@ internal sealed class ConfigValue
     {
         foreach (var item in Items.Where(item => !item.IsSet))
         {
-            item.Error("an element without a value", hint: "take the '-' away, or give it its fields");
+            item.Error("an element without a value", hint: "remove the '-', or add the element's fields");
         }
 
         return [.. Items.Where(item => item.IsSet)];

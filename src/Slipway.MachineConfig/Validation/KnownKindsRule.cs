@@ -38,6 +38,6 @@ internal static class KnownKindsRule
 
     private static string OlderForm(ConfigDocument document) =>
         EarlierPlace.FindPaths(document) is { Count: > 0 } paths
-            ? $"before, it is {string.Join(" and ", paths)} of the v1alpha1 document"
+            ? $"on earlier versions, use {string.Join(" and ", paths)} of the v1alpha1 document"
             : "the v1alpha1 document has no such setting: leave it out for nodes of this version, or upgrade them";
 }

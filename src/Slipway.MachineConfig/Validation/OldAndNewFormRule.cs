@@ -72,7 +72,7 @@ internal static class OldAndNewFormRule
             context.Error(
                 context.Written(old, document.Root),
                 path,
-                $"the same thing is configured here and in {document.Label}{context.PlaceOf(document.Root)}",
+                $"the same setting is configured here and in {document.Label}{context.PlaceOf(document.Root)}",
                 "one of them",
                 $"delete {path}, the older form, or the document"
             );

@@ -63,7 +63,7 @@ internal static class RuntimeSpecRule
             MergeForm.Unknown => null,
             MergeForm.Struct or MergeForm.Map => node is YamlMappingNode ? null : "a map",
             MergeForm.List => node is YamlSequenceNode ? null : "a list",
-            MergeForm.Text => KindOf(node) == YamlScalarKind.Text ? null : "a text in quotes",
+            MergeForm.Text => KindOf(node) == YamlScalarKind.Text ? null : "a string in quotes",
             MergeForm.Boolean => KindOf(node) == YamlScalarKind.Boolean ? null : "true or false, without quotes",
             _ => KindOf(node) is YamlScalarKind.Integer or YamlScalarKind.Float && IsWithin(type, node)
                 ? null

@@ -42,7 +42,7 @@ internal static class TalosWarnings
         var cni = config["cluster"]["network"]["cni"];
         if (machine.IsSet && machine["type"].Text is "" or "join")
         {
-            machine["type"].Advice("Talos takes this machine for a worker", "write type: worker");
+            machine["type"].Advice("Talos treats this machine as a worker", "write type: worker");
         }
 
         if (machine["install"]["extensions"].Items is [var extension, ..])
@@ -137,7 +137,7 @@ internal static class TalosWarnings
     {
         if (authorizer["type"].Text != "Webhook" && !authorizer["webhook"].HasNothing)
         {
-            authorizer["webhook"].Advice("only an authorizer of the type Webhook takes a webhook", "remove it, or write type: Webhook");
+            authorizer["webhook"].Advice("only an authorizer of type Webhook can have a webhook", "remove it, or write type: Webhook");
         }
     }
 
@@ -179,7 +179,9 @@ internal static class TalosWarnings
         {
             install["installer"]
                 ["image"]
-                .Advice("without an image, only a Talos that was booted from an image factory can be installed", "set installer.image");
+                .Advice(
+                    "without an image, Talos can be installed only if it was booted from an image factory's image",
+                    "set installer.image");
         }
     }
 
@@ -192,8 +194,8 @@ internal static class TalosWarnings
         {
             same.Last()
                 .Warning(
-                    "this name is among the exemptions twice, so kube-apiserver does not start",
-                    hint: "a patch appends to a list: name in it only what the config does not have yet"
+                    "this name appears twice in the exemptions, so kube-apiserver does not start",
+                    hint: "a patch appends to a list: include only the entries that the config does not have yet"
                 );
         }
     }

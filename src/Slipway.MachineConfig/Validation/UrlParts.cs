@@ -26,14 +26,14 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Port,
         var url = Parse(value.Text);
         if (!GoUrl.IsValid(value.Text) || url.Host.Length == 0)
         {
-            value.Error("no URL with a host", "a URL such as https://10.0.0.10:6443");
+            value.Error("not a URL with a host", "a URL such as https://10.0.0.10:6443");
         }
         else if (
             url.Port.Length > 0
             && (!int.TryParse(url.Port, NumberStyles.None, CultureInfo.InvariantCulture, out var port) || port is < 1 or > ushort.MaxValue)
         )
         {
-            value.Error($"'{url.Port}' is no port", "a port from 1 to 65535");
+            value.Error($"'{url.Port}' is not a port", "a port from 1 to 65535");
         }
     }
 
@@ -42,7 +42,7 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Port,
     {
         if (value.Text.Length > 0 && !schemes.Contains(Parse(value.Text).Scheme))
         {
-            value.Error("no URL of a scheme that can be used here", string.Join(" or ", schemes.Select(scheme => $"{scheme}://…")));
+            value.Error("the URL's scheme is not supported here", string.Join(" or ", schemes.Select(scheme => $"{scheme}://…")));
         }
     }
 

@@ -29,7 +29,7 @@ internal static class ValueChecks
     {
         if (key.Text.Length > 0 && BytesFromBase64(key.Text)?.Length != WireguardKeyBytes)
         {
-            key.Error("no WireGuard key", $"{WireguardKeyBytes} bytes in base64, as 'wg genkey' and 'wg pubkey' print them");
+            key.Error("not a WireGuard key", $"{WireguardKeyBytes} bytes in base64, as 'wg genkey' and 'wg pubkey' print them");
         }
     }
 
@@ -54,7 +54,7 @@ internal static class ValueChecks
         var text = value.Text.StartsWith('!') ? value.Text[1..] : value.Text;
         if (!value.IsEmpty && !FieldValue.IsPrefix(text) && !FieldValue.IsAddress(text))
         {
-            value.Error($"'{value.Text}' is no network", "a network such as 10.0.0.0/8, or an address; a leading ! excludes it");
+            value.Error($"'{value.Text}' is not a network", "a network such as 10.0.0.0/8, or an address; a leading ! excludes it");
         }
     }
 

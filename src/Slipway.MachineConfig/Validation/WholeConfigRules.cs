@@ -72,7 +72,7 @@ internal static class WholeConfigRules
         if (kubeSpan["enabled"].IsTrue && service is null)
         {
             kubeSpan.Error(
-                "KubeSpan finds its peers by the cluster's discovery",
+                "KubeSpan needs cluster discovery to find its peers",
                 "DiscoveryServiceConfig, or cluster.discovery.enabled: true"
             );
         }
@@ -91,7 +91,7 @@ internal static class WholeConfigRules
         )
         {
             ca.Error(
-                "a control plane keeps Kubernetes' secrets encrypted, and no key is here",
+                "a control plane needs a key to encrypt Kubernetes Secrets, but none is set",
                 "KubeEtcdEncryptionConfig, or cluster.secretboxEncryptionSecret"
             );
         }
@@ -132,7 +132,7 @@ internal static class WholeConfigRules
             }
             else if (Reaches(dependency.Text, dependency.Text, containers))
             {
-                dependency.Error($"{dependency.Text} waits for itself by way of others");
+                dependency.Error($"{dependency.Text} has a circular dependency");
             }
         }
     }
@@ -174,7 +174,7 @@ internal static class WholeConfigRules
                 document.Root,
                 "kind",
                 $"{document.Label} is for control planes only; machine.type here is {context.MachineType ?? "not set"}",
-                hint: "keep it in a patch for control planes"
+                hint: "move it to a config patch for control planes"
             );
         }
     }

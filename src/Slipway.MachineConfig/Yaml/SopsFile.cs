@@ -59,7 +59,7 @@ internal static partial class SopsFile
                 file,
                 $"{file} is encrypted by SOPS",
                 "a decrypted file",
-                $"name <(sops decrypt {ShellText.Quote(file)}) in its place; pipe a spec into '-f -' instead"
+                $"pass <(sops decrypt {ShellText.Quote(file)}) instead of the file; for a spec, pipe the decrypted text into '-f -'"
             );
 
     [GeneratedRegex(@"^""?sops""?[ \t]*:", RegexOptions.CultureInvariant | RegexOptions.Multiline)]

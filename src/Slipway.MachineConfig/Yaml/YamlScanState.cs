@@ -148,7 +148,9 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
 
         if (_open.Contains(name))
         {
-            return Finding(alias, $"alias *{Excerpt.Clean(name, 40)} stands inside what it names", null, "a value cannot contain itself");
+            return Finding(alias,
+                $"alias *{Excerpt.Clean(name, 40)} is inside the value that it refers to",
+                null, "a value cannot contain itself");
         }
 
         if (!_anchors.TryGetValue(name, out var extent))
@@ -156,7 +158,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
             return Finding(
                 alias,
                 // Without its name, which may be a password that lacks quotes.
-                "an alias that names nothing",
+                "an alias without an anchor",
                 "an anchor of the same name before it",
                 "a '*' at the start of text needs quotes"
             );
@@ -175,7 +177,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         _characters += extent.Characters;
         if (_characters > limits.Characters)
         {
-            return Finding(alias, $"more than {limits.Characters:N0} characters, aliases followed");
+            return Finding(alias, $"more than {limits.Characters:N0} characters when aliases are followed");
         }
 
         Grow(extent);
@@ -187,7 +189,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
     private Diagnostic? Add(ParsingEvent current, long nodes)
     {
         _total += nodes;
-        return _total > limits.Nodes ? Finding(current, $"more than {limits.Nodes:N0} values, aliases followed") : null;
+        return _total > limits.Nodes ? Finding(current, $"more than {limits.Nodes:N0} values when aliases are followed") : null;
     }
 
     /// <summary>A child of the open collection is complete.</summary>

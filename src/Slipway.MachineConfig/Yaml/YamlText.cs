@@ -111,7 +111,7 @@ public static class YamlText
             var line = text.Split('\n').ElementAtOrDefault((int)error.Start.Line - 1) ?? "";
             findings.Add(
                 line.TrimStart().StartsWith("```", StringComparison.Ordinal)
-                    ? Unreadable(file, error.Start, "this line is a code fence of Markdown", "delete the lines with ```")
+                    ? Unreadable(file, error.Start, "this line is a Markdown code fence", "delete the lines with ```")
                     : Unreadable(file, error.Start, message, "check the indentation, quotes and brackets before this place")
             );
         }
@@ -123,7 +123,7 @@ public static class YamlText
                 Unreadable(
                     file,
                     scan.Reached,
-                    "the rest cannot be made out from here",
+                    "the rest of the text cannot be parsed",
                     "look for an unclosed bracket or quote near this place"
                 )
             );

@@ -226,10 +226,9 @@ internal static class CaKeyProof
                 Expected = "a machine config with the Talos CA's private key (machine.ca.key), as on every control plane",
                 Found = config is null ? "no machine config" : "a machine config without this key",
                 Hint =
-                    "no config was sent. Another machine may have this address, because any worker can get a certificate for it. "
-                    + "Check the machine's console. If it is the correct machine, its machine.ca was changed: "
-                    + $"{CaRotation.WayOn}. Undo only an edit by mistake, with 'talosctl edit machineconfig'. "
-                    + "Do not reset it: etcd may need it",
+                    "no config was sent. Another machine may have this address, because any worker can get a certificate for it. Check "
+                        + $"the machine's console. If it is the correct machine, its machine.ca was changed: {CaRotation.WayOn}. If the "
+                        + "edit was a mistake, undo it with 'talosctl edit machineconfig'. Do not reset the machine: etcd may need it",
             };
         }
     }

@@ -135,7 +135,7 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
             isKept = asTalosctl || await HasAddressAsync(forwarded, node, limit.Token);
             return isKept
                 ? new Attempt(leg) { Connection = forwarded }
-                : Failed(new SlipwayException(FailureReason.Unreachable, $"{target} takes this loopback address for its own"));
+                : Failed(new SlipwayException(FailureReason.Unreachable, $"{target} treats this loopback address as its own"));
         }
         catch (SlipwayException error)
         {
@@ -143,7 +143,7 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Failed(new SlipwayException(FailureReason.TimedOut, $"{target} got no answer from it in time"));
+            return Failed(new SlipwayException(FailureReason.TimedOut, $"{target} got no response from the node in time"));
         }
         finally
         {
@@ -175,7 +175,7 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
         {
             return new SlipwayException(
                 FailureReason.MaintenanceMode,
-                $"{direct.Message}; {closest.Endpoint} finds a machine there that is in maintenance mode or of another cluster"
+                $"{direct.Message}; {closest.Endpoint} finds a machine there that is in maintenance mode or belongs to another cluster"
             )
             {
                 Node = node.Name,

@@ -49,7 +49,7 @@ internal sealed partial class TalosNode
             )
         {
             // Another call's timeout closed the connection under this one: that is no sign of a machine that is away.
-            throw new SlipwayException(FailureReason.TimedOut, $"{connection.Target}: no answer in time", error)
+            throw new SlipwayException(FailureReason.TimedOut, $"{connection.Target}: no response in time", error)
             {
                 Node = Spec.Name,
                 Hint = LateAnswer.Hint,

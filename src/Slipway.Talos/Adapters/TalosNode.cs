@@ -364,8 +364,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
                         throw;
                     }
 
-                    var words = etcd?.Failure ?? etcd?.LastEvent ?? etcd?.State ?? "the node boots";
-                    var found = etcd?.HasStopped() == true ? $"etcd does not run: {words}" : $"etcd is starting: {words}";
+                    var words = etcd?.Failure ?? etcd?.LastEvent ?? etcd?.State ?? "the node is booting";
+                    var found = etcd?.HasStopped() == true ? $"etcd is not running: {words}" : $"etcd is starting: {words}";
                     throw new SlipwayException(FailureReason.NotYet, $"{connection.Target}: {found}", error)
                     {
                         Node = Spec.Name,

@@ -41,11 +41,11 @@ public sealed class FilesApi(TalosConnection connection)
         {
             await using var archive = new TarReader(new GZipStream(pipe.Reader.AsStream(), CompressionMode.Decompress));
             var file = await archive.GetNextEntryAsync(copyData: false, cancellationToken);
-            var content = file?.DataStream ?? throw new InvalidDataException("it has no file");
+            var content = file?.DataStream ?? throw new InvalidDataException("the archive contains no file");
             await content.CopyToAsync(target, cancellationToken);
             if (content.Position != file.Length)
             {
-                throw new InvalidDataException("it ends early");
+                throw new InvalidDataException("the archive is truncated");
             }
         }
         catch (Exception error) when (error is InvalidDataException or EndOfStreamException)

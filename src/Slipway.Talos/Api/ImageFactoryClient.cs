@@ -84,7 +84,7 @@ public sealed class ImageFactoryClient : IImageFactory, IDisposable
         }
         catch (TaskCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Failure(FailureReason.TimedOut, uri, "no answer within 20 seconds", error);
+            throw Failure(FailureReason.TimedOut, uri, "no response within 20 seconds", error);
         }
     }
 

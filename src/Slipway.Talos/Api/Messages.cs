@@ -51,7 +51,7 @@ internal static class Messages
 
         if (error is { Length: > 0 })
         {
-            throw new SlipwayException(FailureReason.Unknown, "the output is incomplete: the node could not read on")
+            throw new SlipwayException(FailureReason.Unknown, "the output is incomplete: the node could not read the rest")
             {
                 Found = error[..Math.Min(error.Length, LongestError)],
             };

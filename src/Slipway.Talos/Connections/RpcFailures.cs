@@ -14,7 +14,7 @@ namespace Slipway.Talos.Connections;
 /// </summary>
 internal static partial class RpcFailures
 {
-    private const string EtcdHint = "'slipway etcd status' shows which members are away";
+    private const string EtcdHint = "'slipway etcd status' shows which members are down";
 
     private const string UnreachableHint = "check that the machine is on, the address is correct, and no firewall blocks port 50000";
 
@@ -151,7 +151,7 @@ internal static partial class RpcFailures
         {
             // gRPC gives no details for timeouts.
             var limit = deadline ?? RpcDeadlines.ForMethod(method);
-            return (FailureReason.TimedOut, $"no answer within {limit.TotalSeconds:0} s", LateAnswer.Hint);
+            return (FailureReason.TimedOut, $"no response within {limit.TotalSeconds:0} s", LateAnswer.Hint);
         }
 
         // A member that joins is a learner until it has caught up.
@@ -163,7 +163,7 @@ internal static partial class RpcFailures
         // Talos passes the deadline on to etcd, and returns etcd's timeouts under other codes.
         if (call is "EtcdStatus" or "EtcdMemberList" && IsTimeout(detail))
         {
-            return (FailureReason.TimedOut, $"no answer in time: {detail}", LateAnswer.Hint);
+            return (FailureReason.TimedOut, $"no response in time: {detail}", LateAnswer.Hint);
         }
 
         if (FromTransport(causes) is { } broken)
@@ -194,7 +194,7 @@ internal static partial class RpcFailures
             StatusCode.PermissionDenied when maintenance => (
                 FailureReason.MaintenanceMode,
                 found,
-                "in maintenance mode everybody is a reader: the node is not configured yet"
+                "the node is not configured yet, and in maintenance mode every client has only the reader role"
             ),
             StatusCode.PermissionDenied when detail.Contains("no request forwarding", StringComparison.OrdinalIgnoreCase) => (
                 FailureReason.NotSupported,

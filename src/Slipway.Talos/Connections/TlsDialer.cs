@@ -32,7 +32,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
 
     public static TimeoutException TimedOut(TalosTarget target, TimeSpan timeout, ProxySettings proxy) =>
         new(
-            string.Create(CultureInfo.InvariantCulture, $"no answer within {timeout.TotalSeconds:0.#} s")
+            string.Create(CultureInfo.InvariantCulture, $"no response within {timeout.TotalSeconds:0.#} s")
                 + TcpDialer.DescribeRoute(target.Host, target.Port, proxy)
         );
 
@@ -132,7 +132,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
 
     private TlsFailedException? JudgeKey(string found) =>
         credentials.OnlyFirstKey && Interlocked.CompareExchange(ref _firstKey, found, null) is { } first && first != found
-            ? new TlsFailedException(TlsFailure.WrongFingerprint, $"another machine answered: its fingerprint is {found}, not {first}")
+            ? new TlsFailedException(TlsFailure.WrongFingerprint, $"another machine responded: its fingerprint is {found}, not {first}")
             : null;
 
     private IPeerTrust Trust => credentials.Trust;

@@ -167,7 +167,7 @@ public static class TalosconfigText
                 return [.. sequence.Select(item => ((YamlScalarNode)item).Value ?? "")];
             }
 
-            Bad(node, $"{path}.{key}", "not a list of texts", "addresses");
+            Bad(node, $"{path}.{key}", "not a list of strings", "addresses");
             return [];
         }
 
@@ -180,7 +180,7 @@ public static class TalosconfigText
                 case YamlScalarNode scalar:
                     return string.IsNullOrEmpty(scalar.Value) || YamlText.IsEmpty(scalar) ? null : scalar.Value;
                 case var other:
-                    Bad(other, path.Length > 0 ? $"{path}.{key}" : key, "not a text", "one value");
+                    Bad(other, path.Length > 0 ? $"{path}.{key}" : key, "not a string", "one value");
                     return null;
             }
         }

@@ -35,7 +35,7 @@ public sealed class UnwellClusterTests
         lab.Host.BeginPhase("rollback");
         var stopped = await EtcdStatusAsync(lab);
         Assert.Equal("lost", stopped.Quorum);
-        Assert.Matches("(?s)etcd restore.*etcd does not run: task", stopped.Said);
+        Assert.Matches("(?s)etcd restore.*etcd is not running: task", stopped.Said);
     }
 
     private static async Task<(string Quorum, string Said)> EtcdStatusAsync(Lab lab)

@@ -69,7 +69,8 @@ public sealed class NewerVersionTests
             ]
         );
 
-        Assert.Contains($"Talos release, {VersionTable.Known.Talos.Lines[0].Line} to {s_next.Line}.", help.Out, StringComparison.Ordinal);
+        var first = VersionTable.Known.Talos.Lines[0].Line;
+        Assert.Contains($"Talos version, from {first} to {s_next.Line}.", help.Out, StringComparison.Ordinal);
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
         Assert.DoesNotContain("newer than", run.Out + run.Error, StringComparison.Ordinal);
     }

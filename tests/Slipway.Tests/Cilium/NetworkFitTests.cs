@@ -223,7 +223,7 @@ public sealed class NetworkFitTests
         var warnings = run.Error.Split('\n').Where(line => line.Contains("warning:", StringComparison.Ordinal));
 
         // Ends of life depend on the day, and say nothing about the network.
-        return [.. warnings.Where(line => !line.Contains("gets no fixes any more", StringComparison.Ordinal))];
+        return [.. warnings.Where(line => !line.Contains("no longer gets fixes", StringComparison.Ordinal))];
     }
 
     private static DesiredState Desired(string text)

@@ -89,7 +89,7 @@ public sealed class CommandLineTests
         var input = await CliRun.StartAsync("config", "validate", "-", "--talos-version", "1.13");
         var file = await CliRun.StartAsync("config", "validate", "--talos-version", "1.13", "--", "--no-such-file");
 
-        Assert.Contains("there is no document in it", input.Error, StringComparison.Ordinal);
+        Assert.Contains("the config has no documents", input.Error, StringComparison.Ordinal);
         Assert.Contains("--no-such-file: ", file.Error, StringComparison.Ordinal);
     }
 
@@ -203,7 +203,7 @@ public sealed class CommandLineTests
         );
 
         Assert.Equal(ExitCodes.BadInput, run.ExitCode);
-        Assert.Contains("-:1:1: error: there is no document in it", run.Error, StringComparison.Ordinal);
+        Assert.Contains("-:1:1: error: the config has no documents", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -35,6 +35,6 @@ public sealed class ExampleTests
 
         Assert.True(run.ExitCode == 0, run.Error);
         // Ends of life depend on the day.
-        Assert.DoesNotMatch("warning: (?!.*gets no fixes any more)", run.Error);
+        Assert.DoesNotMatch("warning: (?!.*no longer gets fixes)", run.Error);
     }
 }

@@ -41,7 +41,7 @@ public sealed class LimitTests : IDisposable
         YamlText.Load("f", text.Replace("LONG", new string('x', 250), StringComparison.Ordinal), findings, new() { Characters = 1000 });
 
         Assert.Equal(
-            Enumerable.Repeat("more than 1,000 characters, aliases followed", errors),
+            Enumerable.Repeat("more than 1,000 characters when aliases are followed", errors),
             findings.Select(finding => finding.Message)
         );
     }
@@ -139,7 +139,7 @@ public sealed class LimitTests : IDisposable
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => pinned.FetchAsync(chart, "1.18.4", Cancel));
 
-        Assert.Equal((FailureReason.BadInput, "a chart as .tgz, of at most 32 MiB"), (error.Reason, error.Expected));
+        Assert.Equal((FailureReason.BadInput, "a chart archive (.tgz), of at most 32 MiB"), (error.Reason, error.Expected));
     }
 
     [Fact]

@@ -181,7 +181,7 @@ public sealed partial class ClusterImportTests
 
         var imported = ClusterImport.Create(Patched(living, "cp1", "cluster: {controlPlane: {endpoint: 'http://10.0.0.10:6443'}}"));
 
-        Assert.StartsWith("no patches could be made", Assert.Single(imported.LeftOut), StringComparison.Ordinal);
+        Assert.StartsWith("no config patches could be generated", Assert.Single(imported.LeftOut), StringComparison.Ordinal);
         var (path, text) = Assert.Single(imported.Files);
         Assert.Contains(path, imported.Text, StringComparison.Ordinal);
         Assert.Single(Placeholders.Check(new PatchSource(path, text.Reveal())));

@@ -284,7 +284,7 @@ public sealed class ImportCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("laterKey: 1", "laterKey has no place", ExitCodes.Ok)]
+    [InlineData("laterKey: 1", "laterKey has no equivalent", ExitCodes.Ok)]
     [InlineData("cniConfig: {name: flannel}", "cniConfig is flannel", ExitCodes.Ok)]
     [InlineData("controlPlane: {nodeLabels: {a: '{{ .A }}'}}", "nodeLabels.a is a template", ExitCodes.Ok)]
     [InlineData("patches: ['machine: {env: {A: \"{{ .A }}\"}}']", "is a template", ExitCodes.BadInput)]

@@ -51,7 +51,7 @@ public sealed partial class ToolImportTests
         );
 
         Assert.Equal(new Schematic { Extensions = ["a/z", "a/b"] }.Id, NodeImage.IdIn(Read(imported.Text).InstallerImage!));
-        Assert.Equal(["imageFactory.installerURLTmpl has no place in a spec"], imported.LeftOut);
+        Assert.Equal(["imageFactory.installerURLTmpl has no equivalent in a spec"], imported.LeftOut);
     }
 
     [Fact]
@@ -202,7 +202,7 @@ public sealed partial class ToolImportTests
 
     [Theory]
     [InlineData("", "runs flannel")]
-    [InlineData("cniConfig: {name: none}", "leave kube-proxy on")]
+    [InlineData("cniConfig: {name: none}", "leave kube-proxy enabled")]
     [InlineData("patches: ['cluster: {network: {cni: {name: custom}}}']", "cluster.network.cni is custom")]
     [InlineData("patches: ['cluster: {network: {cni: {name: none}}, proxy: {disabled: true}}']", null)]
     [InlineData("cniConfig: {name: none}\npatches: ['[{op: add, path: /cluster/proxy, value: {disabled: true}}]']", null)]

@@ -96,7 +96,7 @@ public sealed partial class ToolImportTests
         Assert.Equal(("node2", "S2"), (spec.Nodes[1].Name, spec.Nodes[1].Install.Serial));
         Assert.EndsWith("7d603b4ba:v1.13.3", spec.InstallerImage, StringComparison.Ordinal);
         Assert.Equal(
-            ["all/01-base.yaml.tpl is a template: finish patches/all-01-base.yaml", "nodesProvider has no place in a spec"],
+            ["all/01-base.yaml.tpl is a template: finish patches/all-01-base.yaml", "nodesProvider has no equivalent in a spec"],
             imported.LeftOut
         );
     }
@@ -147,8 +147,8 @@ public sealed partial class ToolImportTests
 
         Assert.DoesNotContain("\"\"", imported.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("kubernetes:", imported.Text, StringComparison.Ordinal);
-        Assert.Contains("the file does not say kubernetes.version: write it into cluster.yaml", imported.Notes);
-        Assert.Contains(imported.Notes, note => note.StartsWith("the file names no version of Talos", StringComparison.Ordinal));
+        Assert.Contains("the file does not set kubernetes.version: add it to cluster.yaml", imported.Notes);
+        Assert.Contains(imported.Notes, note => note.StartsWith("the file sets no Talos version", StringComparison.Ordinal));
     }
 
     [Fact]

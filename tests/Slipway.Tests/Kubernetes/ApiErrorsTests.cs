@@ -27,7 +27,7 @@ public sealed class ApiErrorsTests
 
         var error = ApiErrors.From(new ApiAnswer(HttpStatusCode.UnprocessableEntity, body), "applying A/b");
 
-        Assert.Equal("applying A/b: the Kubernetes API answered 422 Invalid: it is invalid (spec.x: Required value)", error.Message);
+        Assert.Equal("applying A/b: the Kubernetes API returned 422 Invalid: it is invalid (spec.x: Required value)", error.Message);
     }
 
     [Theory]

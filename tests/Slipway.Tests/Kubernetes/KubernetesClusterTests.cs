@@ -19,7 +19,7 @@ public sealed class KubernetesClusterTests
         using var cluster = Connect(rehearsed);
         rehearsed.Api.Available = false;
 
-        Assert.Contains("does not answer", await cluster.NotReadyReasonAsync(Token), StringComparison.Ordinal);
+        Assert.Contains("does not respond", await cluster.NotReadyReasonAsync(Token), StringComparison.Ordinal);
         var error = await Assert.ThrowsAsync<SlipwayException>(() => cluster.NodesAsync(Token));
         Assert.Equal(FailureReason.Unreachable, error.Reason);
         Assert.Contains(rehearsed.Api.EndPoint.ToString(), error.Message, StringComparison.Ordinal);

@@ -47,7 +47,7 @@ public sealed class StrangeAnswersTests
     [Theory]
     [InlineData("""{"type":"ERROR","object":{"kind":"Status","code":410,"message":"too old resource version"}}""", "too old resource")]
     [InlineData("""{"type":"ADDED"}""", "watching ConfigMap failed")]
-    [InlineData("<html>", "no JSON object")]
+    [InlineData("<html>", "not a JSON object")]
     [InlineData(null, "more than 16 MiB")]
     public async Task A_watch_fails_on_a_line_that_is_no_event(string? line, string message)
     {

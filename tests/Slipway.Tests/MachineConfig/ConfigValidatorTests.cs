@@ -32,7 +32,7 @@ public sealed class ConfigValidatorTests
         Assert.Equal(
             warns,
             Validate($"{{apiVersion: v1alpha1, kind: UserVolumeConfig, name: a, {fields}}}", "1.12")
-                .Any(finding => finding.Message.Contains("without the variable system_disk", StringComparison.Ordinal))
+                .Any(finding => finding.Message.Contains("the variable system_disk is not available", StringComparison.Ordinal))
         );
 
     [Theory]
@@ -61,7 +61,7 @@ public sealed class ConfigValidatorTests
         "{apiVersion: v1alpha1, kind: KubeletConfig}",
         "1.13",
         "kind",
-        "hint: before, it is machine.kubelet of the v1alpha1 document"
+        "hint: on earlier versions, use machine.kubelet of the v1alpha1 document"
     )]
     [InlineData("{apiVersion: v1, kind: OOMConfig}", "1.14", "apiVersion", "unknown apiVersion v1 of OOMConfig; expected v1alpha1")]
     [InlineData("machine: {netwrk: {}}", "1.14", "machine.netwrk", "unknown field netwrk; hint: did you mean network?")]
@@ -113,7 +113,7 @@ public sealed class ConfigValidatorTests
         "machine: {kubelet: {image: a}}\n---\n{apiVersion: v1alpha1, kind: KubeletConfig, image: b}",
         "1.14",
         "machine.kubelet",
-        "the same thing is configured here and in KubeletConfig at line 3"
+        "the same setting is configured here and in KubeletConfig at line 3"
     )]
     [InlineData(
         "machine: {features: {stableHostname: true}}\n---\n{apiVersion: v1alpha1, kind: HostnameConfig, hostname: b}",
@@ -138,7 +138,7 @@ public sealed class ConfigValidatorTests
         "{apiVersion: v1alpha1, kind: OOMConfig}\n---\n{apiVersion: v1alpha1, kind: OOMConfig}",
         "1.14",
         "",
-        "OOMConfig is here twice; the first is at line 1"
+        "OOMConfig appears twice; the first is at line 1"
     )]
     [InlineData(
         "machine: {install: {extraKernelArgs: [a], grubUseUKICmdline: true}}",

@@ -80,7 +80,7 @@ public sealed class PatchDeleteTests
         "machine.sysctls.b",
         "lookup failed: there is no machine.sysctls.b"
     )]
-    [InlineData("machine: {type: worker}", "machine: {typo: " + Delete + "}", "machine.typo", "lookup failed: typo is no field")]
+    [InlineData("machine: {type: worker}", "machine: {typo: " + Delete + "}", "machine.typo", "lookup failed: typo is not a field")]
     [InlineData(
         "machine: {network: {interfaces: [{interface: a}]}}",
         "machine: {network: {interfaces: [{interface: b, $patch: delete}]}}",
@@ -92,7 +92,7 @@ public sealed class PatchDeleteTests
         "machine: {network: {interfaces: [{vlans: [{vlanId: 5}]}]}}",
         "machine: {network: {interfaces: [{vlans: [{vlanId: 5, $patch: delete}]}]}}",
         "machine.network.interfaces[0].vlans[0]",
-        "a list takes only elements"
+        "a list element must be selected by one key"
     )]
     [InlineData(
         "machine: {network: {interfaces: [{interface: a, mtu: 1}]}}",

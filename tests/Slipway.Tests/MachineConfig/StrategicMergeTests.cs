@@ -253,11 +253,11 @@ public sealed class StrategicMergeTests
     {
         const string twice =
             "{apiVersion: v1alpha1, kind: OOMConfig, sampleInterval: 1s}\n---\n{apiVersion: v1alpha1, kind: OOMConfig, sampleInterval: 2s}";
-        Assert.Contains("here twice", Patched.Error(twice).Message, StringComparison.Ordinal);
+        Assert.Contains("appears twice", Patched.Error(twice).Message, StringComparison.Ordinal);
         Assert.Contains("2s", Patched.Apply("machine: {}", twice), StringComparison.Ordinal);
 
         var before = ConfigPatcher.Apply("config.yaml", "machine: {}", [new PatchSource("p.yaml", twice)], new ReleaseVersion(1, 13, 9));
-        Assert.Contains("OOMConfig is here twice", Assert.Single(before.Findings).Message, StringComparison.Ordinal);
+        Assert.Contains("OOMConfig appears twice", Assert.Single(before.Findings).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class TalosVectorTests
     {
         var error = Patched.Error(Read("multidoc", "config"), Read("multidoc", "jsonpatch"));
         Assert.Equal("patch1.yaml", error.File);
-        Assert.Contains("several documents", error.Message, StringComparison.Ordinal);
+        Assert.Contains("multi-document machine configs", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

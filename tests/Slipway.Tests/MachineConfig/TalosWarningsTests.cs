@@ -41,12 +41,12 @@ public sealed class TalosWarningsTests
         );
 
     [Theory]
-    [InlineData("SysctlConfig, params: {a: b}", "it is machine.sysctls of")]
-    [InlineData("KernelModuleConfig, name: nbd", "it is machine.kernel.modules of")]
-    [InlineData("KubeAuthorizerConfig, name: node", "it is cluster.apiServer.authorizationConfig of")]
-    [InlineData("KubeNodeConfig, labels: {zone: a}", "it is machine.nodeLabels of")]
-    [InlineData("KubeNodeConfig, labels: {a: b}, taints: {a: b}", "it is machine.nodeLabels and machine.nodeTaints of")]
-    [InlineData("BondConfig, name: bond0", "it is machine.network.interfaces[].bond of")]
+    [InlineData("SysctlConfig, params: {a: b}", "use machine.sysctls of")]
+    [InlineData("KernelModuleConfig, name: nbd", "use machine.kernel.modules of")]
+    [InlineData("KubeAuthorizerConfig, name: node", "use cluster.apiServer.authorizationConfig of")]
+    [InlineData("KubeNodeConfig, labels: {zone: a}", "use machine.nodeLabels of")]
+    [InlineData("KubeNodeConfig, labels: {a: b}, taints: {a: b}", "use machine.nodeLabels and machine.nodeTaints of")]
+    [InlineData("BondConfig, name: bond0", "use machine.network.interfaces[].bond of")]
     [InlineData("OOMConfig", "has no such setting")]
     public void A_document_that_is_too_new_names_its_earlier_place(string document, string hint) =>
         Assert.Contains(hint, Validate(Kind + document, "1.11").First(finding => finding.Path == "kind").Hint, StringComparison.Ordinal);

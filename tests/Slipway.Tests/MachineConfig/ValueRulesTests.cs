@@ -11,7 +11,7 @@ namespace Slipway.Tests.MachineConfig;
 public sealed class ValueRulesTests
 {
     [Theory]
-    [InlineData("Layer2VIPConfig, name: vip1, link: bond0", "name", "'vip1' is no IP address")]
+    [InlineData("Layer2VIPConfig, name: vip1, link: bond0", "name", "'vip1' is not an IP address")]
     [InlineData("Layer2VIPConfig, name: 10.0.0.9", "link", "link is missing")]
     [InlineData("LinkConfig, name: eth3, addresses: [{address: 10.1.0.4}]", "addresses[0].address", "expected a network such as")]
     [InlineData(
@@ -25,7 +25,7 @@ public sealed class ValueRulesTests
     [InlineData(
         "NetworkRuleConfig, name: r, portSelector: {ports: [8000-8010, 8005], protocol: tcp}, ingress: [{subnet: 10.0.0.0/8}]",
         "portSelector.ports[1]",
-        "port 8005 is here twice"
+        "port 8005 appears twice"
     )]
     [InlineData(
         "NetworkRuleConfig, name: r, portSelector: {ports: ['6443'], protocol: tcp}, ingress: [{subnet: 10.0.0.0/8}]",
@@ -35,7 +35,7 @@ public sealed class ValueRulesTests
     [InlineData(
         "UserVolumeConfig, name: my_data, provisioning: {diskSelector: {match: system_disk}, maxSize: 1TB}",
         "name",
-        "'my_data' is no name for a volume"
+        "'my_data' is not a volume name"
     )]
     [InlineData(
         "UserVolumeConfig, name: data, provisioning: {diskSelector: {match: system_disk}}",
@@ -51,12 +51,12 @@ public sealed class ValueRulesTests
     [InlineData(
         "UserVolumeConfig, name: data, provisioning: {diskSelector: {match: 'disk.model.lowerAscii() == \"x\"'}, maxSize: 1TB}",
         "provisioning.diskSelector.match",
-        "texts have no function lowerAscii"
+        "strings have no function lowerAscii"
     )]
     [InlineData(
         "UserVolumeConfig, name: data, provisioning: {diskSelector: {match: disk.model.contains(5)}, maxSize: 1TB}",
         "provisioning.diskSelector.match",
-        "contains cannot take int where it needs string"
+        "contains does not accept int where it needs string"
     )]
     [InlineData(
         "CRIBaseRuntimeSpecConfig, overrides: {process: {rlimits: [{type: RLIMIT_CORE, hard: '0', soft: 0}]}}",
@@ -66,14 +66,14 @@ public sealed class ValueRulesTests
     [InlineData(
         "CRIBaseRuntimeSpecConfig, overrides: {linux: {sysctl: {net.core.somaxconn: 1024}}}",
         "overrides.linux.sysctl.net.core.somaxconn",
-        "expected a text in quotes"
+        "expected a string in quotes"
     )]
-    [InlineData("VolumeConfig, name: DATA", "name", "a volume of your own is a UserVolumeConfig")]
+    [InlineData("VolumeConfig, name: DATA", "name", "use a UserVolumeConfig for your own volumes")]
     [InlineData("WatchdogTimerConfig, device: /dev/watchdog0, timeout: 5s", "timeout", "expected at least 10s")]
     [InlineData(
         "HostnameConfig, auto: stable, hostname: sol-7",
         "hostname",
-        "'auto' and 'hostname' cannot be set at the same time; expected one of them; hint: add auto: \"off\" beside hostname"
+        "'auto' and 'hostname' cannot be set at the same time; expected one of them; hint: add auto: \"off\" next to hostname"
     )]
     [InlineData("HostnameConfig, auto: addr", "auto", "expected one of off, talos-addr, stable")]
     [InlineData("UserVolumeConfig, name: data, volumeType: tmpfs", "volumeType", "a user volume cannot be a tmpfs")]
@@ -126,17 +126,17 @@ public sealed class ValueRulesTests
     [InlineData(
         "machine: {systemDiskEncryption: {state: {provider: luks2, keys: [{slot: 1}]}}}",
         "machine.systemDiskEncryption.state.keys[0]",
-        "a key without anything to make it from"
+        "the key has no source"
     )]
     [InlineData("cluster: {etcd: {advertisedSubnets: [10.0.0.0/8]}}", "cluster.etcd", "etcd runs on control planes only")]
-    [InlineData("cluster: {controlPlane: {endpoint: 'https://:6443'}}", "cluster.controlPlane.endpoint", "no URL with a host")]
+    [InlineData("cluster: {controlPlane: {endpoint: 'https://:6443'}}", "cluster.controlPlane.endpoint", "not a URL with a host")]
     [InlineData("persist: no", "persist", "a machine has to keep its config")]
     [InlineData("machine: {kubelet: {image: 'kubelet:v1.28.3'}}", "machine.kubelet.image", "does not support Kubernetes v1.28.3")]
     [InlineData("machine: {kubelet: {image: kubelet@sha256:0}}", "machine.kubelet.image", "expected a tag such as :v1.37.0")]
     [InlineData(
         "machine: {nodeAnnotations: {talos.dev/owned-labels: a}}",
         "machine.nodeAnnotations.talos.dev/owned-labels",
-        "Talos writes this annotation itself; hint: take it away"
+        "Talos writes this annotation itself; hint: remove it"
     )]
     public void A_field_of_the_first_document_too(string patch, string path, string message) =>
         Refused(SoundConfig.With(patch), path, message);

@@ -87,8 +87,8 @@ public sealed class OpeningTests
 
     [Theory]
     [InlineData("{doublezero: {}}", "cilium.version 1.20 or newer")]
-    [InlineData("{shredstream: {}}", "does not say who may send")]
-    [InlineData("{shredstream: ~}", "does not say who may send")]
+    [InlineData("{shredstream: {}}", "has no allowed sources")]
+    [InlineData("{shredstream: ~}", "has no allowed sources")]
     [InlineData("{gyser: {from: [nodes]}}", "did you mean geyser")]
     [InlineData("{a: {ports: [9898], from: [nodes]}}", "write 9898/udp")]
     [InlineData("{a: {ports: [9898/udp], from: [node]}}", "did you mean nodes")]

@@ -81,9 +81,9 @@ public sealed class FilterKeysTests
 
     [Theory]
     [InlineData("mode: guard", "warning: xdp.mode: guard needs a stake source")]
-    [InlineData("known: [203.0.113.9/32]", "error: xdp.known[0]: 203.0.113.9/32 lies within 203.0.113.0/24 of policies.denyCIDRs")]
+    [InlineData("known: [203.0.113.9/32]", "error: xdp.known[0]: 203.0.113.9/32 is within 203.0.113.0/24 in policies.denyCIDRs")]
     [InlineData("known: [203.0.0.0/16]", null)]
-    [InlineData("known: [0.0.0.0/0]", "warning: xdp.known[0]: 0.0.0.0/0 is so wide")]
+    [InlineData("known: [0.0.0.0/0]", "warning: xdp.known[0]: 0.0.0.0/0 is so large")]
     [InlineData("known: [feed.example.org]", "error: xdp.known[0]")]
     [InlineData("limits: {roles: {serve_repair: {}}}", "serve-repair")]
     [InlineData("limits: {roles: {tvu: {roles: {}}}}", "error: xdp.limits.roles.tvu")]
@@ -91,7 +91,7 @@ public sealed class FilterKeysTests
     [InlineData("limits: {unknown: {source: 500}}", "{packetsPerSecond: 5000}, or none")]
     [InlineData("limits: {unknown: {source: {burst: 5}}}", "packetsPerSecond")]
     [InlineData("limits: {unknown: {source: {packetsPerSecond: 0}}}", "error: xdp.limits.unknown.source.packetsPerSecond")]
-    [InlineData("limits: {known: {total: {packetsPerSecond: 10000, burst: 10}}}", "lets only 2500 packets a second pass")]
+    [InlineData("limits: {known: {total: {packetsPerSecond: 10000, burst: 10}}}", "allows only 2500 packets per second")]
     [InlineData("limits: {known: {total: {packetsPerSecond: 10000, burst: 40}}}", null)]
     [InlineData("limits: {roles: {tvu: {known: {source: {packetsPerSecond: 9}, total: {packetsPerSecond: 8}}}}}", "can never reach")]
     public void Mistakes_are_found(string xdp, string? finding)
@@ -158,14 +158,18 @@ public sealed class FilterKeysTests
 
     [Theory]
     [InlineData(Guard + ", quarantine: true, marks: {stakedDscp: 46}", "client: agave, " + Apart, null)]
-    [InlineData(Guard + ", quarantine: true", "client: agave", "warning: xdp.quarantine: strangers' excess is dropped on v1: the profile")]
-    [InlineData(Guard + ", quarantine: true", "client: agave, xdpSlot: tcx, " + Apart, "a filter at tc")]
+    [InlineData(
+        Guard + ", quarantine: true",
+        "client: agave",
+        "warning: xdp.quarantine: excess packets from unknown senders are dropped instead of quarantined on v1: the profile"
+    )]
+    [InlineData(Guard + ", quarantine: true", "client: agave, xdpSlot: tcx, " + Apart, "a filter at the tc hook")]
     [InlineData(Guard + ", quarantine: true", "client: firedancer, " + Apart, "AF_XDP")]
     [InlineData(Guard + ", quarantine: true, version: 0.3.0", "client: agave, " + Apart, "error: xdp.quarantine: the extension")]
     [InlineData("mode: observe, quarantine: true", "client: agave, " + Apart, "nothing is quarantined")]
-    [InlineData("marks: {metadata: true}", "client: agave", "the filter is off")]
-    [InlineData("mode: observe, marks: {stakedDscp: 46}", "client: agave", "no stakes are known")]
-    [InlineData("mode: observe, marks: {knownDscp: 10}", "client: agave, xdpSlot: tcx", "nothing is marked on v1")]
+    [InlineData("marks: {metadata: true}", "client: agave", "the XDP filter is off")]
+    [InlineData("mode: observe, marks: {stakedDscp: 46}", "client: agave", "there is no stake source")]
+    [InlineData("mode: observe, marks: {knownDscp: 10}", "client: agave, xdpSlot: tcx", "no packet is marked on v1")]
     public void A_quarantine_or_mark_that_cannot_work_is_named(string xdp, string profile, string? finding)
     {
         var spec = WithValidator(xdp, profile);

@@ -16,7 +16,7 @@ public sealed class SpecCombinationTests
             finding =>
                 finding
                     .ToString()
-                    .Contains("error: policies.hostFirewall: the host firewall would block all operators", StringComparison.Ordinal)
+                    .Contains("error: policies.hostFirewall: Talos' firewall would block all operators", StringComparison.Ordinal)
         );
 
     [Fact]
@@ -59,12 +59,12 @@ public sealed class SpecCombinationTests
     [InlineData(
         "profile: agave",
         "mode: observe",
-        "error: xdp.mode: the filter needs the extension slipway-xdp, which standard installers do not include; "
+        "error: xdp.mode: the XDP filter needs the extension slipway-xdp, which standard installers do not include; "
             + "no other installer is set for sol-1"
     )]
     [InlineData("profile: agave", "mode: off", null)]
     [InlineData("profile: none", "mode: enforce, stake: {file: stake.json}", null)]
-    [InlineData("labels: {slipway/role: validator}", "mode: observe", "error: xdp.mode: the filter needs the extension")]
+    [InlineData("labels: {slipway/role: validator}", "mode: observe", "error: xdp.mode: the XDP filter needs the extension")]
     [InlineData("profile: agave, labels: {slipway/role: other}", "mode: observe", null)]
     [InlineData("profile: agave, talos: {version: v1.12.4, installer: \"registry.internal/installer:v1.12.4\"}", "mode: observe", null)]
     public void The_filter_needs_an_installer_that_brings_it(string node, string mode, string? finding)
@@ -80,9 +80,9 @@ public sealed class SpecCombinationTests
     }
 
     [Theory]
-    [InlineData("mode: enforce", "warning: xdp.mode: enforce needs a stake source, so the filter only observes")]
+    [InlineData("mode: enforce", "warning: xdp.mode: enforce needs a stake source, so the XDP filter only observes")]
     [InlineData("mode: enforce, stake: {}", "error: xdp.stake: ")]
-    [InlineData("mode: enforce, stake: {rpc: \"http://10.0.0.1:8899\"}", "use https; answers over http could be manipulated")]
+    [InlineData("mode: enforce, stake: {rpc: \"http://10.0.0.1:8899\"}", "use https; responses over http could be tampered with")]
     [InlineData("mode: enforce, stake: {rpc: \"http://localhost:8899\"}", "write 127.0.0.1")]
     [InlineData("mode: enforce, stake: {rpc: \"http://127.0.0.1:8899\"}", null)]
     [InlineData("mode: enforce, stake: {rpc: \"https://api.mainnet-beta.solana.com\"}", null)]

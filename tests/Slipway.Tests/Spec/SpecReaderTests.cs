@@ -157,7 +157,7 @@ public sealed class SpecReaderTests
                 "cluster.yaml:1:7: error: name: 'Prod_1' is not a DNS label; expected lower-case letters, digits and '-', at most "
                     + "63, no '-' at the ends; hint: try 'prod-1'",
                 "cluster.yaml:2:11: error: endpoint: 'http://10.0.0.10:6443' is not an API endpoint; expected https://host:port; "
-                    + "hint: the Kubernetes API only speaks https",
+                    + "hint: the Kubernetes API supports only https",
                 "cluster.yaml:3:8: error: talos: key 'version' is missing; expected a version; hint: such as version: v1.13.9",
                 "cluster.yaml:3:9: error: talos: unknown key 'verison'; expected one of version, installer, installerArchive, "
                     + "factory, secureBoot, extensions, dropExtensions, dropKernelArgs; hint: did you mean 'version'?",
@@ -182,7 +182,7 @@ public sealed class SpecReaderTests
     [InlineData("cilium: {chart: {repository: \"https://u:LEAK@h/\"}}", "'https://***@h/' is not a chart repository")]
     [InlineData("cilium: {chart: {oci: \"oci://u:LEAK@h/a\"}}", "'oci://***@h/a' is not an OCI reference")]
     [InlineData("endpoint: \"https://u:LEAK@h:6443\"", "'https://***@h:6443' is not an API endpoint")]
-    [InlineData("cilium: {values: {password: *LEAK}}", "an alias that names nothing")]
+    [InlineData("cilium: {values: {password: *LEAK}}", "an alias without an anchor")]
     public void A_wrong_value_that_may_hold_a_secret_is_not_repeated(string text, string expected)
     {
         var told = string.Join('\n', SpecReader.Read("cluster.yaml", text).Findings);

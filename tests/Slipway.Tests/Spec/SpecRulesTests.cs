@@ -440,7 +440,7 @@ public sealed class SpecRulesTests
     [InlineData(
         "hostFirewall: false",
         "hostFirewall: true",
-        "error: nodes[2].address: the host firewall needs IP addresses of nodes, but cp3.prod.example.org is a DNS name; "
+        "error: nodes[2].address: Talos' firewall needs the IP address of every node, but cp3.prod.example.org is a DNS name; "
             + "expected an IP address"
     )]
     // keys
@@ -468,7 +468,7 @@ public sealed class SpecRulesTests
     )]
     [InlineData("secrets: ./keep", "masquerade: ./keep", "error: unknown key 'masquerade'")]
     [InlineData("secrets: ./keep", "masquerade: ./keep", "hint: 'masquerade' belongs under cilium")]
-    [InlineData("secrets: ./keep/secrets.yaml", "secrets: ./keep/", "hint: use a file, not a folder")]
+    [InlineData("secrets: ./keep/secrets.yaml", "secrets: ./keep/", "hint: use a file, not a directory")]
     [InlineData("- ./patches/time.yaml", "- 7", "error: patches.all[0]: found the number '7'")]
     public void A_spoilt_place_gives_its_finding(string good, string spoilt, string expected)
     {

@@ -240,7 +240,7 @@ public sealed class SpecWriterTests
             Regex.Matches(text, "#profile: (.*)").Select(match => match.Groups[1].Value)
         );
         Assert.Equal(2, Regex.Count(text, "\n  validator-"));
-        Assert.Equal(1, Regex.Count(text, "No profile is proposed: a validator with CPUs of its own needs at least 4 cores"));
+        Assert.Equal(1, Regex.Count(text, "No profile is proposed: a validator with exclusive CPUs needs at least 4 cores"));
     }
 
     [Fact]
@@ -370,7 +370,7 @@ public sealed class SpecWriterTests
     }
 
     [Theory]
-    [InlineData(NodeMode.Unreachable, 32, "", "does not answer")]
+    [InlineData(NodeMode.Unreachable, 32, "", "does not respond")]
     [InlineData(NodeMode.Maintenance, 2, "", "fewer than 4 cores")]
     [InlineData(NodeMode.Maintenance, 32, "xfs", "no disk for the ledger")]
     public void A_whole_spec_guesses_nothing_about_an_unfit_machine(NodeMode mode, int cores, string content, string expected)

@@ -42,7 +42,7 @@ public sealed partial class TypedTextTests
     [InlineData("mtu:", "mtu\uFF1A", "7:6: error: found a full-width character (U+FF1A); hint: replace it with ':'")]
     [InlineData("9000", "\uFF19000", "7:8: error: network.mtu: '\uFF19000' has a full-width character (U+FF19); hint: write 9000")]
     [InlineData("0-8", "0\u20138", "9:15: error: policies.gossip: '8000\u20138030' has an en dash (U+2013); hint: write 8000-8030")]
-    [InlineData("name: prod", "```yaml\nname: prod", "1:1: error: not valid YAML: this line is a code fence of Markdown")]
+    [InlineData("name: prod", "```yaml\nname: prod", "1:1: error: not valid YAML: this line is a Markdown code fence")]
     [InlineData("policies", "\uFEFFpolicies", "8:1: error: ")]
     [InlineData("- name", "\u2013 name", "11:3: error: found an en dash (U+2013); hint: replace it with '-'")]
     [InlineData("cp1", "\u0441p1", "11:11: error: nodes[0].name: '\u0441p1' has a Cyrillic letter (U+0441); hint: write cp1")]
@@ -79,7 +79,7 @@ public sealed partial class TypedTextTests
         var error = Read(Spec.Replace(value, variable, StringComparison.Ordinal))
             .Single(finding => finding.Message.Contains($"'{variable}'", StringComparison.Ordinal));
 
-        Assert.StartsWith("Slipway replaces no variables", error.Hint, StringComparison.Ordinal);
+        Assert.StartsWith("Slipway does not expand variables", error.Hint, StringComparison.Ordinal);
     }
 
     [Theory]

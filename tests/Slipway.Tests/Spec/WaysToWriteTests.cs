@@ -33,11 +33,11 @@ public sealed class WaysToWriteTests
     [Theory]
     [InlineData(
         "interface: {name: a, gateway: [10.0.0.1, 'fe80::1']}",
-        "the IPv6 route has a key of its own: write gateway: 10.0.0.1 and gateway6: \"fe80::1\""
+        "the IPv6 gateway has its own key: write gateway: 10.0.0.1 and gateway6: \"fe80::1\""
     )]
     [InlineData(
         "interface: {name: a, gateway: 'fe80::1, 10.0.0.1'}",
-        "the IPv6 route has a key of its own: write gateway: 10.0.0.1 and gateway6: \"fe80::1\""
+        "the IPv6 gateway has its own key: write gateway: 10.0.0.1 and gateway6: \"fe80::1\""
     )]
     [InlineData("interface: {name: a, gateway: '[fe80::1]'}", "write \"fe80::1\", without brackets")]
     [InlineData("interface: {name: a, addresses: [10.0.0.11/255.255.255.248]}", "write 10.0.0.11/29")]
@@ -65,9 +65,12 @@ public sealed class WaysToWriteTests
     [InlineData("xdp: {limits: {known: {total: {packetsPerSecond: '50,000'}}}}", "write 50000")]
     [InlineData("xdp: {limits: {known: {total: {packetsPerSecond: 1e6}}}}", "write 1000000")]
     [InlineData("xdp: {limits: {known: {total: 50k pps}}}", "write {packetsPerSecond: 50000}")]
-    [InlineData("xdp: {limits: {known: {total: unlimited}}}", "for no limit, write none")]
-    [InlineData("x-worker: &worker {role: worker}", "no key only holds anchors: put the anchor where the value is first used")]
-    [InlineData("policies: {<<: audit}", "write <<: *name, where &name stands before a mapping")]
+    [InlineData("xdp: {limits: {known: {total: unlimited}}}", "to remove the rate limit, write none")]
+    [InlineData(
+        "x-worker: &worker {role: worker}",
+        "a spec cannot have a key that only holds anchors: put the anchor where the value is first used"
+    )]
+    [InlineData("policies: {<<: audit}", "write <<: *name, where &name is the anchor of a mapping")]
     public void Networks_ports_and_limits(string line, string? hint) => AssertHint(hint, $"{GoodSpecs.Minimal}\n{line}");
 
     [Theory]
@@ -126,7 +129,7 @@ public sealed class WaysToWriteTests
 
         var finding = Assert.Single(SpecReader.Read("c", "a0: &a0 {b: 1}\n" + string.Concat(levels)).Findings);
 
-        Assert.Contains("aliases followed", finding.Message, StringComparison.Ordinal);
+        Assert.Contains("when aliases are followed", finding.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -77,7 +77,7 @@ public sealed class RecordedReadersTests
                 ("on", null),
                 ("off [fixed]", null),
                 ("off [fixed]", "the NIC does not support changing it: remove it from the config"),
-                ("no such feature", "Talos takes only the kernel's names: write rx-gro"),
+                ("no such feature", "Talos accepts only the kernel's names: write rx-gro"),
             ],
             subject.Lines("link.ethtool").Select(line => (line.Got!, line.Fix))
         );

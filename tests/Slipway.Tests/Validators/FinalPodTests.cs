@@ -110,7 +110,7 @@ public sealed class FinalPodTests
     [InlineData(Agave + "arguments: agave-validator --dynamic-port-range 8000-8020", "error: .* within policies.gossip")]
     [InlineData(Agave + "arguments: agave-validator --authorized-voter /keys/a --authorized-voter b", "error: .* Secret main-keys")]
     [InlineData(Agave + "arguments: [--ledger, /mnt/ledger]", "error: .* on no data disk")]
-    [InlineData(Agave + "identity: id.json", "error: .* into a Secret")]
+    [InlineData(Agave + "identity: id.json", "error: .* belongs in a Secret")]
     [InlineData(
         Agave + "patch:\n  spec:\n    containers:\n    - {name: validator, volumeMounts: [{name: a, mountPath: /a}]}",
         "no volume 'a'"

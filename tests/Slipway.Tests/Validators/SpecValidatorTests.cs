@@ -31,9 +31,9 @@ public sealed class SpecValidatorTests
 
     [Theory]
     [InlineData("nodes: [w1, w2]", "nodes: [w1, w3]", "there is no node 'w3'")]
-    [InlineData("nodes: [w1, w2]", "nodes: [w1, w1]", "this node has a validator already")]
+    [InlineData("nodes: [w1, w2]", "nodes: [w1, w1]", "this node already has a validator")]
     [InlineData("nodes: [w1, w2]", "nodes: [cp1]", "cp1 is not for a validator")]
-    [InlineData($"voteAccount: {Account}", "memory: 8Gi", "does not vote has no spare")]
+    [InlineData($"voteAccount: {Account}", "memory: 8Gi", "does not vote cannot have a spare")]
     [InlineData(Account, "vote.json", "solana-keygen pubkey")]
     [InlineData("cluster: mainnet", "arguments: [--identity=/keys/other.json]", "only the holder starts with it")]
     [InlineData("cluster: mainnet", "arguments: [--tower, /data/ledger/tower]", "from where a switch copies it")]

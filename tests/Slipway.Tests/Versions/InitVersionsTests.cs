@@ -37,7 +37,7 @@ public sealed class InitVersionsTests
     }
 
     [Theory]
-    [InlineData(HttpStatusCode.TooManyRequests, "", "answered with status 429")]
+    [InlineData(HttpStatusCode.TooManyRequests, "", "returned status 429")]
     [InlineData(HttpStatusCode.OK, "", "claims to have every tag")]
     [InlineData(HttpStatusCode.OK, "--offline", "no registry was asked")]
     public async Task Without_an_answer_it_takes_the_table_and_says_how_old_that_is(HttpStatusCode status, string flag, string reason)

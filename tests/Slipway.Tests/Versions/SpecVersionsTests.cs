@@ -23,9 +23,9 @@ public sealed class SpecVersionsTests
         var run = await RunAsync(Spec("v1.10.0", "v1.30.0", "1.16.19"), "2026-12-27", "validate");
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Matches(@"cluster.yaml:3:\d+: warning: talos.version: Talos 1.10 gets no fixes any more", run.Error);
-        Assert.Matches(@":4:\d+: warning: kubernetes.version: Kubernetes 1.30 gets no fixes any more: .* 2025-07-15", run.Error);
-        Assert.Matches(@":5:\d+: warning: cilium.version: Cilium 1.16 gets no fixes any more", run.Error);
+        Assert.Matches(@"cluster.yaml:3:\d+: warning: talos.version: Talos 1.10 no longer gets fixes", run.Error);
+        Assert.Matches(@":4:\d+: warning: kubernetes.version: Kubernetes 1.30 no longer gets fixes: .* 2025-07-15", run.Error);
+        Assert.Matches(@":5:\d+: warning: cilium.version: Cilium 1.16 no longer gets fixes", run.Error);
     }
 
     [Theory]
@@ -36,7 +36,7 @@ public sealed class SpecVersionsTests
     {
         var run = await RunAsync(Spec("v1.13.9", "v1.35.9", "1.19.6"), day, command);
 
-        Assert.Equal((0, isSaid), (run.ExitCode, run.Error.Contains("Kubernetes 1.35 gets no fixes", StringComparison.Ordinal)));
+        Assert.Equal((0, isSaid), (run.ExitCode, run.Error.Contains("Kubernetes 1.35 no longer gets fixes", StringComparison.Ordinal)));
     }
 
     [Theory]

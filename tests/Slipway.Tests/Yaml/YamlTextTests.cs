@@ -70,9 +70,9 @@ public sealed class YamlTextTests
     }
 
     [Theory]
-    [InlineData("a: &x [*x]\n", "1:8 alias *x stands inside what it names")]
-    [InlineData("a: *y\n", "1:4 an alias that names nothing")]
-    [InlineData("a: &x 1\n---\nb: *x\n", "3:4 an alias that names nothing")]
+    [InlineData("a: &x [*x]\n", "1:8 alias *x is inside the value that it refers to")]
+    [InlineData("a: *y\n", "1:4 an alias without an anchor")]
+    [InlineData("a: &x 1\n---\nb: *x\n", "3:4 an alias without an anchor")]
     [InlineData("a: &x [1]\n? *x\n: 1\n", "2:3 alias *x as a key")]
     [InlineData("[a]: 1\n", "1:1 a list or mapping as a key")]
     [InlineData("a: b\n\u0001\n", "2:1 character U+0001 is not allowed in YAML")]

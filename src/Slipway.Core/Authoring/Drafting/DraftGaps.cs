@@ -13,13 +13,13 @@ internal static class DraftGaps
         {
             yield return Diagnostic.ForFile(
                 "--operator-cidrs",
-                "NAT or a proxy hides the address that the machines see of you",
+                "your address as the machines see it is unknown, because of NAT or a proxy",
                 "the networks that you administer from"
             );
         }
 
         var (subject, flags) = draft.Validator is null
-            ? ("the filter's profile", "--filter and --profile")
+            ? ("the XDP filter's profile", "--filter and --profile")
             : ("a validator", "--image, --cluster and --vote-account");
         if (draft.Nodes.All(node => node.Role != NodeRole.Worker))
         {
@@ -41,7 +41,7 @@ internal static class DraftGaps
                 yield return Diagnostic.ForFile(
                     node.Address,
                     gap,
-                    hint: $"mend or replace the machine, or leave out {flags}, and finish the draft by hand"
+                    hint: $"repair or replace the machine, or leave out {flags} and finish the spec by hand"
                 );
             }
             else if (validators.Contains(node) && !DraftDataDisks.Assign(node.Observation, marks).ContainsKey(ValidatorVolumes.Ledger))
@@ -53,7 +53,7 @@ internal static class DraftGaps
         string? FindGap(DraftNode node) =>
             node switch
             {
-                { WasSeen: false } => "the machine does not answer in maintenance mode",
+                { WasSeen: false } => "the machine does not respond in maintenance mode",
                 _ when InstallDiskGuess.Choose(node.Observation.Disks) is null => "the machine has no writable disk",
                 { Client: not null, MissingCpuFlags: [_, ..] missing } =>
                     $"the CPU lacks {string.Join(" and ", missing)}, which a validator needs; a virtual machine needs the CPU type 'host'",

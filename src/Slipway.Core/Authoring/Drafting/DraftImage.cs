@@ -118,7 +118,7 @@ internal sealed record DraftImage
     {
         if (Version is not null)
         {
-            yield return $"version: {Version} # the machine booted an older line of Talos than the cluster's";
+            yield return $"version: {Version} # the machine booted an older Talos minor version than the cluster's";
         }
 
         if (Platform != TalosPlatforms.Metal)
@@ -128,7 +128,7 @@ internal sealed record DraftImage
 
         if (Extensions.Count > 0)
         {
-            yield return $"extensions: [{string.Join(", ", Extensions)}] # those of the booted image, and any firmware for the NICs";
+            yield return $"extensions: [{string.Join(", ", Extensions)}] # from the booted image, plus any firmware that the NICs need";
         }
 
         if (KernelArguments.Count > 0)

@@ -23,7 +23,7 @@ internal static class DraftInterfaces
         }
         else if (machine.Second is { } other)
         {
-            lines.Comment(4, $"{other.Name} has {DraftNetwork.Ipv4(other)}; if all nodes share that network, name it as privateInterface.");
+            lines.Comment(4, $"{other.Name} has {DraftNetwork.Ipv4(other)}; if all nodes share that network, set it as privateInterface.");
         }
 
         WriteServers(lines, machine, main);
@@ -55,7 +55,9 @@ internal static class DraftInterfaces
         }
 
         var settings = new ServerSettings([], talos);
-        lines.Comment(4, "The machine uses these servers now. Without the patches, the installed node would use Talos' public defaults.");
+        lines.Comment(4,
+            "The machine uses these DNS or NTP servers now. Without these config patches, the installed node would use Talos' public "
+                + "default servers.");
         lines.Append(4, "patches:");
         foreach (var servers in lost)
         {
@@ -86,7 +88,7 @@ internal static class DraftInterfaces
 
         if (DraftNic.ChooseRpsCpus(machine, link) is { } cpus)
         {
-            lines.Append(6, $"rpsCpus: \"{cpus}\" # these share the NIC's one queue, unless a profile names network CPUs");
+            lines.Append(6, $"rpsCpus: \"{cpus}\" # these CPUs process the NIC's single queue, unless a profile sets network CPUs");
         }
 
         if (lower.Bond is { } bond && (isMain || !machine.Main!.Lower.Append(machine.Main.Name).Contains(lower.Name)))
@@ -131,7 +133,7 @@ internal static class DraftInterfaces
             if (isMain && link.Addresses.Count > 0)
             {
                 var keys = string.Concat(gateways.Select(route => $", {Key(route)}: {YamlScalars.Write($"{route.Gateway}")}"));
-                lines.Comment(indent, $"DHCP; for static addresses set addresses: {Flow(link.Addresses)}{keys}");
+                lines.Comment(indent, $"DHCP; for static addresses, set addresses: {Flow(link.Addresses)}{keys}");
             }
 
             return;

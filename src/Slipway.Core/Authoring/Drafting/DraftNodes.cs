@@ -43,7 +43,7 @@ internal static class DraftNodes
             {
                 lines.Comment(
                     4,
-                    "This machine did not answer in maintenance mode. Run 'slipway init' again once it does, or name its disk here."
+                    "This machine did not respond in maintenance mode. Run 'slipway init' again when it does, or set its install disk here."
                 );
                 lines.Append(4, $"install: {{disk: {UnknownDisk}}}");
                 continue;
@@ -96,7 +96,7 @@ internal static class DraftNodes
         lines.Append(4, "install:");
         if (chosen is null)
         {
-            lines.Comment(6, "No writable disk was found: set the correct one.");
+            lines.Comment(6, "No writable disk was found. Replace this placeholder with the install disk.");
             lines.Text(6, "disk", UnknownDisk);
             return;
         }
@@ -104,7 +104,7 @@ internal static class DraftNodes
         lines.Comment(6, Describe(chosen));
         if (!chosen.IsSystemDisk && DiskArrays.FindOn([chosen], disks).Count > 0)
         {
-            lines.Comment(6, "A RAID array or LVM uses this disk. 'slipway plan' says how to remove it.");
+            lines.Comment(6, "A RAID array or LVM uses this disk. 'slipway plan' explains how to remove the array or volume.");
         }
 
         if (marks.Find(chosen) is var (key, value))
@@ -135,7 +135,7 @@ internal static class DraftNodes
         }
         else if (node.Observation.Cores < ProfileProposal.MinCores)
         {
-            lines.Comment(4, $"No profile is proposed: a validator with CPUs of its own needs at least {ProfileProposal.MinCores} cores.");
+            lines.Comment(4, $"No profile is proposed: a validator with exclusive CPUs needs at least {ProfileProposal.MinCores} cores.");
         }
     }
 
@@ -190,7 +190,8 @@ internal static class DraftNodes
         {
             lines.Comment(
                 4,
-                "No empty disk of 250 GB was found for a validator. " + "Name a used one under 'disks:', and the plan says how to empty it."
+                "No empty disk of 250 GB or more was found for a validator. To use a disk that holds data, add it under 'disks:'. "
+                    + "'slipway plan' then explains how to wipe it."
             );
             return;
         }

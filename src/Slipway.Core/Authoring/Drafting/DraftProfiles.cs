@@ -52,11 +52,12 @@ internal static class DraftProfiles
         lines.Blank();
         lines.Comment(
             0,
-            "Profiles assign CPUs to tasks. These are proposals for the workers. "
+            "A profile assigns a node's CPUs to the system, the NIC and the validator. These profiles are proposed for the workers. "
                 + (
                     asComment
-                        ? "To use one, remove the '#' before 'profile:' of the node, and add the profile unless cluster.yaml has it."
-                        : "A worker is for a validator if it has 'profile:' without a '#' before it."
+                        ? "To use a profile, uncomment the node's 'profile:' line, and add the profile to cluster.yaml if it is not there "
+                              + "yet."
+                        : "A worker becomes a validator node when its 'profile:' line is not commented out."
                 )
         );
         var mark = asComment ? "#" : "";
@@ -69,8 +70,8 @@ internal static class DraftProfiles
             {
                 lines.Comment(
                     2,
-                    "The NIC's NUMA node is unknown in maintenance mode; node 0 is a guess. It is checked after the "
-                        + "installation, and by 'slipway doctor'."
+                    "The NIC's NUMA node is unknown in maintenance mode, so NUMA node 0 is a guess. 'slipway up' checks it after the "
+                        + "installation, and so does 'slipway doctor'."
                 );
             }
 

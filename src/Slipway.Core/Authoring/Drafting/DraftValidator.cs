@@ -50,11 +50,12 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
 
     private static void WriteRpcService(DraftLines lines, IReadOnlyList<DraftNode> nodes)
     {
-        lines.Comment(4, "Pods in the namespace jupiter with the label app: jupiter-api reach the RPC through the Service main-rpc.");
+        lines.Comment(4,
+            "Pods in the namespace jupiter that have the label app=jupiter-api can reach the RPC through the Service main-rpc.");
         var addresses = nodes.SelectMany(node => node.Observation.Links).SelectMany(link => link.Addresses);
         if (addresses.Any(text => Cidr.TryParse(text, out var address) && address.IsIpv6 && address.IsGlobal))
         {
-            lines.Comment(4, "This requires Talos' firewall (policies.hostFirewall), which is off by default on nodes with IPv6.");
+            lines.Comment(4, "The Service requires Talos' firewall (policies.hostFirewall), which is off by default on nodes with IPv6.");
             lines.Append(4, "#rpcService: true");
         }
         else

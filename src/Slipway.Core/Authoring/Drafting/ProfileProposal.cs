@@ -81,7 +81,7 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
         yield return $"client: {client.Text()}";
         if (XdpRefusal is not null)
         {
-            yield return $"xdpSlot: tcx # {XdpRefusal}, so the packet filter needs more CPU";
+            yield return $"xdpSlot: tcx # {XdpRefusal}, so the XDP filter runs at the tc hook, which needs more CPU";
         }
 
         yield return "cpus:";

@@ -24,7 +24,7 @@ public static class SpecWriter
     public static string Write(SpecDraft draft)
     {
         var lines = new DraftLines();
-        lines.Comment(0, $"Created by 'slipway init' from the nodes' hardware. {DescribeNextSteps(draft)}");
+        lines.Comment(0, $"Created by 'slipway init' from the machines' hardware. {DescribeNextSteps(draft)}");
         if (IsSimulated(draft.Nodes))
         {
             lines.Comment(0, "These machines are simulated.");
@@ -32,7 +32,7 @@ public static class SpecWriter
 
         lines.Comment(
             0,
-            "For completion in your editor: run 'slipway schema > cluster.schema.json' and configure it as the schema of this file."
+            "For autocompletion in your editor, run 'slipway schema > cluster.schema.json' and use the result as the schema of this file."
         );
         lines.Blank();
         lines.Explain(0, "name");
@@ -95,7 +95,7 @@ public static class SpecWriter
     public static string WriteNodes(IReadOnlyList<DraftNode> nodes)
     {
         var lines = new DraftLines();
-        lines.Comment(0, "Add this to the nodes in cluster.yaml, under names that no other node has.");
+        lines.Comment(0, "Add these entries to the nodes in cluster.yaml. Change any name that another node already has.");
         WriteNodes(lines, nodes, validators: [], isAddition: true);
         return lines.ToString();
     }
@@ -127,7 +127,9 @@ public static class SpecWriter
         lines.Text(0, "endpoint", $"https://{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:6443");
         if (controlPlanes.Count > 1)
         {
-            lines.Comment(0, "This is only the first control plane. For production, name an address of all, and remove the next key.");
+            lines.Comment(0,
+                "This endpoint is only the first control plane. For production, use an address that leads to all control planes, and "
+                    + "remove allowSingleEndpoint.");
             lines.Explain(0, "allowSingleEndpoint");
             lines.Append(0, "allowSingleEndpoint: true");
         }
@@ -141,7 +143,8 @@ public static class SpecWriter
         lines.Explain(2, "network", "podCIDRs");
         if (draft.Nodes.Any(node => node.Address.Contains(':', StringComparison.Ordinal)))
         {
-            lines.Comment(2, "The nodes are reached by IPv6, which Cilium's host firewall passes only if the pods have it too.");
+            lines.Comment(2,
+                "Slipway reaches the nodes over IPv6. Cilium's host firewall passes IPv6 only if the pods also have an IPv6 range.");
             var hasIpv4 = draft.Nodes.SelectMany(NetworksOf).Any(own => own is { IsIpv6: false, IsGlobal: true });
             pods = (hasIpv4 ? $"{pods}, " : "") + YamlOutput.Quote(NetworkSpec.UsualIpv6PodCidr);
             services = (hasIpv4 ? $"{services}, " : "") + YamlOutput.Quote(NetworkSpec.UsualIpv6ServiceCidr);
@@ -161,9 +164,8 @@ public static class SpecWriter
         {
             lines.Comment(
                 2,
-                $"Current MTU of the nodes' links: "
-                    + $"{string.Join(", ", seen.Select(mtu => mtu.ToString(CultureInfo.InvariantCulture)))}. Larger values "
-                    + $"such as 9000 need support by all switches between them."
+                $"Current MTU of the nodes' links: {string.Join(", ", seen.Select(mtu => mtu.ToString(CultureInfo.InvariantCulture)))}. "
+                    + "Larger values such as 9000 work only if every switch between the nodes supports them."
             );
         }
 
@@ -199,7 +201,7 @@ public static class SpecWriter
         lines.Text(2, "version", version.ToString());
         if (IsSimulated(nodes))
         {
-            lines.Comment(2, "Simulated machines get a small replacement for Cilium's chart, which needs no download.");
+            lines.Comment(2, "Simulated machines use a small stub of Cilium's chart, which needs no download.");
             lines.Append(2, "chart: {standIn: true}");
         }
 
@@ -222,9 +224,9 @@ public static class SpecWriter
         lines.Append(0, "xdp:");
         lines.Explain(2, "xdp", "mode");
         lines.Append(2, $"mode: {draft.Filter.ToString().ToLowerInvariant()}");
-        lines.Comment(2, "The filter learns who has stake from the validator on its own node.");
+        lines.Comment(2, "The XDP filter asks the validator on its own node which addresses have stake.");
         const string Stake = "stake: {rpc: \"http://127.0.0.1:8899\"}";
-        lines.Append(2, isProtected ? Stake : $"#{Stake} # once a validator runs there");
+        lines.Append(2, isProtected ? Stake : $"#{Stake} # uncomment this once a validator runs");
     }
 
     /// <summary>Chooses pod and service ranges that the nodes' own networks leave free.</summary>

@@ -55,7 +55,9 @@ public static class ClusterImport
         if (first.Spec is null || cluster.Nodes.DistinctBy(node => node.Name).Count() < cluster.Nodes.Count)
         {
             // Without this patch, a plan with the corrected spec would delete the settings that the nodes have.
-            var patch = output.KeepUnfinished(All, "no patches could be made, because the spec has errors", ImportedConfigs.WriteByHand);
+            var patch = output.KeepUnfinished(All,
+                "no config patches could be generated, because the spec has errors",
+                ImportedConfigs.WriteByHand);
             return output.ToSpec(
                 tree.WriteFinal(choices with { Patches = new Dictionary<string, IReadOnlyList<string>> { [All] = [patch] } })
             );
@@ -233,8 +235,8 @@ public static class ClusterImport
             }
 
             output.LeaveOut(
-                $"the validator {sets.Key} on {places} is not imported, and keeps running. To manage it, add it under 'validators', "
-                    + "and give its nodes their former 'disks' and 'profile'; 'slipway plan' then shows what still differs"
+                $"the validator {sets.Key} on {places} is not imported, and keeps running. To manage it, add it under 'validators', and "
+                    + "give its nodes their previous 'disks' and 'profile'; 'slipway plan' then shows what still differs"
             );
         }
     }

@@ -10,7 +10,7 @@ namespace Slipway.Core.Importing;
 /// <summary>The configs that one spec gives the nodes of a living cluster, and the patches from them to the living ones.</summary>
 internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, ClusterSpec spec)
 {
-    public const string WriteByHand = "write the settings of 'talosctl get machineconfig' that the spec lacks into this patch";
+    public const string WriteByHand = "compare the spec with 'talosctl get machineconfig', and add the missing settings to this patch";
 
     private static readonly string[] s_install = ["machine.install", "UnattendedInstallConfig"];
 
@@ -55,7 +55,9 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
     {
         if (node.Seen.ActiveConfig is not null)
         {
-            output.LeaveOut($"{node.Name}: its active config is not its saved one, which is imported; one of them is staged or on trial");
+            output.LeaveOut(
+                $"{node.Name}: its active config differs from its saved config, because a change is staged or on trial; the saved config "
+                    + "was imported");
         }
 
         if (Render(node, [.. shared, .. patches]) is not { } config)
@@ -83,7 +85,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
 
     private static IReadOnlyList<Sensitive> Unfinished(LiveNode node, ImportOutput output, IReadOnlyList<Sensitive> patches)
     {
-        var problem = $"its machine config cannot be made from this spec (Talos {node.Talos})";
+        var problem = $"its machine config cannot be generated from this spec (Talos {node.Talos})";
         output.LeaveOut($"{node.Name}: {problem}");
         return [.. patches, new Sensitive(Placeholders.TaskLine($"{problem}: {WriteByHand}"))];
     }

@@ -76,7 +76,8 @@ internal sealed class LiveCilium(JsonObject values)
                 .Where(id => replacesKubeProxy || id.Name != OtherNetworking.KubeProxy);
             foreach (var other in conflicting)
             {
-                output.Note($"{OtherNetworking.Describe([other])} runs beside Cilium, and handles the same packets: delete that DaemonSet");
+                output.Note(
+                    $"{OtherNetworking.Describe([other])} runs alongside Cilium and handles the same packets: delete that DaemonSet");
             }
         }
 

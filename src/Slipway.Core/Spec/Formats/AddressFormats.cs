@@ -115,7 +115,7 @@ internal static class AddressFormats
         && Ip.IsValid(first)
         && !Ipv6.IsValid(first)
         && Ipv6.IsValid(second)
-            ? $"the IPv6 route has a key of its own: write gateway: {first} and gateway6: \"{second}\""
+            ? $"the IPv6 gateway has its own key: write gateway: {first} and gateway6: \"{second}\""
             : null;
 
     private static string? CidrHint(string text)

@@ -68,13 +68,13 @@ internal static class MiscFormats
                 && StartHint(text) is null,
             Hint = text =>
                 Excerpt.IsYaml(text) ? "write it without the '|' and without quotes"
-                : text.EndsWith('/') ? "use a file, not a folder"
+                : text.EndsWith('/') ? "use a file, not a directory"
                 : text.Contains("://", StringComparison.Ordinal) ? "only local files are supported; download it first"
                 : StartHint(text),
         };
 
     public static TextFormat Folder { get; } =
-        new("a folder", "the path of a folder, relative to cluster.yaml or absolute", "^[^ ].*$", "./charts/cilium")
+        new("a folder", "the path of a directory, relative to cluster.yaml or absolute", "^[^ ].*$", "./charts/cilium")
         {
             Accepts = text => !text.Contains("://", StringComparison.Ordinal) && text.Trim() == text && StartHint(text) is null,
             Hint = StartHint,
@@ -143,7 +143,7 @@ internal static class MiscFormats
     public static TextFormat Device { get; } =
         new(
             "a disk",
-            "a device such as /dev/nvme0n1, or a link in /dev/disk/by-id",
+            "a device such as /dev/nvme0n1, or a symlink in /dev/disk/by-id",
             "^/dev/[A-Za-z0-9][A-Za-z0-9/_.:@+=#-]*$",
             "/dev/nvme0n1"
         )
@@ -176,7 +176,7 @@ internal static class MiscFormats
     public static TextFormat DiskLink { get; } =
         new(
             "a stable name of a disk",
-            "a link in /dev/disk/by-id or /dev/disk/by-path",
+            "a symlink in /dev/disk/by-id or /dev/disk/by-path",
             "^/dev/disk/by-(id|path)/[A-Za-z0-9][A-Za-z0-9_.:@+=#-]*$",
             "/dev/disk/by-id/nvme-eui.0025388b710116a2"
         )
@@ -278,14 +278,14 @@ internal static class MiscFormats
     private static string? StartHint(string path) =>
         path switch
         {
-            ['$', ..] => "variables are not expanded; begin with ~/ for your home folder, or give the full path",
+            ['$', ..] => "variables are not expanded; begin with ~/ for your home directory, or give the full path",
             ['~', not '/', ..] => "only ~/ is expanded; give the full path",
             [var first, ..] when OddCharacter.Classify(first) is { Kind: OddKind.Quote or OddKind.Invisible } odd => odd.Hint,
             _ => null,
         };
 
     private static string? EndpointHint(string text) =>
-        text.StartsWith("http://", StringComparison.Ordinal) ? "the Kubernetes API only speaks https"
+        text.StartsWith("http://", StringComparison.Ordinal) ? "the Kubernetes API supports only https"
         : TryEndpoint($"https://{text}", out _) ? $"write https://{text}"
         : TryEndpoint($"{text.TrimEnd('/')}:6443", out _) ? $"add the port, such as {text.TrimEnd('/')}:6443"
         : TryEndpoint($"https://{text}:6443", out _) ? $"write https://{text}:6443"
@@ -316,7 +316,7 @@ internal static class SolanaFormats
             Hint = text =>
                 !Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme != "http" ? null
                 : url.Host == "localhost" ? "write 127.0.0.1"
-                : "use https; answers over http could be manipulated",
+                : "use https; responses over http could be tampered with",
         };
 
     private static bool IsLoopback(Uri url) =>

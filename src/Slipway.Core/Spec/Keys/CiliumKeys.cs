@@ -13,21 +13,22 @@ internal static class CiliumKeys
             .Key(
                 "version",
                 Release,
-                $"Cilium release, {VersionTable.Known.Cilium.Range}.",
+                $"Cilium version, from {VersionTable.Known.Cilium.Range}.",
                 cilium => cilium.Version,
                 (cilium, version) => cilium with { Version = version }
             )
             .Key(
                 "chart",
                 Chart(),
-                "Source of the chart: exactly one, with an optional digest.",
+                "Source of Cilium's Helm chart. Set exactly one source, and optionally a digest.",
                 cilium => cilium.Chart,
                 (cilium, chart) => cilium with { Chart = chart }
             )
             .Key(
                 "defaults",
                 Choice(("slipway", CiliumDefaults.Slipway), ("chart", CiliumDefaults.Chart)),
-                "Source of the values that the spec does not set: slipway, or chart for a release that was installed by hand.",
+                "Defaults for the Helm values that the spec does not set: slipway uses Slipway's recommended values, and chart uses the "
+                    + "chart's own. Use chart for a release that was installed by hand.",
                 cilium => cilium.Defaults,
                 (cilium, defaults) => cilium with { Defaults = defaults }
             )
@@ -39,23 +40,25 @@ internal static class CiliumKeys
                     ("argocd", CiliumOwner.ArgoCd),
                     ("other", CiliumOwner.Other)
                 ),
-                "The tool that changes Cilium. With another owner, Slipway installs it only into a cluster that has none.",
+                "The tool that manages Cilium. With any owner other than slipway, Slipway installs Cilium if the cluster has none, but "
+                    + "never changes it.",
                 cilium => cilium.Owner,
                 (cilium, owner) => cilium with { Owner = owner }
             )
             .Key(
                 "masquerade",
                 Choice(("none", MasqueradeProfile.None), ("ebpf", MasqueradeProfile.Ebpf), ("iptables", MasqueradeProfile.Iptables)),
-                "Source NAT for pod traffic that leaves the cluster: none (your router needs a route to the pods), ebpf or iptables. "
-                    + "With network.tunnel the default is ebpf.",
+                "Masquerading mode, which is the source NAT for pod traffic that leaves the cluster: none, ebpf or iptables. With none, "
+                    + "your router needs a route to the pod network. If network.tunnel selects a tunnel, the default is ebpf.",
                 cilium => cilium.Masquerade,
                 (cilium, masquerade) => cilium with { Masquerade = masquerade }
             )
             .Key(
                 "hostRouting",
                 Choice(("legacy", false), ("auto", true)),
-                "Path between pods and the NIC: legacy (the kernel's stack), or auto (eBPF, which is faster, if masquerade is ebpf and "
-                    + "no patch forwards cluster DNS to the host or enables KubeSpan).",
+                "How packets travel between pods and the NIC. With legacy, they pass through the kernel's network stack. With auto, "
+                    + "Cilium uses the faster eBPF host routing if masquerade is ebpf, Talos does not forward cluster DNS to the host, "
+                    + "and KubeSpan is off.",
                 cilium => cilium.PrefersEbpfHostRouting,
                 (cilium, prefers) => cilium with { PrefersEbpfHostRouting = prefers }
             )
@@ -66,35 +69,38 @@ internal static class CiliumKeys
                     ("best-effort", AccelerationProfile.BestEffort),
                     ("native", AccelerationProfile.Native)
                 ),
-                "Use of the NIC's XDP hook by Cilium for load balancing. Slipway's XDP filter needs 'disabled'.",
+                "Cilium's XDP acceleration for load balancing. Leave it disabled if you use Slipway's XDP filter, because both need the "
+                    + "NIC's XDP hook.",
                 cilium => cilium.Acceleration,
                 (cilium, acceleration) => cilium with { Acceleration = acceleration }
             )
             .Key(
                 "devices",
                 List(Text(NameFormats.DevicePattern), most: 64),
-                "Network devices for Cilium; empty for automatic detection.",
+                "Network devices that Cilium attaches to. If the list is empty, Cilium detects them.",
                 cilium => cilium.Devices,
                 (cilium, devices) => cilium with { Devices = devices }
             )
             .Key(
                 "autoDirectNodeRoutes",
                 Flag,
-                "Add direct routes to the pods of other nodes; needs all nodes on one L2 segment. Off with network.tunnel.",
+                "Give each node direct routes to the pods on other nodes. Requires all nodes to be on one L2 network. If network.tunnel "
+                    + "selects a tunnel, direct routes are off.",
                 cilium => cilium.AutoDirectNodeRoutes,
                 (cilium, routes) => cilium with { AutoDirectNodeRoutes = routes }
             )
             .Key(
                 "flowLog",
                 Choice(("memory", FlowLogPlace.Memory), ("disk", FlowLogPlace.Disk)),
-                "Place of the log of refused connections, at most 40 MB on each node: memory (lost at a reboot) or disk.",
+                "Where each node stores Hubble's log of denied connections, which uses at most 40 MB: memory or disk. A log in memory is "
+                    + "lost when the node reboots.",
                 cilium => cilium.FlowLog,
                 (cilium, place) => cilium with { FlowLog = place }
             )
             .Key(
                 "values",
                 Free("values of the Cilium chart"),
-                "Chart values that override the generated ones.",
+                "Helm values for Cilium's chart. They override the values that Slipway generates.",
                 _ => null,
                 (cilium, values) =>
                     cilium with
@@ -117,21 +123,21 @@ internal static class CiliumKeys
                 chart => chart.Kind == ChartSourceKind.Repository ? chart.Location : null!,
                 (chart, url) => chart with { Kind = ChartSourceKind.Repository, Location = url }
             )
-            .Key("oci", Text(MiscFormats.Oci), "OCI reference without a tag.", (chart, reference) =>
+            .Key("oci", Text(MiscFormats.Oci), "OCI reference of the chart, without a tag.", (chart, reference) =>
                 chart with
                 {
                     Kind = ChartSourceKind.Oci,
                     Location = reference,
                 }
             )
-            .Key("folder", Text(MiscFormats.Folder), "Folder with an unpacked chart.", (chart, path) =>
+            .Key("folder", Text(MiscFormats.Folder), "Directory that contains the unpacked chart.", (chart, path) =>
                 chart with
                 {
                     Kind = ChartSourceKind.Folder,
                     Location = path,
                 }
             )
-            .Key("archive", Text(MiscFormats.Archive), "A chart as .tgz file.", (chart, path) =>
+            .Key("archive", Text(MiscFormats.Archive), "Path of the chart's .tgz archive.", (chart, path) =>
                 chart with
                 {
                     Kind = ChartSourceKind.Archive,
@@ -141,13 +147,14 @@ internal static class CiliumKeys
             .Key(
                 "digest",
                 Text(MiscFormats.Digest),
-                "SHA-256 of the chart's .tgz, from 'sha256sum' or the repository's index.yaml. Other charts are rejected.",
+                "SHA-256 digest of the chart's .tgz archive, from 'sha256sum' or the repository's index.yaml. Slipway rejects a chart "
+                    + "with a different digest.",
                 (chart, digest) => chart with { Digest = digest }
             )
             .Key(
                 "standIn",
                 new SimpleType<bool>(new BooleanShape(OnlyTrue: true), _ => true, value => JsonValue.Create(value)),
-                "The small replacement chart included in Slipway; only for rehearsals.",
+                "Use the small stub chart that ships with Slipway. Only for simulated machines.",
                 (chart, _) => chart with { Kind = ChartSourceKind.StandIn }
             );
 }

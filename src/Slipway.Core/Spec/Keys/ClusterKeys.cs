@@ -26,30 +26,30 @@ internal static class ClusterKeys
             .Required(
                 "endpoint",
                 Text(MiscFormats.Endpoint, text => new Uri(text)),
-                "URL of the Kubernetes API for nodes and operators: network.virtualIP, a DNS name or a load balancer for all control "
-                    + "planes.",
+                "URL of the Kubernetes API, for nodes and operators. Use an address that leads to all control planes: the virtual IP in "
+                    + "network.virtualIP, a DNS name or a load balancer.",
                 (spec, endpoint) => spec with { Endpoint = endpoint }
             )
             .Key(
                 "previousEndpoints",
                 List(Text(MiscFormats.Endpoint)),
-                "Endpoints that the cluster had before, oldest first. Slipway writes this key when the endpoint moves. The first entry "
+                "Previous endpoints of the cluster, oldest first. Slipway writes this key when the endpoint moves. The first entry "
                     + "remains the issuer of service account tokens, and all entries remain in the API server's certificate.",
                 (spec, endpoints) => spec with { PreviousEndpoints = endpoints }
             )
             .Key(
                 "allowSingleEndpoint",
                 Flag,
-                "Accept the address of one control plane as endpoint without a warning. While that node is down, workloads keep running, "
-                    + "but kubectl cannot reach Kubernetes.",
+                "Suppress the warning that the endpoint is the address of a single control plane. While that node is down, workloads keep "
+                    + "running, but kubectl cannot reach the Kubernetes API.",
                 spec => spec.AllowSingleEndpoint,
                 (spec, allow) => spec with { AllowSingleEndpoint = allow }
             )
             .Key(
                 "allowSchedulingOnControlPlanes",
                 Flag,
-                "Let any pod run on control planes, by removing their taint. A cluster without workers needs this. They keep "
-                    + "the label exclude-from-external-load-balancers, which MetalLB obeys.",
+                "Remove the taint from control planes, so that any pod can run on them. A cluster without workers needs this. Control "
+                    + "planes keep the label exclude-from-external-load-balancers, so MetalLB does not announce Services from them.",
                 spec => spec.AllowsSchedulingOnControlPlanes,
                 (spec, allow) => spec with { AllowsSchedulingOnControlPlanes = allow }
             )
@@ -58,66 +58,79 @@ internal static class ClusterKeys
             .Key(
                 UsedVersion.AllowKey,
                 Flag,
-                "Let runs apply the next minor release of Talos, Kubernetes or Cilium after those that Slipway knows. It is treated as "
-                    + "the last known one, and each node checks its config in a dry run first.",
+                "Allow a Talos, Kubernetes or Cilium version that is one minor version newer than this Slipway release knows. Slipway "
+                    + "treats it like the newest known version, and each node validates its machine config in a dry run first.",
                 spec => spec.AllowsNewerVersions,
                 (spec, allow) => spec with { AllowsNewerVersions = allow }
             )
             .Key(
                 "maintenanceWindows",
                 List(Text(MiscFormats.MaintenanceWindow, text => MaintenanceWindow.Read(text)!)),
-                "When nodes may reboot and Kubernetes and Cilium may be upgraded: days, hours and time zone. Empty means at any time.",
+                "Times at which Slipway may reboot nodes, restart validators, and upgrade Kubernetes or Cilium. Each window has days, "
+                    + "hours and a time zone. If the list is empty, any time is allowed.",
                 spec => spec.MaintenanceWindows,
                 (spec, windows) => spec with { MaintenanceWindows = windows }
             )
             .Key(
                 "network",
                 NetworkKeys.All,
-                "Address ranges and MTU. Ranges must not overlap. Pod and service ranges cannot be changed later.",
+                "Address ranges, MTU and routing. The ranges must not overlap. The pod and service ranges cannot be changed after the "
+                    + "cluster is created.",
                 (spec, network) => spec with { Network = network }
             )
             .Key(
                 "secrets",
                 Text(MiscFormats.Path),
-                "Secrets file, as from 'talosctl gen secrets'. Created if missing. Keep it out of git unless SOPS encrypts it.",
+                "Path of the secrets file, in the format of 'talosctl gen secrets'. For a new cluster, Slipway creates the file if it is "
+                    + "missing. Do not commit it to git unless it is encrypted with SOPS.",
                 spec => spec.SecretsFile,
                 (spec, file) => spec with { SecretsFile = file }
             )
-            .Key("configs", Configs(), "Base machine configs: generated, or your own files.", (spec, configs) =>
+            .Key("configs", Configs(),
+                "Base machine configs, to which config patches are applied. Slipway generates them unless you provide your own files.",
+                (spec, configs) =>
                 spec with
                 {
                     Configs = configs,
                 }
             )
-            .Section("patches", RolePatches(), "Machine config patches, as files or inline. Applied in this order: all, role, node.")
+            .Section("patches", RolePatches(),
+                "Config patches, as file paths or inline. They are applied in this order: patches for all nodes, for the node's role, "
+                    + "and for the node itself.")
             .Key(
                 "profiles",
                 Map(NameFormats.Profile, ProfileKeys.All),
-                "Settings for kinds of nodes, selected by 'profile' in a node: client, CPU and NIC layout, huge pages, kernel arguments.",
+                "Named groups of node settings: Solana client, CPU layout, NIC tuning, huge pages and kernel arguments. A node selects "
+                    + "one with its 'profile' key.",
                 spec => spec.Profiles,
                 (spec, profiles) => spec with { Profiles = Named(profiles) }
             )
             .Required(
                 "nodes",
                 List(NodeKeys.All, least: 1, most: MaxNodes),
-                "The machines, in the order of their installation. A new cluster needs an odd number of control planes.",
+                "The nodes of the cluster. A new cluster needs an odd number of control planes.",
                 (spec, nodes) => spec with { Nodes = nodes }
             )
             .Key(
                 "validators",
                 List(ValidatorKeys.All),
-                "The validators that 'slipway up' runs. One that is taken out of this list runs on until 'slipway validator remove'.",
+                "The validators that 'slipway up' deploys. A validator that you delete from this list keeps running until you run "
+                    + "'slipway validator remove'.",
                 (spec, validators) => spec with { Validators = validators }
             )
             .Key("cilium", CiliumKeys.All, "Cilium version, chart and settings.", (spec, cilium) => spec with { Cilium = cilium })
-            .Key("policies", PolicyKeys.All, "Network policies for validators and for the Jupiter API.", (spec, policies) =>
+            .Key("policies", PolicyKeys.All,
+                "Cilium network policies for validators and the Jupiter API, and Talos' firewall.",
+                (spec, policies) =>
                 spec with
                 {
                     Policies = policies,
                 }
             )
-            .Key("xdp", XdpKeys.All, "The XDP filter on validator nodes.", (spec, xdp) => spec with { Xdp = xdp })
-            .Key("daemon", DaemonKeys.All, "What 'slipway serve' may change by itself.", (spec, daemon) => spec with { Daemon = daemon });
+            .Key("xdp", XdpKeys.All,
+                "The XDP filter, which protects validator nodes from packet floods.",
+                (spec, xdp) => spec with { Xdp = xdp })
+            .Key("daemon", DaemonKeys.All, "Settings of the daemon, 'slipway serve'.", (spec, daemon) => spec with { Daemon = daemon });
 
     /// <param name="root">Without errors.</param>
     public static ClusterSpec Read(SpecValue root)
@@ -161,7 +174,7 @@ internal static class ClusterKeys
         new Mapping<ClusterSpec>().Required(
             "version",
             Release,
-            "Kubernetes release; must be supported by the Talos release.",
+            "Kubernetes version. The Talos version must support it.",
             (spec, version) => spec with { Kubernetes = version }
         );
 
@@ -170,34 +183,37 @@ internal static class ClusterKeys
             .Key(
                 "controlPlane",
                 Text(MiscFormats.BaseConfig),
-                "'generate', or the path of a control-plane config.",
+                "Path of the base machine config for control planes, or 'generate'.",
                 configs => configs.ControlPlane ?? "generate",
                 (configs, path) => configs with { ControlPlane = path == "generate" ? null : path }
             )
             .Key(
                 "worker",
                 Text(MiscFormats.BaseConfig),
-                "'generate', or the path of a worker config.",
+                "Path of the base machine config for workers, or 'generate'.",
                 configs => configs.Worker ?? "generate",
                 (configs, path) => configs with { Worker = path == "generate" ? null : path }
             )
             .Key(
                 "contract",
                 Choice<ReleaseVersion>(("v1.13", new(1, 13, 0))),
-                "Generate configs in the format of this Talos release on nodes that run a newer one, as 'talosctl gen config "
-                    + "--talos-version' does. 'slipway import' sets it, so that its patches stay valid after an upgrade.",
+                "Generate machine configs in the format of this Talos version even if the nodes run a newer one, like 'talosctl gen "
+                    + "config --talos-version'. 'slipway import' sets this key, so that the imported config patches stay valid after a "
+                    + "Talos upgrade.",
                 (configs, version) => configs with { Contract = version }
             );
 
     private static Mapping<ClusterSpec> RolePatches() =>
         new Mapping<ClusterSpec>()
-            .Key("all", Patches, "For every node.", spec => spec.Patches, (spec, patches) => spec with { Patches = patches })
+            .Key("all", Patches, "Config patches for all nodes.", spec => spec.Patches, (spec, patches) => spec with { Patches = patches })
             .Key(
                 "controlPlane",
                 Patches,
-                "For control planes.",
+                "Config patches for control planes.",
                 spec => spec.ControlPlanePatches,
                 (spec, patches) => spec with { ControlPlanePatches = patches }
             )
-            .Key("worker", Patches, "For workers.", spec => spec.WorkerPatches, (spec, patches) => spec with { WorkerPatches = patches });
+            .Key("worker", Patches,
+                "Config patches for workers.",
+                spec => spec.WorkerPatches, (spec, patches) => spec with { WorkerPatches = patches });
 }

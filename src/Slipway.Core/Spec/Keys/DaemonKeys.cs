@@ -10,23 +10,24 @@ internal static class DaemonKeys
             .Key(
                 "policy",
                 Choice(("observe", DaemonPolicy.Observe), ("repair", DaemonPolicy.Repair), ("manage", DaemonPolicy.Manage)),
-                "observe (only report drift), repair (also make harmless changes without a reboot) or manage (also reboot and upgrade, "
-                    + "in maintenance windows, and install wiped nodes again).",
+                "The daemon's repair policy. With observe, it only reports drift. With repair, it also applies harmless changes that need "
+                    + "no reboot. With manage, it also reboots and upgrades nodes during maintenance windows, and reinstalls wiped nodes.",
                 daemon => daemon.Policy,
                 (daemon, policy) => daemon with { Policy = policy }
             )
             .Key(
                 "reinstallWorkers",
                 Choice(("afterApproval", WorkerReinstall.AfterApproval), ("automatic", WorkerReinstall.Automatic)),
-                "When manage installs a wiped worker again: afterApproval, or automatic if you trust every machine on the nodes' network. "
-                    + "Control planes always wait for approval.",
+                "When the repair policy manage reinstalls a wiped worker: afterApproval or automatic. Use automatic only if you trust "
+                    + "every machine on the nodes' network. Control planes always wait for approval.",
                 daemon => daemon.ReinstallWorkers,
                 (daemon, when) => daemon with { ReinstallWorkers = when }
             )
             .Key(
                 "inCluster",
                 Flag,
-                "Let the pods of 'slipway serve manifest' reach the Talos API through the host policy and Talos' firewall.",
+                "Allow the daemon's pods, from 'slipway serve manifest', to reach the Talos API through the network policies and Talos' "
+                    + "firewall.",
                 daemon => daemon.InCluster,
                 (daemon, inCluster) => daemon with { InCluster = inCluster }
             );

@@ -7,9 +7,10 @@ namespace Slipway.Core.Spec.Keys;
 
 internal static class InterfaceKeys
 {
-    private const string Gateway = "Default gateway: in the network of one of the addresses, or anywhere beside a /32.";
-    private const string Gateway6 = "Default gateway for IPv6, beside one for IPv4; may be link-local, such as fe80::1.";
-    private const string Routes = "Further static routes.";
+    private const string Gateway = "Default gateway. It must be in the network of one of the addresses, unless the address is a /32.";
+    private const string Gateway6 =
+        "IPv6 default gateway, in addition to the IPv4 gateway in 'gateway'. It can be link-local, such as fe80::1.";
+    private const string Routes = "Additional static routes.";
 
     public static Mapping<InterfaceSpec> All { get; } =
         Link(
@@ -26,11 +27,11 @@ internal static class InterfaceKeys
     private static Mapping<InterfaceSpec> Link(Mapping<VlanSpec> vlanKeys) =>
         new Mapping<InterfaceSpec>()
             .Required("name", Text(NameFormats.LinkName), "Link name.", (link, name) => link with { Name = name })
-            .Key("mtu", NetworkKeys.Mtu, "MTU of this link; the default is network.mtu.", (link, mtu) => link with { Mtu = mtu })
+            .Key("mtu", NetworkKeys.Mtu, "MTU of this link. The default is network.mtu.", (link, mtu) => link with { Mtu = mtu })
             .Key(
                 "addresses",
                 Addresses(),
-                "Static addresses with prefix length; none means DHCP.",
+                "Static addresses, each with its prefix length. Without addresses, the link uses DHCP.",
                 link => link.Addresses,
                 (link, addresses) => link with { Addresses = addresses }
             )
@@ -38,21 +39,26 @@ internal static class InterfaceKeys
             .Key(
                 "rpsCpus",
                 CpuKeys.Cpus(),
-                "Spreads the packets of a NIC with one queue over these CPUs (RPS). A profile with 'cpus' uses its network CPUs instead.",
+                "CPUs that process the packets of a single-queue NIC, using Receive Packet Steering (RPS). If the node's profile has "
+                    + "'cpus', its network CPUs are used instead.",
                 (link, cpus) => link with { RpsCpus = cpus }
             )
-            .Key("bond", Bond(), "Combines several NICs into one link with this name.", (link, bond) => link with { Bond = bond })
-            .Key("vlan", vlanKeys, "A tagged VLAN on the link, used for the node's addresses.", (link, vlan) => link with { Vlan = vlan });
+            .Key("bond", Bond(), "Make this link a bond of several NICs.", (link, bond) => link with { Bond = bond })
+            .Key("vlan", vlanKeys,
+                "A tagged VLAN on this link, which carries the node's addresses.",
+                (link, vlan) => link with { Vlan = vlan });
 
     private static Mapping<RouteSpec> Route() =>
         new Mapping<RouteSpec>(new RouteSpec("", null))
-            .Required("destination", Text(AddressFormats.NetworkOrAddress), "The network.", (route, network) =>
+            .Required("destination", Text(AddressFormats.NetworkOrAddress), "Destination network of the route.", (route, network) =>
                 route with
                 {
                     Destination = network,
                 }
             )
-            .Key("gateway", Text(AddressFormats.Ip), "The router to it; none when the network is on the link.", (route, gateway) =>
+            .Key("gateway", Text(AddressFormats.Ip),
+                "Next hop of the route. Omit it if the destination is directly on the link.",
+                (route, gateway) =>
                 route with
                 {
                     Gateway = gateway,
@@ -64,7 +70,7 @@ internal static class InterfaceKeys
             .Required(
                 "members",
                 List(Member(), most: 16),
-                "The NICs, each by exactly one of name, mac and pci. Use names for all or none.",
+                "The NICs in the bond. Identify each by exactly one of name, mac and pci. If one member uses name, all members must.",
                 (bond, members) => bond with { Members = members }
             )
             .Key(
@@ -83,14 +89,14 @@ internal static class InterfaceKeys
             .Key(
                 "xmitHashPolicy",
                 Choice("layer2", "layer2+3", "layer3+4", "encap2+3", "encap3+4"),
-                "Hash that selects the NIC for a packet. layer3+4 also distributes connections of one peer; the kernel's "
-                    + "default is layer2.",
+                "Hash that selects the NIC for each outgoing packet. layer3+4 also spreads the connections to a single peer across the "
+                    + "NICs. The kernel's default is layer2.",
                 (bond, policy) => bond with { XmitHashPolicy = policy }
             )
             .Key(
                 "miimon",
                 Integer(1, 10_000),
-                "Interval of link checks in milliseconds.",
+                "Interval between link checks, in milliseconds.",
                 bond => bond.Miimon,
                 (bond, milliseconds) => bond with { Miimon = milliseconds }
             );
@@ -108,11 +114,11 @@ internal static class InterfaceKeys
 
     private static Mapping<VlanSpec> Vlan() =>
         new Mapping<VlanSpec>(new VlanSpec(0, [], null))
-            .Required("id", Integer(1, 4094), "VLAN id (IEEE 802.1Q).", (vlan, id) => vlan with { Id = id })
+            .Required("id", Integer(1, 4094), "VLAN ID (IEEE 802.1Q).", (vlan, id) => vlan with { Id = id })
             .Key(
                 "addresses",
                 Addresses(),
-                "Static addresses with prefix length; none means DHCP.",
+                "Static addresses, each with its prefix length. Without addresses, the link uses DHCP.",
                 vlan => vlan.Addresses,
                 (vlan, addresses) => vlan with { Addresses = addresses }
             )

@@ -29,28 +29,38 @@ internal static class LimitKeys
                     },
                     Groups()
                 ),
-                $"Limits for the ports of one role: {string.Join(", ", Roles)}.",
+                $"Rate limits that apply only to the ports of one role: {string.Join(", ", Roles)}.",
                 (limits, roles) => limits with { Roles = roles }
             );
 
     private static Mapping<LimitsSpec> Groups() =>
         new Mapping<LimitsSpec>()
-            .Key("unknown", Strangers(), "Strangers.", (limits, group) => limits with { Unknown = group })
-            .Key("known", Group(), "Nodes in gossip without stake, and xdp.known.", (limits, group) => limits with { Known = group })
-            .Key("staked", Group(), "Validators with stake.", (limits, group) => limits with { Staked = group });
+            .Key("unknown", Strangers(),
+                "Rate limits for unknown senders, which have no stake and are listed neither in gossip nor in the spec.",
+                (limits, group) => limits with { Unknown = group })
+            .Key("known", Group(),
+                "Rate limits for known senders, such as unstaked nodes in gossip and the networks in xdp.known.",
+                (limits, group) => limits with { Known = group })
+            .Key("staked", Group(), "Rate limits for staked validators.", (limits, group) => limits with { Staked = group });
 
     private static Mapping<GroupLimitsSpec> Strangers() =>
-        Group().Key("newcomers", Rate(), "For all that were not heard before, together.", (group, rate) => group with { Newcomers = rate });
+        Group().Key("newcomers", Rate(),
+            "Rate limit shared by all unknown senders that the filter has not seen before.",
+            (group, rate) => group with { Newcomers = rate });
 
     private static Mapping<GroupLimitsSpec> Group() =>
         new Mapping<GroupLimitsSpec>()
             .Key(
                 "source",
                 Rate(),
-                "A cap for each sender, which holds also while others send nothing: {packetsPerSecond: 5000, burst: 10000}, or none.",
+                "Rate limit for each sender, such as {packetsPerSecond: 5000, burst: 10000}, or none. It applies even if the shared pool "
+                    + "has spare capacity.",
                 (group, rate) => group with { Source = rate }
             )
-            .Key("total", Rate(), "The pool of all of them together, in the same form. Peers have reserves beside it.", (group, rate) =>
+            .Key("total", Rate(),
+                "Rate limit shared by all senders in this group (the pool), in the same form as source. Staked and known senders also "
+                    + "have a reserved rate each, in addition to the pool.",
+                (group, rate) =>
                 group with
                 {
                     Total = rate,
@@ -60,23 +70,26 @@ internal static class LimitKeys
     private static SimpleType<RateSpec> Rate()
     {
         var bucket = new Mapping<RateSpec>()
-            .Required("packetsPerSecond", Integer(1, HighestRate), "Sustained rate.", (rate, count) =>
+            .Required("packetsPerSecond", Integer(1, HighestRate), "Sustained rate, in packets per second.", (rate, count) =>
                 rate with
                 {
                     PacketsPerSecond = count,
                 }
             )
-            .Key("burst", Integer(1, HighestBurst), "Packets that may come at once; by default those of one second.", (rate, count) =>
+            .Key("burst", Integer(1, HighestBurst),
+                "Number of packets that may arrive at once. The default is one second's worth.",
+                (rate, count) =>
                 rate with
                 {
                     Burst = count,
                 }
             );
-        var none = new TextFormat("a limit", "a mapping such as {packetsPerSecond: 5000}, or none", "^none$", "none")
+        var none = new TextFormat("a rate limit", "a mapping such as {packetsPerSecond: 5000}, or none", "^none$", "none")
         {
             Hint = text =>
                 Misspellings.FindNumber(text) is > 0 and var rate ? $"write {{packetsPerSecond: {rate}}}"
-                : text.ToLowerInvariant() is "none" or "off" or "false" or "unlimited" or "0" or "-1" ? "for no limit, write none"
+                : text.ToLowerInvariant() is "none" or "off" or "false" or "unlimited" or "0" or "-1" ?
+                    "to remove the rate limit, write none"
                 : null,
         };
         return new SimpleType<RateSpec>(

@@ -16,29 +16,30 @@ internal static class NetworkKeys
             .Key(
                 "podCIDRs",
                 AddressRanges(least: 1, most: 2),
-                "Address ranges for pods: one, or one IPv4 and one IPv6. Each node uses a /24 (IPv6: /64), "
-                    + "unless a patch sets another size.",
+                "Address ranges for pods: one range, or one IPv4 and one IPv6 range. Each node gets a /24 (a /64 for IPv6), unless a "
+                    + "config patch sets a different size.",
                 network => network.PodCidrs,
                 (network, ranges) => network with { PodCidrs = ranges }
             )
             .Key(
                 "serviceCIDRs",
                 AddressRanges(least: 1, most: 2),
-                "Address ranges for services; same address families as for pods.",
+                "Address ranges for Services, in the same address families as the pod ranges.",
                 network => network.ServiceCidrs,
                 (network, ranges) => network with { ServiceCidrs = ranges }
             )
             .Key(
                 "operatorCIDRs",
                 Networks(),
-                "Networks you administer from. Always allowed by policies; the filter judges them only on the validator's UDP ports.",
+                "Networks from which you administer the cluster. The network policies and Talos' firewall always let them reach the Talos "
+                    + "API, the Kubernetes API and the kubelet. The XDP filter checks their packets only on the validator's UDP ports.",
                 network => network.OperatorCidrs,
                 (network, ranges) => network with { OperatorCidrs = ranges }
             )
             .Key(
                 "privateCIDRs",
                 AddressRanges(),
-                "Networks in which etcd, kubelet and Cilium take their address. The default is the network of each node's "
+                "Networks from which etcd, the kubelet and Cilium choose their address. The default is the network of each node's "
                     + "privateInterface.",
                 network => network.PrivateCidrs,
                 (network, ranges) => network with { PrivateCidrs = ranges }
@@ -46,28 +47,30 @@ internal static class NetworkKeys
             .Key(
                 "virtualIP",
                 Text(AddressFormats.Ip, text => IPAddress.Parse(text)),
-                "A free address on the control planes' L2 network, for the endpoint. One control plane holds it, and Talos moves it when "
-                    + "that one fails.",
+                "Virtual IP for the endpoint: an unused address on the control planes' L2 network. Talos assigns it to one control plane, "
+                    + "and moves it to another if that node fails.",
                 (network, address) => network with { VirtualIp = address }
             )
             .Key(
                 "dnsDomain",
                 Text(NameFormats.DnsDomain),
-                "DNS domain of the cluster's services.",
+                "DNS domain of the cluster's Services.",
                 network => network.DnsDomain,
                 (network, domain) => network with { DnsDomain = domain }
             )
             .Key(
                 "mtu",
                 Mtu,
-                "MTU of the nodes' network; must be supported by all NICs and switches.",
+                "MTU of the network between the nodes. All NICs and switches must support it. Slipway sets it in Cilium and on each "
+                    + "node's interface and privateInterface. A node without an interface keeps the MTU of its link.",
                 network => network.Mtu,
                 (network, mtu) => network with { Mtu = mtu }
             )
             .Key(
                 "tunnel",
                 Choice(("none", TunnelProtocol.None), ("vxlan", TunnelProtocol.Vxlan), ("geneve", TunnelProtocol.Geneve)),
-                "Tunnel for pod traffic between nodes: none on one L2 network, vxlan or geneve for nodes behind routers.",
+                "Tunnel protocol for pod traffic between nodes. Use none (native routing) if all nodes are on one L2 network, and vxlan "
+                    + "or geneve if there are routers between them.",
                 network => network.Tunnel,
                 (network, tunnel) => network with { Tunnel = tunnel }
             );

@@ -19,24 +19,26 @@ internal static class NodeKeys
             .Key(
                 "port",
                 Integer(1, 65535),
-                "Port of the node's Talos API; 50000 on real nodes.",
+                "Port of the node's Talos API. Real Talos nodes listen on port 50000.",
                 node => node.Port,
                 (node, port) => node with { Port = port }
             )
             .Required(
                 "role",
                 Choice(("controlplane", NodeRole.ControlPlane), ("worker", NodeRole.Worker)),
-                "controlplane or worker.",
+                "Role of the node: controlplane or worker.",
                 (node, role) => node with { Role = role }
             )
             .Key(
                 "identity",
                 Identity(),
-                "Identifies the machine. All values must match before Slipway changes it.",
+                "Hardware identity of the machine. Slipway changes the machine only if all of these values match.",
                 node => node.Identity,
                 (node, identity) => node with { Identity = identity }
             )
-            .Required("install", Install(), "Disk for Talos: exactly one of serial, wwid and disk.", (node, install) =>
+            .Required("install", Install(),
+                "The disk on which Talos is installed. Select it with exactly one of serial, wwid and disk.",
+                (node, install) =>
                 node with
                 {
                     Install = install,
@@ -45,18 +47,21 @@ internal static class NodeKeys
             .Key(
                 "disks",
                 Map(MiscFormats.Volume, DataDisk()),
-                "Data disks. Each key is the name of a volume: ledger, accounts and snapshots are a validator's, others are "
-                    + "yours. Talos formats a disk if it recognises nothing on it, and mounts it at /var/mnt/NAME.",
+                "Data disks, by volume name. Validators use the volumes ledger, accounts and snapshots, and you can add other names for "
+                    + "your own workloads. Talos formats a disk if it does not recognize any data on it, and mounts the volume at "
+                    + "/var/mnt/NAME.",
                 node => node.Disks,
                 (node, disks) => node with { Disks = disks }
             )
             .Section(
                 "talos",
                 TalosKeys.OfNode,
-                "Talos version of this node, if it differs from the cluster's, for example during an upgrade. Its machine "
-                    + "config is generated for this version."
+                "Talos version and installer settings for this node, where they differ from the cluster's, for example during an upgrade. "
+                    + "The node's machine config is generated for its own Talos version."
             )
-            .Key("interface", InterfaceKeys.All, "Main network interface of the node. Without it the node uses DHCP.", (node, link) =>
+            .Key("interface", InterfaceKeys.All,
+                "Main network interface of the node. Without this key, the node uses DHCP.",
+                (node, link) =>
                 node with
                 {
                     Interface = link,
@@ -65,7 +70,8 @@ internal static class NodeKeys
             .Key(
                 "privateInterface",
                 InterfaceKeys.Private,
-                "A second network, used by etcd, kubelet and Cilium: another NIC or bond, or a VLAN on the link of 'interface'.",
+                "Interface on a private network, which etcd, the kubelet and Cilium use. It can be a second NIC, a bond, or a VLAN on the "
+                    + "link of 'interface'.",
                 (node, link) => node with { PrivateInterface = link }
             )
             .Key(
@@ -78,35 +84,35 @@ internal static class NodeKeys
             .Key(
                 "taints",
                 Map(NameFormats.LabelKey, Text(NameFormats.Taint)),
-                "Kubernetes node taints: key to [value:]Effect.",
+                "Kubernetes node taints. Each entry maps a taint's key to Effect or value:Effect.",
                 node => node.Taints,
                 (node, taints) => node with { Taints = taints }
             )
             .Key(
                 "profile",
                 Text(NameFormats.Profile),
-                "Kind of node: a name under profiles, or one of agave, agave-xdp, firedancer and rpc.",
+                "The node's profile: a name under profiles, or one of the built-in profiles agave, agave-xdp, firedancer and rpc.",
                 (node, profile) => node with { Profile = profile }
             )
             .Key(
                 "maintenanceAddress",
                 Text(AddressFormats.Host, IpText.Canonical),
-                "Address of the machine in maintenance mode, such as its DHCP lease, if its config gives it another one. Slipway "
-                    + "installs it there and continues at 'address'.",
+                "Address that the machine has in maintenance mode, such as a DHCP lease, if it differs from 'address'. Slipway installs "
+                    + "Talos through this address, and then connects to 'address'.",
                 (node, address) => node with { MaintenanceAddress = address }
             )
             .Key(
                 "maintenanceFingerprint",
                 Text(MiscFormats.Fingerprint),
-                "Fingerprint of the node in maintenance mode, copied from its console (base64 of SHA-256). Required for "
-                    + "control planes, because their config contains all CA keys. It changes at each boot, every 12 hours, "
-                    + "and when the machine's clock is set.",
+                "Certificate fingerprint of the machine in maintenance mode, as shown on its console (SHA-256 in base64). Required to "
+                    + "install a control plane, because its machine config contains all CA keys. The fingerprint changes at each boot, "
+                    + "every 12 hours, and when the machine's clock is set.",
                 (node, fingerprint) => node with { MaintenanceFingerprint = fingerprint }
             )
             .Key(
                 "patches",
                 Patches,
-                "Machine config patches for this node only.",
+                "Config patches for this node only.",
                 node => node.Patches,
                 (node, patches) => node with { Patches = patches }
             );
@@ -122,7 +128,7 @@ internal static class NodeKeys
             .Key(
                 "mac",
                 Text(AddressFormats.Mac, text => text.ToLowerInvariant()),
-                "Permanent MAC address of one of its links.",
+                "Permanent MAC address of one of the machine's NICs.",
                 (identity, mac) => identity with { Mac = mac }
             )
             .Key("serial", AnyText(MiscFormats.Mark), "SMBIOS system serial number.", (identity, serial) =>
@@ -144,13 +150,13 @@ internal static class NodeKeys
             .Key(
                 "disk",
                 Text(MiscFormats.Device),
-                "A link in /dev/disk/by-id or by-path, or a device name, which can change between boots.",
+                "A symlink in /dev/disk/by-id or /dev/disk/by-path, or a device name. Device names can change between boots.",
                 (install, disk) => install with { Disk = disk }
             )
             .Key(
                 "wipe",
                 Flag,
-                "Wipe the disk before the installation; only with serial, wwid or a link in /dev/disk/by-id.",
+                "Wipe the disk before installing Talos. The disk must be selected by serial, wwid or a symlink in /dev/disk/by-id.",
                 install => install.Wipe,
                 (install, wipe) => install with { Wipe = wipe }
             );
@@ -159,11 +165,13 @@ internal static class NodeKeys
         new Mapping<DataDiskSpec> { ExactlyOne = ["serial", "wwid", "disk"] }
             .Key("serial", AnyText(MiscFormats.Mark), "Serial number of the disk.", (disk, serial) => disk with { Serial = serial })
             .Key("wwid", AnyText(MiscFormats.Mark), "WWID of the disk, such as eui.… or naa.…", (disk, wwid) => disk with { Wwid = wwid })
-            .Key("disk", Text(MiscFormats.DiskLink), "A link in /dev/disk/by-id or by-path.", (disk, link) => disk with { Disk = link })
+            .Key("disk", Text(MiscFormats.DiskLink),
+                "A symlink in /dev/disk/by-id or /dev/disk/by-path.",
+                (disk, link) => disk with { Disk = link })
             .Key(
                 "filesystem",
                 Choice("xfs", "ext4"),
-                "Filesystem of the volume. It only matters when the disk is formatted.",
+                "Filesystem of the volume. It applies only when the disk is formatted.",
                 disk => disk.Filesystem,
                 (disk, filesystem) => disk with { Filesystem = filesystem }
             );

@@ -43,14 +43,14 @@ internal static class OpeningKeys
             .Key(
                 "ports",
                 List(Text(s_ports, text => text.ToLowerInvariant(), anyScalar: true), least: 1, most: MaxPorts),
-                "Ports to open. The default is those of the preset with the entry's name.",
+                "Ports to open. If the entry is named after a preset, the default is the preset's ports.",
                 (opening, ports) => opening with { Ports = ports }
             )
             .Key(
                 "from",
                 List(Text(s_source, Cidrs.Canonical), least: 1),
-                "Who may send: networks, operators (network.operatorCIDRs), nodes, cluster (nodes and pods) or everybody. The default is "
-                    + "that of the preset.",
+                "Allowed sources: CIDRs, IP addresses, operators (network.operatorCIDRs), nodes, cluster (nodes and pods) or everybody. "
+                    + "If the entry is named after a preset, the default is the preset's sources.",
                 (opening, sources) => opening with { From = sources }
             );
 

@@ -12,72 +12,78 @@ internal static class PolicyKeys
             .Key(
                 "enabled",
                 Flag,
-                "Apply network policies.",
+                "Apply Slipway's Cilium network policies.",
                 policies => policies.Enabled,
                 (policies, enabled) => policies with { Enabled = enabled }
             )
             .Key(
                 "audit",
                 Flag,
-                "Audit mode: report packets that policies would drop, but pass them. 'slipway policy enforce' sets it to false.",
+                "Audit mode: Cilium logs the packets that the network policies would drop, but does not drop them. 'slipway policy "
+                    + "enforce' sets this key to false.",
                 policies => policies.Audit,
                 (policies, audit) => policies with { Audit = audit }
             )
             .Key(
                 "hostFirewall",
                 Flag,
-                "Talos' firewall, active from boot: true for every node, false for none. Without this key it is on for validator nodes "
-                    + "once audit is false. Lets in operators, nodes, pods and validator traffic. Needs network.operatorCIDRs, and IPv4 "
-                    + "addresses for all nodes.",
+                "Talos' ingress firewall, which protects a node from boot and allows operators, nodes, pods and validator traffic. Set "
+                    + "true for all nodes, or false for none. If you omit the key, the firewall is on for validator workers without an "
+                    + "IPv6 address, once the network policies are enforced. It requires network.operatorCIDRs, and every node's address "
+                    + "must be an IP address rather than a DNS name.",
                 (policies, firewall) => policies with { HostFirewall = firewall }
             )
             .Key(
                 "gossip",
                 Ports("udp"),
-                "UDP ports of gossip and related protocols. Agave needs at least 27, and policies are not enforced with fewer.",
+                "Port range for gossip and the validator's other peer-to-peer protocols, open to anyone over UDP and TCP. Agave needs at "
+                    + "least 27 ports, so Slipway refuses to start enforcing a smaller range.",
                 policies => policies.Gossip,
                 (policies, ports) => policies with { Gossip = ports }
             )
             .Key(
                 "rpc",
                 Ports("tcp"),
-                "TCP ports of RPC and its websocket.",
+                "TCP ports of the validator's RPC and its WebSocket.",
                 policies => policies.Rpc,
                 (policies, ports) => policies with { Rpc = ports }
             )
             .Key(
                 "rpcClients",
                 List(Choice(("operators", RpcClient.Operators), ("nodes", RpcClient.Nodes)), most: 2),
-                "Who can reach RPC besides the Jupiter API pods: operators (network.operatorCIDRs), nodes (of this cluster), or both.",
+                "Clients that can reach the RPC in addition to the Jupiter API pods: operators (network.operatorCIDRs), nodes (of this "
+                    + "cluster), or both.",
                 policies => policies.RpcClients,
                 (policies, clients) => policies with { RpcClients = clients }
             )
             .Key(
                 "open",
                 Map(NameFormats.DnsLabel, OpeningKeys.All),
-                "Further ports of validator nodes, by name: opened in Cilium's policies, Talos' firewall and the packet filter. The names "
-                    + "doublezero, exporter, geyser and relayer are presets.",
+                "Additional ports to open on validator nodes, as named entries. Each entry applies to the network policies and Talos' "
+                    + "firewall, and its source networks become known senders for the XDP filter. The names doublezero, exporter, geyser "
+                    + "and relayer are presets.",
                 (policies, open) => policies with { Open = open }
             )
             .Key(
                 "validatorPods",
                 Map(NameFormats.LabelKey, AnyText(NameFormats.LabelValue)),
-                "Labels of validators that run as pods without host networking, in any namespace. They are protected like validator nodes.",
+                "Labels that select validator pods without host networking, in any namespace. The network policies protect these pods "
+                    + "like validator nodes.",
                 policies => policies.ValidatorPods,
                 (policies, labels) => policies with { ValidatorPods = labels }
             )
-            .Section("jupiter", Jupiter(), "The Jupiter API pods. Only they can reach RPC, unless rpcClients names others.")
+            .Section("jupiter", Jupiter(), "The Jupiter API pods. Only these pods and the clients in rpcClients can reach the RPC.")
             .Key(
                 "allowedDomains",
                 List(Text(NameFormats.DomainPattern)),
-                "DNS names that the Jupiter API pods can resolve and reach; a leading *. matches up to three labels.",
+                "DNS names that pods in Jupiter's namespace can resolve and connect to. A leading '*.' matches up to three DNS labels.",
                 policies => policies.AllowedDomains,
                 (policies, domains) => policies with { AllowedDomains = domains }
             )
             .Key(
                 "denyCIDRs",
                 Networks(most: 1024),
-                "Source networks that are always dropped.",
+                "Source networks whose packets are dropped by enforced network policies, and by the XDP filter whenever it drops packets.",
                 policies => policies.DenyCidrs,
                 (policies, ranges) => policies with { DenyCidrs = ranges }
             );
@@ -87,21 +93,22 @@ internal static class PolicyKeys
             .Key(
                 "namespace",
                 Text(NameFormats.DnsLabel),
-                "Namespace of the pods.",
+                "Namespace of the Jupiter API pods.",
                 policies => policies.JupiterNamespace,
                 (policies, name) => policies with { JupiterNamespace = name }
             )
             .Key(
                 "labels",
                 Map(NameFormats.LabelKey, AnyText(NameFormats.LabelValue)),
-                "Labels of the pods.",
+                "Labels that select the Jupiter API pods.",
                 policies => policies.JupiterLabels,
                 (policies, labels) => policies with { JupiterLabels = labels }
             )
             .Key(
                 "clients",
                 List(Text(AddressFormats.NamespaceOrNetwork)),
-                "Who can connect to the pods: namespaces such as ingress-nginx, and networks such as 203.0.113.0/24. Nodes always can.",
+                "Clients that can connect to the Jupiter API pods: namespaces such as ingress-nginx, and networks such as 203.0.113.0/24. "
+                    + "Nodes and pods in the same namespace can always connect.",
                 policies => policies.JupiterClients,
                 (policies, clients) => policies with { JupiterClients = clients }
             );

@@ -11,22 +11,22 @@ internal static class ProfileKeys
             .Key(
                 "client",
                 Choice([.. ValidatorClients.Names.Select(name => (name, ValidatorClients.Named(name)))]),
-                "Solana client; sets sysctls, limits and the seccomp profile. The default is the client with the profile's "
-                    + "name, otherwise none.",
+                "The Solana client that these nodes are tuned for. It determines the sysctls, resource limits and seccomp profile. If the "
+                    + "profile is named after a client, that client is the default. Otherwise, the default is none.",
                 (profile, client) => profile with { Client = client }
             )
             .Key(
                 "installer",
                 Text(MiscFormats.Image),
-                "Installer image for these nodes, with their kernel arguments and extensions; the default is talos.installer, "
-                    + "or one from the image factory.",
+                "Installer image for these nodes, which must contain their kernel arguments and extensions. The default is "
+                    + "talos.installer if it is set, and otherwise the standard image or one from the image factory.",
                 (profile, image) => profile with { InstallerImage = image }
             )
             .Key(
                 "installerArchive",
                 Text(MiscFormats.Path),
-                "Archive (.tar) of an installer image for these nodes, sent through the Talos API; needs no registry. Talos "
-                    + "1.13 and later.",
+                "Archive (.tar) of an installer image for these nodes. Slipway sends it through the Talos API, so no registry is needed. "
+                    + "Requires Talos 1.13 or later.",
                 (profile, path) => profile with { InstallerArchive = path }
             )
             .Key(
@@ -38,19 +38,21 @@ internal static class ProfileKeys
             .Key(
                 "bootloader",
                 Choice(("uki", BootLoader.Uki), ("grub", BootLoader.Grub)),
-                "Boot loader. uki (UEFI): kernel arguments are part of the installer image. grub (BIOS, or installed before "
-                    + "Talos 1.10): up to Talos 1.11 they are part of the machine config.",
+                "Boot loader, which determines where kernel arguments are stored. With uki (UEFI), they are in the installer image. With "
+                    + "grub (BIOS, or nodes installed before Talos 1.10), they are in the machine config up to Talos 1.11, and in the "
+                    + "installer image from Talos 1.12.",
                 profile => profile.BootLoader,
                 (profile, bootLoader) => profile with { BootLoader = bootLoader }
             )
             .Key(
                 "cpus",
                 CpuKeys.All,
-                "Assigns CPUs to tasks. Sets kernel arguments, kubelet's reserved CPUs, packet steering and the XDP agent's CPUs.",
+                "CPU layout. Slipway derives kernel arguments, the kubelet's reserved CPUs, packet steering and the XDP agent's CPUs from "
+                    + "it.",
                 (profile, cpus) => profile with { Cpus = cpus }
             )
             .Key("hugepages", HugePages(), "Huge pages reserved at boot.", (profile, pages) => profile with { HugePages = pages })
-            .Key("nic", Nic(), "Settings of the node's main NIC; needs 'interface' in the nodes.", (profile, nic) =>
+            .Key("nic", Nic(), "Settings for the node's main NIC. Each node with this profile must have an 'interface'.", (profile, nic) =>
                 profile with
                 {
                     Nic = nic,
@@ -59,52 +61,58 @@ internal static class ProfileKeys
             .Key(
                 "kernelArgs",
                 List(Text(LayoutFormats.KernelArgument)),
-                "Additional kernel arguments, besides those of the CPU layout.",
+                "Kernel arguments, in addition to those derived from the CPU layout.",
                 profile => profile.KernelArgs,
                 (profile, arguments) => profile with { KernelArgs = arguments }
             )
             .Key(
                 "bpfJitHarden",
                 Integer(0, 2),
-                "Sysctl net.core.bpf_jit_harden. Talos sets 2, which hardens all BPF programs and slows down XDP; 1 hardens "
-                    + "only programs of unprivileged users, which Talos does not allow anyway.",
+                "The sysctl net.core.bpf_jit_harden. Talos sets it to 2, which hardens all BPF programs and slows down XDP. The value 1 "
+                    + "hardens only the programs of unprivileged users, who cannot load BPF programs on Talos anyway.",
                 (profile, level) => profile with { BpfJitHarden = level }
             )
             .Key(
                 "xdpSlot",
                 Choice(XdpSlots.Own, XdpSlots.Follow, XdpSlots.Tcx),
-                "How the packet filter uses the NIC's one XDP slot: own (takes it), follow (leaves it to the validator and runs in front "
-                    + "of the validator's program; needed for Agave's --xdp-zero-copy) or tcx (runs at tc, for a driver without XDP). "
-                    + "The default is follow for firedancer, otherwise own.",
+                "How the XDP filter uses the NIC's only XDP slot. With own, the filter occupies the slot. With follow, it leaves the slot "
+                    + "to the validator and runs before the validator's program, which Agave's --xdp-zero-copy requires. With tcx, it "
+                    + "runs at the tc hook, for drivers without XDP support. The default is follow for firedancer, and own for other "
+                    + "clients.",
                 (profile, slot) => profile with { XdpSlot = slot }
             );
 
     private static Mapping<HugePagesSpec> HugePages() =>
         new Mapping<HugePagesSpec>()
-            .Key("1Gi", Integer(0, 4096), "Pages of 1 GiB.", pages => pages.Gigantic, (pages, count) => pages with { Gigantic = count })
-            .Key("2Mi", Integer(0, 2_097_152), "Pages of 2 MiB.", pages => pages.Huge, (pages, count) => pages with { Huge = count });
+            .Key("1Gi", Integer(0, 4096),
+                "Number of 1 GiB pages.",
+                pages => pages.Gigantic, (pages, count) => pages with { Gigantic = count })
+            .Key("2Mi", Integer(0, 2_097_152),
+                "Number of 2 MiB pages.",
+                pages => pages.Huge, (pages, count) => pages with { Huge = count });
 
     private static Mapping<NicLayoutSpec> Nic() =>
         new Mapping<NicLayoutSpec>()
-            .Key("queues", Integer(1, 256), "Number of combined RX/TX queues; 1 for a NIC with a single queue.", (nic, count) =>
+            .Key("queues", Integer(1, 256), "Number of combined RX/TX queues. Use 1 for a single-queue NIC.", (nic, count) =>
                 nic with
                 {
                     Queues = count,
                 }
             )
-            .Key("rxRing", Integer(64, 32768), "Descriptors of each RX ring.", (nic, count) => nic with { RxRing = count })
-            .Key("txRing", Integer(64, 32768), "Descriptors of each TX ring.", (nic, count) => nic with { TxRing = count })
+            .Key("rxRing", Integer(64, 32768), "Number of descriptors in each RX ring.", (nic, count) => nic with { RxRing = count })
+            .Key("txRing", Integer(64, 32768), "Number of descriptors in each TX ring.", (nic, count) => nic with { TxRing = count })
             .Key(
                 "features",
                 Map(LayoutFormats.Feature, Flag),
-                "Offloads, true or false, by the kernel's name (rx-gro) or by one of ethtool's (generic-receive-offload, gro).",
+                "Offloads to turn on (true) or off (false). Use the kernel's name, such as rx-gro, or an ethtool name, such as "
+                    + "generic-receive-offload or gro.",
                 nic => nic.Features,
                 (nic, features) => nic with { Features = features }
             )
             .Key(
                 "napiThreads",
                 Flag,
-                "Process packets in kernel threads instead of interrupts. Slipway does not pin these threads to CPUs.",
+                "Process packets in kernel threads (threaded NAPI) instead of softirqs. Slipway does not pin these threads to CPUs.",
                 nic => nic.NapiThreads,
                 (nic, threads) => nic with { NapiThreads = threads }
             );
@@ -117,53 +125,58 @@ internal static class CpuKeys
             .Required(
                 "housekeeping",
                 Cpus(),
-                "CPUs for the kernel, kubelet and pods without exclusive CPUs. Should include CPU 0.",
+                "CPUs for the kernel, the kubelet and pods without exclusive CPUs. They should include CPU 0.",
                 (layout, cpus) => layout with { Housekeeping = cpus }
             )
             .Key(
                 "network",
                 Cpus(),
-                "CPUs for the NIC's interrupts, packet processing and the XDP agent; the default is the housekeeping CPUs.",
+                "CPUs for the NIC's interrupts, packet processing and the XDP agent. The default is the housekeeping CPUs.",
                 (layout, cpus) => layout with { Network = cpus }
             )
             .Required(
                 "workload",
                 Cpus(),
-                "CPUs for pods with exclusive CPUs. The validator gets all but two: other pods, such as Cilium's, need one core.",
+                "CPUs that pods can use exclusively. The validator gets all but two of them, because other pods, such as Cilium's, need "
+                    + "one core. With fewer than four, it gets all but one.",
                 (layout, cpus) => layout with { Workload = cpus }
             )
             .Key(
                 "forOtherPods",
                 Integer(0, 4096),
-                "How many more workload CPUs the validator leaves to other pods on its node, such as Jupiter's. A change restarts it.",
+                "Number of additional workload CPUs that the validator leaves for other pods on its node, such as Jupiter's. Changing "
+                    + "this value restarts the validator.",
                 layout => layout.ForOtherPods,
                 (layout, count) => layout with { ForOtherPods = count }
             )
             .Key(
                 "numaNode",
                 Integer(0, 63),
-                "NUMA node of the NIC and the network and workload CPUs. Pods then get CPUs and memory of only one NUMA node.",
+                "NUMA node of the NIC, the network CPUs and the workload CPUs. If it is set, the kubelet allocates each pod's exclusive "
+                    + "CPUs from a single NUMA node (topology manager policy single-numa-node).",
                 (layout, node) => layout with { NumaNode = node }
             )
             .Key(
                 "isolation",
                 Choice(("none", CpuIsolation.None), ("interrupts", CpuIsolation.Interrupts), ("full", CpuIsolation.Full)),
-                "none; interrupts (isolcpus=managed_irq on the workload CPUs); full (also without scheduler balancing: only "
-                    + "for clients that pin all threads, such as Firedancer).",
+                "Isolation of the workload CPUs. With interrupts, the kernel keeps managed interrupts off them (isolcpus=managed_irq). "
+                    + "With full, the scheduler also stops balancing load across them. Use full only for clients that pin all their "
+                    + "threads, such as Firedancer.",
                 layout => layout.Isolation,
                 (layout, isolation) => layout with { Isolation = isolation }
             )
             .Key(
                 "tickless",
                 Flag,
-                "nohz_full and rcu_nocbs on the workload CPUs. Needs an installer with a custom kernel; Talos' own is built without them.",
+                "Set nohz_full and rcu_nocbs for the workload CPUs. Requires an installer with a custom kernel, because Talos' kernel is "
+                    + "built without these features.",
                 layout => layout.Tickless,
                 (layout, tickless) => layout with { Tickless = tickless }
             )
             .Key(
                 "governor",
                 Choice("performance", "schedutil", "powersave"),
-                "CPU frequency governor; Talos' default is schedutil.",
+                "CPU frequency governor. Talos' default is schedutil.",
                 (layout, governor) => layout with { Governor = governor }
             )
             .Key(
@@ -175,20 +188,21 @@ internal static class CpuKeys
                     Driver("intel", "active"),
                     Driver("intel", "passive")
                 ),
-                "Mode of amd_pstate or intel_pstate.",
+                "CPU frequency driver (amd_pstate or intel_pstate) and its mode.",
                 (layout, driver) => layout with { FrequencyDriver = driver }
             )
             .Key(
                 "shallowIdle",
                 Flag,
-                "Keep idle CPUs in C1: they wake up faster, but use more power.",
+                "Limit idle CPUs to the C1 state. They wake up faster, but use more power.",
                 layout => layout.ShallowIdle,
                 (layout, shallow) => layout with { ShallowIdle = shallow }
             )
             .Key(
                 "wholeCores",
                 Flag,
-                "Give pods only whole cores (both threads); their CPU requests must be multiples of that.",
+                "Allocate exclusive CPUs only as whole physical cores (full-pcpus-only). The CPU request of such a pod must be a multiple "
+                    + "of the number of threads per core.",
                 layout => layout.WholeCores,
                 (layout, whole) => layout with { WholeCores = whole }
             );

@@ -8,7 +8,7 @@ internal static class TalosKeys
 {
     public static Mapping<ClusterSpec> OfCluster { get; } =
         new Mapping<ClusterSpec>()
-            .Required("version", Release, $"Talos release, {TalosRelease.SupportedRange}.", (spec, version) =>
+            .Required("version", Release, $"Talos version, from {TalosRelease.SupportedRange}.", (spec, version) =>
                 spec with
                 {
                     Talos = version,
@@ -17,58 +17,61 @@ internal static class TalosKeys
             .Key(
                 "installer",
                 Text(MiscFormats.Image),
-                "Installer image. The default is the standard image of the version, or one from the image factory if kernel "
-                    + "arguments or extensions are needed.",
+                "Installer image. The default is the standard image for the Talos version, or an image from the image factory if a node "
+                    + "needs kernel arguments or extensions.",
                 (spec, image) => spec with { InstallerImage = image }
             )
             .Key(
                 "installerArchive",
                 Text(MiscFormats.Path),
-                "Archive (.tar) of an installer image, from 'slipway extension installer'. Sent to the nodes through the "
-                    + "Talos API; needs no registry. Nodes are first installed with 'installer' and then upgraded to this "
-                    + "image in the same run. Talos 1.13 and later.",
+                "Archive (.tar) of an installer image, as built by 'slipway extension installer'. Slipway sends it through the Talos API, "
+                    + "so no registry is needed. A new node is first installed from 'installer', and then upgraded to this image in the "
+                    + "same run. Requires Talos 1.13 or later.",
                 (spec, path) => spec with { InstallerArchive = path }
             )
             .Key(
                 "factory",
                 Text(LayoutFormats.Factory),
-                "Image factory for installers with kernel arguments and extensions.",
+                "Host of the image factory that builds installers with kernel arguments and extensions.",
                 spec => spec.ImageFactory,
                 (spec, host) => spec with { ImageFactory = host }
             )
             .Key(
                 "secureBoot",
                 Flag,
-                "Use the image factory's installers for SecureBoot.",
+                "Use the image factory's Secure Boot installers.",
                 spec => spec.SecureBoot,
                 (spec, secureBoot) => spec with { SecureBoot = secureBoot }
             )
             .Key(
                 "extensions",
                 List(Text(LayoutFormats.Extension)),
-                "System extensions for all nodes. The image factory and 'slipway extension installer' add official ones to their "
-                    + "installers. With your own installer, list the extensions that it contains.",
+                "System extensions for all nodes. The image factory and 'slipway extension installer' add official extensions to the "
+                    + "installers that they build. If you use your own installer, list the extensions that it contains.",
                 spec => spec.Extensions,
                 (spec, extensions) => spec with { Extensions = extensions }
             )
             .Key(
                 "dropExtensions",
                 List(Text(LayoutFormats.ExtensionName)),
-                "Extensions that an upgrade may remove. Upgrades that would remove others are refused.",
+                "Extensions that an upgrade may remove. Slipway refuses an upgrade that would remove any other extension.",
                 spec => spec.DropExtensions,
                 (spec, extensions) => spec with { DropExtensions = extensions }
             )
             .Key(
                 "dropKernelArgs",
                 List(Text(LayoutFormats.KernelArgumentName)),
-                "Names of kernel arguments that an upgrade may remove. Upgrades that would remove others are refused.",
+                "Names of the kernel arguments that an upgrade may remove. Slipway refuses an upgrade that would remove any other "
+                    + "argument.",
                 spec => spec.DropKernelArgs,
                 (spec, names) => spec with { DropKernelArgs = names }
             );
 
     public static Mapping<NodeSpec> OfNode { get; } =
         new Mapping<NodeSpec>()
-            .Key("version", Release, $"Talos release, {TalosRelease.SupportedRange}; the default is talos.version.", (node, version) =>
+            .Key("version", Release,
+                $"Talos version of this node, from {TalosRelease.SupportedRange}. The default is talos.version.",
+                (node, version) =>
                 node with
                 {
                     Talos = version,
@@ -77,7 +80,8 @@ internal static class TalosKeys
             .Key(
                 "installer",
                 Text(MiscFormats.Image),
-                "Installer image; the default is talos.installer, or the standard image of the version.",
+                "Installer image for this node. The default is the installer of its profile, then talos.installer, and then the standard "
+                    + "image or one from the image factory.",
                 (node, image) => node with { InstallerImage = image }
             )
             .Key(
@@ -95,18 +99,19 @@ internal static class TalosKeys
             .Key(
                 "kernelArgs",
                 List(Text(LayoutFormats.KernelArgument)),
-                "Kernel arguments for this node, in addition to those of its profile. With your own installer, list those that it has.",
+                "Kernel arguments for this node, in addition to those of its profile. If you use your own installer, list the arguments "
+                    + "that it contains.",
                 (node, arguments) => node with { KernelArgs = arguments }
             )
             .Key(
                 "platform",
                 Choice(TalosPlatforms.All),
-                "Platform of the installer that Slipway chooses or builds. On a cloud's platform, Talos gets its network from the cloud. "
-                    + "alibabacloud needs Talos 1.14.",
+                "Talos platform of the installer that Slipway selects or builds. On a cloud platform, Talos gets its network "
+                    + "configuration from the cloud. alibabacloud requires Talos 1.14 or later.",
                 node => node.Platform,
                 (node, platform) => node with { Platform = platform }
             )
-            .Key("secureBoot", Flag, "Whether this node boots with Secure Boot; the default is talos.secureBoot.", (node, secureBoot) =>
+            .Key("secureBoot", Flag, "Whether this node boots with Secure Boot. The default is talos.secureBoot.", (node, secureBoot) =>
                 node with
                 {
                     SecureBoot = secureBoot,

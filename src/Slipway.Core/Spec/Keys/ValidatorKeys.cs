@@ -40,7 +40,7 @@ internal static class ValidatorKeys
 
     private static readonly TextFormat s_variable = new(
         "the name of a variable",
-        "letters, digits and '_', and no digit first",
+        "letters, digits and '_', not starting with a digit",
         "^[A-Za-z_][A-Za-z0-9_]*$",
         "RUST_LOG"
     );
@@ -71,64 +71,71 @@ internal static class ValidatorKeys
             .Required(
                 "image",
                 Text(MiscFormats.Image),
-                "Image with Agave's programs. Its tag is the version of Agave, from which the options follow.",
+                "Container image with Agave's binaries. The tag should be the Agave version, because Slipway selects the command-line "
+                    + "options by it.",
                 (validator, image) => validator with { Image = image }
             )
             .Required(
                 "nodes",
                 List(Text(s_node), least: 1, most: 2),
-                "Its node, or its node and a spare. The first gets the identity at the start; 'slipway validator switch' moves it.",
+                "The validator's node, and optionally a second node as its spare. The first node starts as the holder, which votes with "
+                    + "the identity. 'slipway validator switch' moves the identity to the other node.",
                 (validator, nodes) => validator with { Nodes = nodes }
             )
             .Key(
                 "cluster",
                 Choice<PublicCluster>(PublicCluster.Names),
-                "The Solana cluster, which gives entrypoints, genesis hash and Jito's keys. For another one, name these under arguments.",
+                "The Solana cluster to join. It determines the entrypoints, the expected genesis hash and Jito's public keys. For any "
+                    + "other cluster, omit this key and set those options under arguments.",
                 (validator, cluster) => validator with { Cluster = cluster }
             )
             .Key(
                 "voteAccount",
                 Text(s_address),
-                "Address of the vote account. Without one the validator does not vote, and has no spare.",
+                "Address of the vote account. A validator without a vote account does not vote, and cannot have a spare.",
                 (validator, address) => validator with { VoteAccount = address }
             )
             .Key(
                 "failover",
                 Choice(("off", FailoverMode.Off), ("report", FailoverMode.Report), ("on", FailoverMode.On)),
-                "With on, 'slipway serve' moves the identity to the spare when the holder stops working. With report, it only says so.",
+                "Automatic failover. With on, 'slipway serve' moves the identity to the spare when the holder stops voting. With report, "
+                    + "it only reports what it would have done.",
                 validator => validator.Failover,
                 (validator, mode) => validator with { Failover = mode }
             )
             .Key(
                 "knownValidators",
                 List(Text(s_identity)),
-                "Identities whose snapshot hashes the validator trusts. Without any, it takes a snapshot from anybody.",
+                "Identities of the validators whose snapshot hashes this validator trusts. If the list is empty, it accepts a snapshot "
+                    + "from anyone.",
                 (validator, identities) => validator with { KnownValidators = identities }
             )
             .Key(
                 "secret",
                 Text(KubernetesFormats.Subdomain),
-                "The Secret with identity.json, made by 'up --identity' or by you. Its files appear in /keys. "
-                    + "The default is the name with -keys.",
+                "Name of the Secret that contains identity.json. Create it with 'slipway up --identity' or by hand. Its files are mounted "
+                    + "at /keys. The default is the validator's name followed by -keys.",
                 (validator, secret) => validator with { Secret = secret }
             )
             .Key(
                 "namespace",
                 Text(NameFormats.DnsLabel),
-                "Namespace of the pods and the Secret. It allows privileged pods, so keep others out of it.",
+                "Namespace of the validator's pods and Secret. The namespace allows privileged pods, so do not run other workloads in it.",
                 validator => validator.Namespace,
                 (validator, name) => validator with { Namespace = name }
             )
             .Key(
                 "arguments",
                 s_arguments,
-                "Further arguments of agave-validator, which replace Slipway's own. They may use variables, and be a pasted start script.",
+                "Additional arguments for agave-validator, as a list or as a pasted start script. An option here replaces Slipway's "
+                    + "default for the same option. Arguments can refer to variables.",
                 (validator, arguments) => validator with { Arguments = arguments }
             )
             .Key(
                 "nodeArguments",
                 Map(s_node, s_arguments),
-                "Arguments for one node, such as its address or its region's URLs. Its options and exports replace those in arguments.",
+                "Arguments for individual nodes, by node name, such as a node's address or the URLs of its region. Options and exported "
+                    + "variables here replace those of the same name in arguments.",
                 (validator, arguments) => validator with { NodeArguments = arguments }
             )
             .Key("variables", Map(s_variable, AnyText(s_value)), "Environment variables of the validator.", (validator, variables) =>
@@ -140,41 +147,43 @@ internal static class ValidatorKeys
             .Key(
                 "variablesFrom",
                 List(Text(KubernetesFormats.Subdomain)),
-                "Secrets whose keys become environment variables, for values that do not belong in this file.",
+                "Secrets whose keys become environment variables. Use them for passwords and other values that must not be in the spec.",
                 (validator, secrets) => validator with { VariablesFrom = secrets }
             )
             .Key(
                 "memory",
                 Text(s_memory),
-                "Memory of the validator. The default is nine tenths of the machine's, less its huge pages.",
+                "Memory limit of the validator. The default is 90% of the machine's memory, minus its huge pages.",
                 (validator, memory) => validator with { Memory = memory }
             )
             .Key(
                 "rpcService",
                 Flag,
-                "Creates the Service NAME-rpc for Jupiter and other pods. It leads to the nodes whose validator has caught up.",
+                "Create the Service NAME-rpc, through which Jupiter and other pods reach the RPC. Its backends are the validator's nodes "
+                    + "that have caught up. Requires enforced network policies and Talos' firewall.",
                 validator => validator.HasRpcService,
                 (validator, isWanted) => validator with { HasRpcService = isWanted }
             )
             .Key(
                 "patch",
-                Free("a patch of the pod"),
-                "A patch of the pod, with metadata and spec, for a sidecar, a Geyser plugin or a container that fetches a snapshot. "
-                    + "Containers, volumes and variables merge by name.",
+                Free("a pod patch"),
+                "A patch for the validator's pod, with the keys metadata and spec. Use it to add a sidecar, a Geyser plugin or a "
+                    + "container that fetches a snapshot. Containers, volumes and environment variables are merged by name.",
                 (validator, patch) => validator with { Patch = patch }
             );
 
     private static string? HintForKey(string key) =>
         key switch
         {
-            "identity" or "keypair" or "key" or "secrets" => "remove it: the key goes into a Secret, and 'slipway up' says how",
+            "identity" or "keypair" or "key" or "secrets" =>
+                "remove this key: the keypair belongs in a Secret, which 'slipway up --identity FILE' creates",
             "args" or "extraArgs" or "flags" or "command" or "entrypoint" or "entrypoints" => "write the client's options under arguments",
             "env" or "environment" => "write variables: {NAME: VALUE}",
             "envFrom" => "write variablesFrom: [SECRET]",
-            "spare" => "name the spare as the second of the validator's nodes",
+            "spare" => "list the spare as the second entry in the validator's nodes",
             "network" => "write cluster: mainnet, testnet or devnet",
-            "version" or "tag" => "the tag of the image is the version",
-            "resources" or "sidecars" or "volumes" or "labels" or "annotations" => "change the pod by the validator's patch",
+            "version" or "tag" => "the image's tag determines the version",
+            "resources" or "sidecars" or "volumes" or "labels" or "annotations" => "use the validator's 'patch' key to change the pod",
             _ => null,
         };
 }

@@ -14,49 +14,53 @@ internal static class XdpKeys
             .Key(
                 "mode",
                 Mode,
-                "off, observe (only count packets that would be dropped), guard (drop them in a flood; recommended) or "
-                    + "enforce (always drop them). Needs the extension slipway-xdp in the nodes' installer.",
+                "Mode of the XDP filter. With off, it is disabled. With observe, it only counts the packets that it would drop. With "
+                    + "guard (recommended), it drops them during a flood. With enforce, it always drops them. The installer of the "
+                    + "validator nodes must contain the extension slipway-xdp.",
                 xdp => xdp.Mode,
                 (xdp, mode) => xdp with { Mode = mode }
             )
             .Key(
                 "version",
                 Release,
-                "Version of the extension; nodes with another version are upgraded to the installer in the spec. By default "
-                    + "any version is accepted.",
+                "Required version of the extension slipway-xdp. Nodes that run a different version are upgraded to the installer in the "
+                    + "spec. By default, Slipway requires the version that 'slipway extension installer' built into the installer, and "
+                    + "accepts any version in other installers.",
                 (xdp, version) => xdp with { Version = version }
             )
             .Key(
                 "stake",
                 Stake(),
-                "Source of validator stake, so that the filter limits unknown senders but not validators. "
-                    + "Without it, guard and enforce only observe.",
+                "Where the filter learns which addresses belong to staked validators, so that it can tell them from unknown senders. "
+                    + "Without a stake source, the modes guard and enforce only observe.",
                 (xdp, stake) => xdp with { Stake = stake }
             )
             .Key(
                 "known",
                 Networks(most: 1024),
-                "Networks of senders that are not in gossip, such as a feed of shreds. They get the limits of known senders.",
+                "Networks of legitimate senders that are not in gossip, such as a shred feed. They get the rate limits of known senders.",
                 (xdp, networks) => xdp with { Known = networks }
             )
             .Key(
                 "limits",
                 LimitKeys.All,
-                "Changes to the rate limits, which 'slipway xdp limits' shows. Limits that are left out keep their defaults.",
+                "Overrides for the default rate limits. 'slipway xdp limits' shows all rate limits.",
                 (xdp, limits) => xdp with { Limits = limits }
             )
             .Key(
                 "quarantine",
                 Flag,
-                "Move packets that strangers send beyond their limits to a slow lane on the profile's housekeeping CPUs, instead of "
-                    + "dropping them all. Needs the extension 0.3.1 or later.",
+                "Quarantine the packets with which unknown senders exceed their rate limits, instead of dropping all of them. Quarantined "
+                    + "packets are processed at a limited rate on the profile's housekeeping CPUs. Requires version 0.3.1 or later of the "
+                    + "extension.",
                 xdp => xdp.Quarantine,
                 (xdp, quarantine) => xdp with { Quarantine = quarantine }
             )
             .Key(
                 "marks",
                 Marks(),
-                "Marks on packets that pass to guarded ports, for your tc programs and captures. Once one DSCP is set, the others are 0.",
+                "Mark the packets that the filter passes to the ports it protects, for your own tc programs and packet captures. If you "
+                    + "set any DSCP value, the groups without one get DSCP 0.",
                 (xdp, marks) => xdp with { Marks = marks }
             );
 
@@ -64,13 +68,17 @@ internal static class XdpKeys
 
     private static Mapping<MarksSpec> Marks() =>
         new Mapping<MarksSpec>()
-            .Key("stakedDscp", Dscp(), "DSCP for validators with stake, such as 46.", (marks, dscp) => marks with { StakedDscp = dscp })
-            .Key("knownDscp", Dscp(), "DSCP for known senders without stake.", (marks, dscp) => marks with { KnownDscp = dscp })
-            .Key("unknownDscp", Dscp(), "DSCP for strangers.", (marks, dscp) => marks with { UnknownDscp = dscp })
+            .Key("stakedDscp", Dscp(),
+                "DSCP value for packets from staked validators, such as 46.",
+                (marks, dscp) => marks with { StakedDscp = dscp })
+            .Key("knownDscp", Dscp(),
+                "DSCP value for packets from known senders without stake.",
+                (marks, dscp) => marks with { KnownDscp = dscp })
+            .Key("unknownDscp", Dscp(), "DSCP value for packets from unknown senders.", (marks, dscp) => marks with { UnknownDscp = dscp })
             .Key(
                 "metadata",
                 Flag,
-                "Put the port's role and the sender's class into 4 bytes of XDP metadata.",
+                "Write the port's role and the sender's class into 4 bytes of XDP metadata.",
                 marks => marks.Metadata,
                 (marks, metadata) => marks with { Metadata = metadata }
             );
@@ -80,15 +88,16 @@ internal static class XdpKeys
             .Key(
                 "rpc",
                 Text(SolanaFormats.Rpc, text => new Uri(text)),
-                "URL of a Solana RPC (https), or http://127.0.0.1:8899 for the validator on each node, started with "
-                    + "--full-rpc-api. The local validator also reports its ports, so that the filter can check their packets.",
+                "HTTPS URL of a Solana RPC, or http://127.0.0.1:8899 for the validator on each node, which must run with --full-rpc-api. "
+                    + "A local validator also reports the role of each of its ports, which lets the filter check the content of packets.",
                 (stake, url) => stake with { Rpc = url }
             )
             .Key(
                 "file",
                 FileName,
-                "JSON file with the stake in lamports by address, for nodes without access to an RPC. It is part of the "
-                    + "machine config: update it regularly and run 'slipway up'.",
+                "JSON file that maps IP addresses to their stake in lamports, for nodes that cannot reach an RPC. The list is stored in "
+                    + "the machine config, so update the file and run 'slipway up' regularly. The mode guard only observes once the list "
+                    + "is more than 2 days old.",
                 (stake, file) => stake with { File = file.Path, FileLine = file.Line }
             );
 }

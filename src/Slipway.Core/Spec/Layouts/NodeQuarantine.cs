@@ -21,12 +21,16 @@ internal static class NodeQuarantine
     {
         if (node.Client == ValidatorClient.Firedancer)
         {
-            return ("Firedancer receives by AF_XDP, which quarantined packets bypass", "to give strangers more, set xdp.limits.unknown");
+            return (
+                "Firedancer receives through AF_XDP, which quarantined packets bypass",
+                "to raise the rate limits of unknown senders, set xdp.limits.unknown");
         }
 
         if (XdpSlots.Choose(node) == XdpSlots.Tcx)
         {
-            return ("a filter at tc cannot move packets to other CPUs", "remove 'xdpSlot: tcx' from the profile, or xdp.quarantine");
+            return (
+                "a filter at the tc hook cannot move packets to other CPUs",
+                "remove 'xdpSlot: tcx' from the profile, or xdp.quarantine");
         }
 
         // The other CPU builds the packet anew, without a tag that the NIC has stripped (Linux: __xdp_build_skb_from_frame).
@@ -40,7 +44,7 @@ internal static class NodeQuarantine
             ? null
             : (
                 "the profile has no housekeeping CPU that is not also a network CPU",
-                "name separate CPUs in the node's entry of 'profiles', such as 'cpus: {housekeeping: 0-1, network: 2-3, workload: 4-31}'"
+                "assign separate CPUs in the node's profile, such as 'cpus: {housekeeping: 0-1, network: 2-3, workload: 4-31}'"
             );
     }
 

@@ -107,11 +107,11 @@ public static class StakeList
     private static Diagnostic FewStakesWarning(PatchSource file, int staked) =>
         Finding(
             file,
-            $"only {staked} {(staked == 1 ? "address has" : "addresses have")} stake: the filter would limit all other validators"
+            $"only {staked} {(staked == 1 ? "address has" : "addresses have")} stake: the XDP filter would rate limit all other validators"
         ) with
         {
             Severity = Severity.Warning,
-            Expected = "every validator of the cluster, some hundreds on public ones",
+            Expected = "every validator of the Solana cluster; a public cluster has hundreds",
         };
 
     private static Diagnostic FindingAt(PatchSource file, JsonProperty entry, string message)
@@ -124,7 +124,7 @@ public static class StakeList
     private static string FindCause(string text, JsonException error) =>
         text.Split('\n').ElementAtOrDefault((int)(error.LineNumber ?? 0))?.ElementAtOrDefault((int)(error.BytePositionInLine ?? 0)) switch
         {
-            '`' => ": this line is a code fence of Markdown",
+            '`' => ": this line is a Markdown code fence",
             '/' or '#' => ": comments are not allowed",
             '}' => ": a comma or a key has no value after it",
             _ => "",
@@ -150,7 +150,7 @@ public static class StakeList
     }
 
     private static Diagnostic Finding(PatchSource file, string message) =>
-        Diagnostic.AtLine(file.Name, 1, 1, message, Expected, "to create the list, see docs/how-to/enable-the-xdp-filter.md");
+        Diagnostic.AtLine(file.Name, 1, 1, message, Expected, "see docs/how-to/enable-the-xdp-filter.md#create-a-stake-list");
 
     private static string Write(SortedDictionary<string, ulong> stakes)
     {

@@ -22,7 +22,7 @@ internal static class MergeKeys
         {
             foreach (var source in Sources(map).Where(source => source is not YamlMappingNode))
             {
-                var hint = "write <<: *name, where &name stands before a mapping";
+                var hint = "write <<: *name, where &name is the anchor of a mapping";
                 findings.Add(
                     Diagnostic.At(
                         file,

@@ -114,7 +114,7 @@ internal sealed partial class ShapeReader
             node,
             message,
             expected,
-            Excerpt.HasVariable(node.Value) ? "Slipway replaces no variables; write the value in its place" : hint
+            Excerpt.HasVariable(node.Value) ? "Slipway does not expand variables; write the value instead" : hint
         );
 
     private static string? HintForText(YamlSequenceNode list, TextFormat format)

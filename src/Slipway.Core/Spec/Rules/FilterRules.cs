@@ -40,7 +40,7 @@ internal static class FilterRules
         {
             findings.Warning(
                 acceleration,
-                "with best-effort Cilium may use the NIC's XDP hook, so that Slipway's filter cannot attach",
+                "with best-effort Cilium may use the NIC's XDP hook, which prevents Slipway's XDP filter from attaching",
                 "acceleration: disabled"
             );
         }
@@ -79,14 +79,14 @@ internal static class FilterRules
             && !ReleaseVersion.Parse(talos).IsAtLeast(1, 13)
         );
         var hint =
-            $"run '{InstallerTag.Command}{(isOld ? " --push REGISTRY/NAME" : "")}': it builds the installer and names it in the spec";
+            $"run '{InstallerTag.Command}{(isOld ? " --push REGISTRY/NAME" : "")}': it builds the installer and adds it to the spec";
         var expected = $"an installer with the extension {FilterExtension.Name}";
         if (nodes.FindAll(node => VersionRules.FindInstallerChoice(root, node) is null) is [_, ..] without)
         {
             report(
                 mode,
-                $"the filter needs the extension {FilterExtension.Name}, which standard installers do not include; no other "
-                    + $"installer is set for {Names(without)}",
+                $"the XDP filter needs the extension {FilterExtension.Name}, which standard installers do not include; no other installer "
+                    + $"is set for {Names(without)}",
                 expected,
                 hint
             );
@@ -94,7 +94,9 @@ internal static class FilterRules
 
         if (nodes.FindAll(node => IsStandard(VersionRules.FindInstallerChoice(root, node))) is [_, ..] standard)
         {
-            findings.Warning(mode, $"the installer of {Names(standard)} is one of Siderolabs', which lacks the filter", expected, hint);
+            findings.Warning(mode,
+                $"the installer of {Names(standard)} is a Sidero Labs image, which lacks the XDP filter",
+                expected, hint);
         }
 
         static string Names(List<SpecValue> nodes) => ShortList.Names([.. nodes.Select(node => $"{node.TextOf("name")}")], 3);
@@ -122,11 +124,11 @@ internal static class FilterRules
                 spec,
                 file,
                 "xdp.stake",
-                $"no validator of the spec listens at {rpc.Authority} on {ShortList.Names([.. silent.Select(node => node.Name)], 3)}; "
-                    + "until something answers there, strangers have no limit",
+                $"no validator in the spec listens at {rpc.Authority} on {ShortList.Names([.. silent.Select(node => node.Name)], 3)}; "
+                    + "until an RPC responds there, unknown senders have no rate limit",
                 silent.Exists(node => spec.ValidatorOn(node.Name) is not null)
                     ? $"the validators listen on port {port}"
-                    : "add the nodes to 'validators', start a validator there yourself, or name an RPC by https"
+                    : "add the nodes to 'validators', start a validator there yourself, or set xdp.stake.rpc to an https URL"
             );
         }
     }
@@ -139,7 +141,7 @@ internal static class FilterRules
             spec,
             file,
             "xdp.mode",
-            $"the filter takes the XDP slot of every NIC of {node.Name}, so Firedancer cannot start there",
+            $"the XDP filter occupies the XDP slot of every NIC of {node.Name}, so Firedancer cannot start there",
             "give the node an 'interface'; the filter then leaves the slot free"
         );
 
@@ -148,7 +150,7 @@ internal static class FilterRules
     {
         if (ValidatorNodes.Find(spec).Count == 0)
         {
-            const string message = "no node is marked as a validator, so no node gets the filter";
+            const string message = "no node is marked as a validator, so no node gets the XDP filter";
             yield return Diagnostic.ForFile(file, message, $"a worker with `profile: {ValidatorNodes.SuggestProfile(spec)}`") with
             {
                 Severity = Severity.Warning,
@@ -169,7 +171,7 @@ internal static class FilterRules
         if (spec.Xdp.Version is { } version && version < NodeQuarantine.OldestExtension)
         {
             var hint = $"set xdp.version to {FilterExtension.Version}, and run '{InstallerTag.Command}'";
-            yield return Warn(spec, file, key, $"the extension {version} cannot limit the quarantine", hint) with
+            yield return Warn(spec, file, key, $"the extension {version} cannot rate limit the quarantine", hint) with
             {
                 Severity = Severity.Error,
             };
@@ -181,7 +183,7 @@ internal static class FilterRules
                 spec,
                 file,
                 key,
-                "nothing is quarantined while the filter is off or observes",
+                "nothing is quarantined while the XDP filter is off or only observes",
                 "set xdp.mode: guard and xdp.stake"
             );
         }
@@ -190,7 +192,10 @@ internal static class FilterRules
         {
             if (names.Key is var (reason, hint))
             {
-                yield return Warn(spec, file, key, $"strangers' excess is dropped on {ShortList.Names([.. names], 3)}: {reason}", hint);
+                yield return Warn(spec, file, key,
+                    $"excess packets from unknown senders are dropped instead of quarantined on {ShortList.Names([.. names], 3)}: "
+                        + $"{reason}",
+                    hint);
             }
         }
     }
@@ -205,17 +210,17 @@ internal static class FilterRules
 
         if (spec.Xdp.Mode == FilterMode.Off)
         {
-            yield return Warn(spec, file, key, "nothing is marked while the filter is off", "set xdp.mode to observe or guard");
+            yield return Warn(spec, file, key, "no packet is marked while the XDP filter is off", "set xdp.mode to observe or guard");
         }
         else if (marks.StakedDscp is not null && spec.Xdp.Stake is null)
         {
-            yield return Warn(spec, file, key, "no packet gets stakedDscp, because no stakes are known", "set xdp.stake");
+            yield return Warn(spec, file, key, "no packet gets stakedDscp, because there is no stake source", "set xdp.stake");
         }
 
         List<string> atTc = [.. ValidatorNodes.Find(spec).Where(node => XdpSlots.Choose(node) == XdpSlots.Tcx).Select(node => node.Name)];
         if (atTc.Count > 0)
         {
-            var message = $"nothing is marked on {ShortList.Names(atTc, 3)}, where the filter runs at tc";
+            var message = $"no packet is marked on {ShortList.Names(atTc, 3)}, where the filter runs at the tc hook";
             yield return Warn(spec, file, key, message, "remove 'xdpSlot: tcx' from the profile, or xdp.marks");
         }
     }
@@ -247,16 +252,17 @@ internal static class FilterRules
         {
             foreach (var ban in denied.Where(ban => ban.Contains(known)).Take(1))
             {
-                findings.Error(at, $"{known} lies within {ban} of policies.denyCIDRs", "a network that is either known or denied");
+                findings.Error(at, $"{known} is within {ban} in policies.denyCIDRs", "a network that is either known or denied");
             }
 
             if (known.Prefix < WidestFeed)
             {
                 findings.Warning(
                     at,
-                    $"{known} is so wide that a flood of forged addresses would count as known, and use up the limits of real nodes",
-                    "the networks of your feeds only",
-                    "to give all strangers more, set xdp.limits.unknown"
+                    $"{known} is so large that a flood from spoofed addresses would count as known, and use up the rate limits of real "
+                        + "nodes",
+                    "only the networks of your feeds",
+                    "to raise the rate limits of all unknown senders, set xdp.limits.unknown"
                 );
             }
         }
@@ -278,8 +284,8 @@ internal static class FilterRules
             {
                 findings.Warning(
                     group.Find("source")!,
-                    $"one sender can never reach this limit: all senders together get {total} packets a second",
-                    "a total that is at least the limit of one source"
+                    $"one sender can never reach this rate limit: all senders together get {total} packets per second",
+                    "a total that is at least the rate limit of one source"
                 );
             }
 
@@ -289,8 +295,8 @@ internal static class FilterRules
                 {
                     findings.Error(
                         bucket.Find("burst")!,
-                        $"a burst of {burst} lets only {burst * Ticks} packets a second pass, not {rate}: the bucket is refilled {Ticks} "
-                            + "times a second",
+                        $"a burst of {burst} allows only {burst * Ticks} packets per second, not {rate}: the bucket is refilled {Ticks} "
+                            + "times per second",
                         $"at least {(rate + Ticks - 1) / Ticks}"
                     );
                 }
@@ -328,7 +334,7 @@ internal static class FilterRules
         {
             findings.Warning(
                 mode,
-                $"{mode.Text} needs a stake source, so the filter only observes: it cannot recognize validators and would drop their "
+                $"{mode.Text} needs a stake source, so the XDP filter only observes: it cannot recognize validators and would drop their "
                     + "packets",
                 "xdp.stake with 'rpc' or 'file', or mode: observe",
                 "'stake: {rpc: \"http://127.0.0.1:8899\"}' uses the validator on each node, which needs --full-rpc-api"

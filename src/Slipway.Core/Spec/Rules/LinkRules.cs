@@ -131,7 +131,7 @@ internal static class LinkRules
                 other,
                 "some members have a name and some do not",
                 "all by name, or all by mac and pci",
-                "Talos before 1.12 does not support both"
+                "Talos before 1.12 cannot mix the two forms"
             );
         }
     }

@@ -37,7 +37,7 @@ internal static class NetworkRules
                 at,
                 $"the endpoint is the address of only one control plane, {name}",
                 "a virtual IP, DNS name or load balancer for all of them",
-                $"when {name} is down, kubectl loses the API; to accept that, set allowSingleEndpoint: true"
+                $"when {name} is down, kubectl cannot reach the Kubernetes API; to accept that, set allowSingleEndpoint: true"
             );
         }
     }
@@ -201,7 +201,7 @@ internal static class NetworkRules
                 list ?? network ?? root,
                 "no operator networks are set",
                 "network.operatorCIDRs with the networks that you administer from",
-                "without them, policies and the filter may block you"
+                "without them, the network policies and the XDP filter may block you"
             );
         }
 
@@ -247,9 +247,9 @@ internal static class NetworkRules
         {
             findings.Error(
                 key,
-                "the host firewall would block all operators: network.operatorCIDRs is empty",
+                "Talos' firewall would block all operators: network.operatorCIDRs is empty",
                 "network.operatorCIDRs",
-                "with false only Cilium's policies apply"
+                "with policies.hostFirewall: false, only Cilium's network policies apply"
             );
         }
 
@@ -262,9 +262,9 @@ internal static class NetworkRules
         {
             findings.Error(
                 address,
-                $"the host firewall needs IP addresses of nodes, but {address.Text} is a DNS name",
+                $"Talos' firewall needs the IP address of every node, but {address.Text} is a DNS name",
                 "an IP address",
-                "or policies.hostFirewall: false"
+                "use the node's IP address, or set policies.hostFirewall: false"
             );
         }
     }

@@ -21,7 +21,7 @@ internal static class NicRules
                     && Offloads.Expand(name).SelectMany(NicDriver.ListExcluding).ToList() is [_, ..] drivers
                 )
                 {
-                    var message = $"with {name} the drivers {string.Join(", ", drivers)} cannot run the packet filter as XDP";
+                    var message = $"with {name}, the drivers {string.Join(", ", drivers)} cannot run the XDP filter at the XDP hook";
                     findings.Advice(value, message, "false", "'slipway plan' checks the driver of each machine");
                 }
 

@@ -136,8 +136,8 @@ internal static class NodeRules
             {
                 findings.Error(
                     lease,
-                    $"DHCP may give {lease.Text} to another machine, and nothing tells this node's machine from it",
-                    "an identity, or an install disk by serial or wwid",
+                    $"DHCP may give {lease.Text} to another machine, and Slipway could not tell the two machines apart",
+                    "a hardware identity, or an install disk selected by serial or wwid",
                     $"add the identity that 'slipway init --nodes {lease.Text}' prints"
                 );
             }
@@ -156,8 +156,8 @@ internal static class NodeRules
         {
             findings.Warning(
                 shared,
-                $"no node gets Talos {shared.Text}: each has a talos.version of its own ({string.Join(", ", own.Distinct())})",
-                hint: "remove talos.version from the nodes that shall be upgraded"
+                $"no node gets Talos {shared.Text}: each has its own talos.version ({string.Join(", ", own.Distinct())})",
+                hint: "remove talos.version from the nodes that you want to upgrade"
             );
         }
     }

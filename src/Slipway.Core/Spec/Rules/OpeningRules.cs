@@ -13,21 +13,21 @@ internal static class OpeningRules
             var preset = Opening.Presets.GetValueOrDefault(name);
             if (preset?.EndNotice is { } notice && entry.Find("ports") is null)
             {
-                findings.Warning(entry, notice, hint: "remove the entry; for another source of shreds, name its ports, such as [7733/udp]");
+                findings.Warning(entry, notice, hint: "remove the entry; for another source of shreds, list its ports, such as [7733/udp]");
             }
 
             if (preset is null && entry.Find("ports") is null)
             {
                 findings.Error(
                     entry,
-                    $"'{name}' has no ports, and is no preset",
+                    $"'{name}' has no ports and is not a preset",
                     $"ports such as [9898/udp], or one of the names {string.Join(", ", offered)}",
                     DidYouMean.Hint(name, offered)
                 );
             }
             else if (preset is not { From.Count: > 0 } && entry.Find("from") is null)
             {
-                findings.Error(entry, $"'{name}' does not say who may send", "from, such as [203.0.113.0/24], [nodes] or [everybody]");
+                findings.Error(entry, $"'{name}' has no allowed sources", "from, such as [203.0.113.0/24], [nodes] or [everybody]");
             }
 
             if (
@@ -35,7 +35,7 @@ internal static class OpeningRules
                 && root.ItemsOf("network", "operatorCIDRs").Count == 0
             )
             {
-                findings.Error(operators, "the operators' networks are not known", "network.operatorCIDRs");
+                findings.Error(operators, "'operators' is used as a source, but no operator networks are set", "network.operatorCIDRs");
             }
         }
     }

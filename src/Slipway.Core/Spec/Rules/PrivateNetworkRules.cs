@@ -49,7 +49,8 @@ internal static class PrivateNetworkRules
             if (node.IsWhole)
             {
                 // From Talos 1.12 on, a document for one link ends DHCP on all others.
-                findings.Error(link, "a privateInterface without an interface", "both", "name the link of the node's address as interface");
+                findings.Error(link, "a privateInterface without an interface", "both",
+                    "set 'interface' to the link that has the node's address");
             }
 
             return;
@@ -109,7 +110,7 @@ internal static class PrivateNetworkRules
                 carrier,
                 "the private network uses DHCP, and its address range is unknown",
                 "static addresses, or network.privateCIDRs",
-                "kubelet and etcd choose their address by that range"
+                "kubelet and etcd choose their address from that range"
             );
         }
         else if (own.Count > 0 && listed.Count == 0)

@@ -46,7 +46,7 @@ internal static class RouteRules
             if (link.ItemsOf("addresses").Count == 0 && link.Find("addresses") is not { IsWhole: false })
             {
                 var hint = HasStaticVlan(link)
-                    ? "move routes under vlan, beside its addresses"
+                    ? "move routes under vlan, next to its addresses"
                     : "with DHCP the server provides the routes";
                 findings.Error(route, "a route without static addresses", "static addresses", hint);
             }
@@ -91,7 +91,7 @@ internal static class RouteRules
                 "a gateway without static addresses",
                 "static addresses",
                 HasStaticVlan(link)
-                    ? "move it under vlan, beside its addresses"
+                    ? "move it under vlan, next to its addresses"
                     : "remove the key: with DHCP the server provides the gateway"
             );
         }
@@ -110,7 +110,7 @@ internal static class RouteRules
                 gateway,
                 $"gateway {address} is in none of the networks {string.Join(", ", own.Select(cidr => cidr.Network))}",
                 "an address in one of them",
-                $"if the router is on this link all the same, say so beside the addresses: routes: [{{destination: \"{host}\"}}]"
+                $"if the router really is on this link, add an on-link route next to the addresses: routes: [{{destination: \"{host}\"}}]"
             );
         }
 

@@ -12,13 +12,15 @@ internal static class ValidatorRules
         Unique(
             validators.Select(validator => validator.Find("voteAccount")),
             "another validator has this vote account",
-            "for a spare, name both nodes in one validator"
+            "to run a spare, list both nodes under one validator"
         );
-        Unique(validators.SelectMany(validator => validator.ItemsOf("nodes")), "this node has a validator already", null);
+        Unique(validators.SelectMany(validator => validator.ItemsOf("nodes")), "this node already has a validator", null);
 
         foreach (var same in validators.GroupBy(SecretOf).Where(same => same.DistinctBy(validator => validator.TextOf("name")).Count() > 1))
         {
-            findings.Error(same.Last(), $"two validators have the Secret {same.Key}, and so one identity", "a Secret for each");
+            findings.Error(same.Last(),
+                $"two validators use the Secret {same.Key}, so they would have the same identity",
+                "a separate Secret for each validator");
         }
 
         string[] known = [.. root.ItemsOf("nodes").Select(node => node.TextOf("name")).OfType<string>()];
@@ -35,7 +37,7 @@ internal static class ValidatorRules
             CheckKnownValidators(validator, findings);
             if (validator.IsWhole && validator.ItemsOf("nodes") is [_, var spare] && validator.Find("voteAccount") is null)
             {
-                findings.Error(spare, "a validator that does not vote has no spare", "voteAccount, or one validator for each node");
+                findings.Error(spare, "a validator that does not vote cannot have a spare", "voteAccount, or one validator for each node");
             }
 
             CheckServiceName(validator, findings);
@@ -87,7 +89,7 @@ internal static class ValidatorRules
         var nodes = validator.ItemsOf("nodes").Select(node => node.Text).ToList();
         foreach (var (name, value) in ofNodes.Where(node => validator.Find("nodes")?.IsWhole == true && !nodes.Contains(node.Key)))
         {
-            findings.Error(value, $"{name} is no node of this validator", string.Join(" or ", nodes));
+            findings.Error(value, $"{name} is not a node of this validator", string.Join(" or ", nodes));
         }
 
         foreach (var value in ofNodes.Values)

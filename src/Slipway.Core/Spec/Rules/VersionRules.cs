@@ -253,7 +253,7 @@ internal static class VersionRules
                 digest,
                 "only chart archives have a digest",
                 "'digest' with repository, oci or archive",
-                "'helm package' creates an archive from a folder"
+                "'helm package' creates an archive from a directory"
             );
         }
 

@@ -59,7 +59,7 @@ internal static class VirtualIpRules
 
         if (address.GetAddressBytes() is [0, _, _, _] or [>= 224, _, _, _] || address.IsIPv6Multicast || address.Equals(IPAddress.IPv6Any))
         {
-            return "no address of a host";
+            return "not a host address";
         }
 
         return networks.Find(IsReserved) is { } network ? $"reserved in the network {network.Network}" : null;

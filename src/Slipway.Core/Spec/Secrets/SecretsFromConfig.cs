@@ -75,7 +75,7 @@ public static class SecretsFromConfig
             "certs.k8sserviceaccount.key" => Either("cluster.serviceAccount.key", "KubeServiceAccountConfig", "issuer.privateKey"),
             "certs.os.crt" => Either("machine.ca.crt"),
             "certs.os.key" => Either("machine.ca.key"),
-            _ => throw new ArgumentOutOfRangeException(nameof(part), part, "not a part of a bundle"),
+            _ => throw new ArgumentOutOfRangeException(nameof(part), part, "not part of a secrets bundle"),
         };
 
         SecretField Either(string path, string? kind = null, string documentPath = "")

@@ -19,8 +19,8 @@ internal static class CelExpressions
             if (type != scope.Result && type != CelType.Any)
             {
                 value.Error(
-                    $"the expression gives a value of the type {type}",
-                    $"an expression that gives {scope.Result}, such as {scope.Example}"
+                    $"the expression returns a value of type {type}",
+                    $"an expression that returns {scope.Result}, such as {scope.Example}"
                 );
             }
         }

@@ -70,7 +70,7 @@ internal sealed partial class ExpressionTyper
         ];
         if (read != text.Length)
         {
-            throw new ExpressionException("there is a character that no expression has");
+            throw new ExpressionException("the expression contains an invalid character");
         }
     }
 
@@ -79,14 +79,14 @@ internal sealed partial class ExpressionTyper
     public CelType Type()
     {
         var type = Condition();
-        return _at == _tokens.Length ? type : throw new ExpressionException($"'{Next}' cannot stand there");
+        return _at == _tokens.Length ? type : throw new ExpressionException($"'{Next}' is not allowed at this position");
     }
 
     private CelType Condition()
     {
         if (++_depth > Deepest)
         {
-            throw new ExpressionException("too many parts within parts");
+            throw new ExpressionException("the expression is nested too deeply");
         }
 
         var type = Binary(0);
@@ -202,7 +202,7 @@ internal sealed partial class ExpressionTyper
 
                 return first is 'b' or 'B' ? CelType.Bytes : CelType.String;
             default:
-                throw new ExpressionException($"'{token}' cannot stand there");
+                throw new ExpressionException($"'{token}' is not allowed at this position");
         }
     }
 
@@ -225,7 +225,7 @@ internal sealed partial class ExpressionTyper
             _ when Next == "(" => Call(name, null),
             _ when _bound.Contains(name) || name == "optional" => CelType.Any,
             _ => _scope.Variables.GetValueOrDefault(name)
-                ?? throw new ExpressionException($"there is no '{name}' that an expression here could ask"),
+                ?? throw new ExpressionException($"'{name}' is not a variable that this expression can use"),
         };
 
     /// <summary>A macro's first argument names the element that the second one asks.</summary>
@@ -256,7 +256,7 @@ internal sealed partial class ExpressionTyper
     {
         if (!s_textFunctions.Contains(name))
         {
-            throw new ExpressionException($"texts have no function {name}; they have {string.Join(", ", s_textFunctions)}");
+            throw new ExpressionException($"strings have no function {name}; they have {string.Join(", ", s_textFunctions)}");
         }
 
         arguments.ForEach(argument => RequireType(argument, CelType.String, name));
@@ -296,7 +296,7 @@ internal sealed partial class ExpressionTyper
     {
         if (!type.Fits(wanted))
         {
-            throw new ExpressionException($"{name} cannot take {type} where it needs {wanted}");
+            throw new ExpressionException($"{name} does not accept {type} where it needs {wanted}");
         }
     }
 

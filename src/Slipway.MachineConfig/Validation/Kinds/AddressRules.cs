@@ -32,7 +32,7 @@ internal static class AddressRules
         if (!FieldValue.IsPrefix(route["name"].Text))
         {
             route["name"]
-                .Error($"'{route["name"].Text}' is no network; the name is the route's destination", "a network such as 192.0.2.0/24");
+                .Error($"'{route["name"].Text}' is not a network; the name is the route's destination", "a network such as 192.0.2.0/24");
         }
     }
 
@@ -45,14 +45,14 @@ internal static class AddressRules
         {
             rule["name"]
                 .Error(
-                    $"'{rule["name"].Text}' is no priority for a rule; the name is its priority",
+                    $"'{rule["name"].Text}' is not a rule priority; the name is the rule's priority",
                     $"a number from 1 to 32765 other than {s_reservedPriorities[1]}"
                 );
         }
 
         if (rule["table"].IsEmpty && (rule["action"].IsEmpty || rule["action"].Is("unicast")))
         {
-            rule["table"].Error("table is missing", "a table, or another action than unicast");
+            rule["table"].Error("table is missing", "a table, or an action other than unicast");
         }
 
         if (rule["fwMask"].Number != 0 && rule["fwMark"].Number == 0)
@@ -68,7 +68,7 @@ internal static class AddressRules
         var duid = dhcp["duidRaw"];
         if (duid.Text.Length > 0 && !identifier.Is("duid"))
         {
-            duid.Error("duidRaw is used only with clientIdentifier: duid", hint: "set clientIdentifier, or take duidRaw away");
+            duid.Error("duidRaw is used only with clientIdentifier: duid", hint: "set clientIdentifier, or remove duidRaw");
         }
         else if (duid.Text.Length == 0 && identifier.Is("duid"))
         {
@@ -81,8 +81,8 @@ internal static class AddressRules
         if (!FieldValue.IsAddress(name.Text))
         {
             name.Error(
-                name.IsEmpty ? "name is missing" : $"'{name.Text}' is no IP address; the name of this document is one",
-                "an IP address without a length"
+                name.IsEmpty ? "name is missing" : $"'{name.Text}' is not an IP address; this document's name must be one",
+                "an IP address without a prefix length"
             );
         }
     }

@@ -21,7 +21,7 @@ internal static class BgpRules
         ValueChecks.Distinct(
             bgp["neighbors"].Items.Where(neighbor => NeighborName(neighbor).Length > 0),
             NeighborName,
-            "the same neighbor is here twice"
+            "the same neighbor appears twice"
         );
         ValueChecks.Distinct(
             bgp["importRoutes"].Items.Where(route => !route["bgpInstance"].IsEmpty),
@@ -46,7 +46,7 @@ internal static class BgpRules
         ValueChecks.NotNegative(bfd["receiveInterval"]);
         if (bfd.IsSet && vrf.Length > 0)
         {
-            bfd.Error("an instance in a VRF cannot use BFD", hint: "take bfd away");
+            bfd.Error("an instance in a VRF cannot use BFD", hint: "remove bfd");
         }
     }
 
@@ -65,7 +65,7 @@ internal static class BgpRules
             {
                 if (!Cidr.TryParse(prefix.Text, out var cidr) || cidr.HasHostBits)
                 {
-                    prefix.Error($"'{prefix.Text}' is no network", "a network with the host bits zero, such as 10.0.0.0/8");
+                    prefix.Error($"'{prefix.Text}' is not a network", "a network with zero host bits, such as 10.0.0.0/8");
                 }
                 else if (seen.FirstOrDefault(cidr.Overlaps) is { } other)
                 {

@@ -61,7 +61,7 @@ internal static class CertificateRules
         )
         {
             value.Error(
-                value.IsEmpty ? "nothing is here" : "not what is expected here",
+                value.IsEmpty ? "the value is empty" : "the value has the wrong content",
                 labels.Contains(Certificate) ? "a certificate in PEM" : "a private key in PEM"
             );
         }

@@ -42,17 +42,17 @@ internal static class ContainerRules
         container["image"].MustBe(s_image);
         foreach (var variable in container["environment"].Items.Where(variable => !variable.Text.Contains('=', StringComparison.Ordinal)))
         {
-            variable.Error("no environment variable", "KEY=value");
+            variable.Error("not an environment variable", "KEY=value");
         }
 
         foreach (var id in new[] { container["runAs"]["uid"], container["runAs"]["gid"] }.Where(id => id.Number < 0))
         {
-            id.Error($"{id.Text} is negative", "a number from 0");
+            id.Error($"{id.Text} is negative", "0 or more");
         }
 
         if (container["network"]["mode"].Text is not ("" or "none" or "host"))
         {
-            container["network"]["mode"].Error($"there is no network mode {container["network"]["mode"].Text}", "none or host");
+            container["network"]["mode"].Error($"there is not a network mode {container["network"]["mode"].Text}", "none or host");
         }
 
         Mounts(container["mounts"]);
@@ -67,7 +67,7 @@ internal static class ContainerRules
         {
             if (s_mounts.Count(name => mount[name].IsSet) != 1)
             {
-                mount.Error("a mount has one source", $"one of {string.Join(", ", s_mounts)}");
+                mount.Error("a mount must have exactly one source", $"one of {string.Join(", ", s_mounts)}");
                 continue;
             }
 
@@ -135,7 +135,7 @@ internal static class ContainerRules
     {
         if (!limits["memory"].IsEmpty && !ByteSize.TryParse(limits["memory"].Text, out _))
         {
-            limits["memory"].Error($"'{limits["memory"].Text}' is no size", "a size such as 512MiB");
+            limits["memory"].Error($"'{limits["memory"].Text}' is not a size", "a size such as 512MiB");
         }
 
         var cpu = limits["cpu"].Text;
@@ -148,7 +148,7 @@ internal static class ContainerRules
             )
         )
         {
-            limits["cpu"].Error($"'{cpu}' is no share of CPUs", "thousandths of a CPU, such as 1500m");
+            limits["cpu"].Error($"'{cpu}' is not a CPU quantity", "thousandths of a CPU, such as 1500m");
         }
     }
 
@@ -174,7 +174,7 @@ internal static class ContainerRules
     {
         if (!path.Text.StartsWith('/'))
         {
-            path.Error(path.IsEmpty ? "path is missing" : $"'{path.Text}' is no absolute path", "a path from /");
+            path.Error(path.IsEmpty ? "path is missing" : $"'{path.Text}' is not an absolute path", "a path that starts with /");
         }
     }
 }

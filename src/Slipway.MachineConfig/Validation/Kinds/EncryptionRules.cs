@@ -26,12 +26,12 @@ internal static class EncryptionRules
     public static void Keys(ConfigValue encryption)
     {
         encryption.Require("keys");
-        ValueChecks.Distinct(encryption["keys"].Items, key => key["slot"].Number, "a key for this slot is here already");
+        ValueChecks.Distinct(encryption["keys"].Items, key => key["slot"].Number, "another key already uses this slot");
         foreach (var key in encryption["keys"].Items)
         {
             if (!s_keyTypes.Any(name => key[name].IsSet))
             {
-                key.Error("a key without anything to make it from", $"one of {string.Join(", ", s_keyTypes)}");
+                key.Error("the key has no source", $"one of {string.Join(", ", s_keyTypes)}");
             }
 
             foreach (

@@ -17,7 +17,7 @@ internal static class KubernetesFormats
     public static TextFormat Key { get; } =
         new(
             "a Kubernetes label's key",
-            "a name of at most 63 letters, digits, '-', '_' and '.', with a DNS domain and '/' before it or not",
+            "a name of at most 63 letters, digits, '-', '_' and '.', optionally prefixed by a DNS domain and '/'",
             $@"^({Part}(\.{Part})*/)?{Name}$",
             "example.org/role"
         )

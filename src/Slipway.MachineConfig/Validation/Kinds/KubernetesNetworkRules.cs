@@ -39,7 +39,9 @@ internal static class KubernetesNetworkRules
         });
         if (network["podSubnets"].Items.Count != network["serviceSubnets"].Items.Count)
         {
-            network["serviceSubnets"].Error("not as many ranges for services as for pods", "one of each, or one IPv4 and one IPv6 of each");
+            network["serviceSubnets"].Error(
+                "the number of service ranges differs from the number of pod ranges",
+                "one of each, or one IPv4 and one IPv6 of each");
         }
     }
 
@@ -51,7 +53,7 @@ internal static class KubernetesNetworkRules
             return value.Number == 0 ? usual : (int)value.Number;
         }
 
-        value.Error("no length of a network", $"a number from 1 to {most}");
+        value.Error("not a prefix length", $"a number from 1 to {most}");
         return null;
     }
 
@@ -63,7 +65,7 @@ internal static class KubernetesNetworkRules
         {
             if (!Cidr.TryParse(value.Text, out var range) || range.HasHostBits)
             {
-                value.Error($"'{value.Text}' is no network", "a network with the host bits zero, such as 10.244.0.0/16");
+                value.Error($"'{value.Text}' is not a network", "a network with zero host bits, such as 10.244.0.0/16");
             }
             else if (range.Bits - range.Prefix < MinHostBits)
             {
@@ -71,7 +73,7 @@ internal static class KubernetesNetworkRules
             }
             else if (!families.Add(range.IsIpv6))
             {
-                value.Error($"a second {(range.IsIpv6 ? "IPv6" : "IPv4")} range", "at most one of IPv4 and one of IPv6");
+                value.Error($"a second {(range.IsIpv6 ? "IPv6" : "IPv4")} range", "at most one IPv4 and one IPv6 range");
             }
             else
             {

@@ -87,7 +87,7 @@ internal static class KubernetesRules
     {
         foreach (var (_, value) in config.Entries.Where(entry => s_kubeletFields.Contains(entry.Key)))
         {
-            value.Error("Talos sets this field of the kubelet's configuration", hint: "take it away");
+            value.Error("Talos sets this field of the kubelet's configuration", hint: "remove it");
         }
     }
 
@@ -144,7 +144,7 @@ internal static class KubernetesRules
     {
         if (prism["port"].Number is < 1 or > ushort.MaxValue)
         {
-            prism["port"].Error(prism["port"].IsSet ? "no port" : "port is missing", "a port such as 7445");
+            prism["port"].Error(prism["port"].IsSet ? "not a valid port" : "port is missing", "a port such as 7445");
         }
     }
 

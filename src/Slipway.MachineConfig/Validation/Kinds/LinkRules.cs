@@ -25,7 +25,7 @@ internal static class LinkRules
         bond.Require("links");
         if (!bond["bondMode"].IsSet)
         {
-            bond["bondMode"].Error("bondMode is missing", "802.3ad, active-backup or another mode of Linux' bonds");
+            bond["bondMode"].Error("bondMode is missing", "802.3ad, active-backup or another Linux bonding mode");
         }
 
         Named(bond);
@@ -50,7 +50,7 @@ internal static class LinkRules
             vrf["table"]
                 .Error(
                     vrf["table"].IsSet ? $"the table {vrf["table"].Text} is reserved" : "table is missing",
-                    "a routing table of its own, such as 10"
+                    "a dedicated routing table, such as 10"
                 );
         }
 
@@ -78,7 +78,7 @@ internal static class LinkRules
         ValueChecks.WireguardKey(link["privateKey"]);
         if (link["listenPort"].Number is < 0 or > ushort.MaxValue)
         {
-            link["listenPort"].Error("no port", "a number from 0 to 65535");
+            link["listenPort"].Error("not a valid port", "a number from 0 to 65535");
         }
 
         foreach (var peer in link["peers"].Items)
@@ -97,7 +97,7 @@ internal static class LinkRules
         var verb = name.IndexOf('%', StringComparison.Ordinal);
         if (verb >= 0 && alias.Talos.IsAtLeast(1, 13) && (verb == 0 || name[verb..] != "%d"))
         {
-            alias["name"].Error($"'{name}' is no name for several links", "a beginning and %d at the end, such as net%d");
+            alias["name"].Error($"'{name}' is not a name pattern for several links", "a prefix followed by %d, such as net%d");
         }
 
         alias["selector"].Require("match");
@@ -113,7 +113,7 @@ internal static class LinkRules
         )
         {
             name.Error(
-                name.IsEmpty ? "name is missing" : $"'{name.Text}' is no name for a link",
+                name.IsEmpty ? "name is missing" : $"'{name.Text}' is not a link name",
                 $"at most {LongestLinkName} letters, digits, '-' or '.'"
             );
         }
@@ -127,7 +127,7 @@ internal static class LinkRules
             {
                 address.Error(
                     address.IsEmpty ? "address is missing" : $"{address.Text} is an unspecified address",
-                    "an address with the length of its network, such as 10.0.0.11/24"
+                    "an address with its prefix length, such as 10.0.0.11/24"
                 );
             }
         }

@@ -23,7 +23,7 @@ internal static class NetworkRules
         }
         else if (auto.IsSet && !auto.Is("off") && !hostname.IsEmpty)
         {
-            hostname.Error("'auto' and 'hostname' cannot be set at the same time", "one of them", "add auto: \"off\" beside hostname");
+            hostname.Error("'auto' and 'hostname' cannot be set at the same time", "one of them", "add auto: \"off\" next to hostname");
         }
         else if (auto.Is("talos-addr"))
         {
@@ -32,7 +32,7 @@ internal static class NetworkRules
 
         if (!hostname.IsEmpty && (hostname.Text.Length > 253 || hostname.Text.Split('.')[0].Length is 0 or > 63))
         {
-            hostname.Error("no host name", "at most 63 characters before the first dot, and at most 253 in all");
+            hostname.Error("not a valid hostname", "at most 63 characters before the first dot, and at most 253 in all");
         }
     }
 
@@ -121,7 +121,7 @@ internal static class NetworkRules
             }
             else if (range.From <= former?.To)
             {
-                port.Error($"port {range.From} is here twice: {port.Text} overlaps {former.Value.From}-{former.Value.To}");
+                port.Error($"port {range.From} appears twice: {port.Text} overlaps {former.Value.From}-{former.Value.To}");
             }
 
             former = range;
@@ -138,7 +138,7 @@ internal static class NetworkRules
         identity.Require("clusterID", "clusterSecret");
         if (!identity["clusterSecret"].IsEmpty && ValueChecks.BytesFromBase64(identity["clusterSecret"].Text)?.Length != ClusterSecretBytes)
         {
-            identity["clusterSecret"].Error("no cluster secret", $"{ClusterSecretBytes} bytes in base64");
+            identity["clusterSecret"].Error("not a valid cluster secret", $"{ClusterSecretBytes} bytes in base64");
         }
     }
 
@@ -158,7 +158,7 @@ internal static class NetworkRules
         UrlParts.CheckScheme(link["apiUrl"], "https", "grpc");
         if (UrlParts.Parse(link["apiUrl"].Text).Path is not ("" or "/"))
         {
-            link["apiUrl"].Error("a path is of no use here", "a URL without a path");
+            link["apiUrl"].Error("the URL cannot have a path", "a URL without a path");
         }
     }
 

@@ -35,7 +35,7 @@ internal static class NodeRules
             Key(key, value);
             if (s_ownAnnotations.Contains(key))
             {
-                value.Error("Talos writes this annotation itself", hint: "take it away");
+                value.Error("Talos writes this annotation itself", hint: "remove it");
             }
         }
     }

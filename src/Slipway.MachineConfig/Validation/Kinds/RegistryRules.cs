@@ -10,7 +10,7 @@ internal static class RegistryRules
         registry.Require("name");
         if (s_logins.Count(name => !registry[name].IsEmpty) > 1)
         {
-            registry.Error("several ways to log in", "one of username with password, identityToken, or auth");
+            registry.Error("more than one authentication method is set", "one of username with password, identityToken, or auth");
         }
     }
 
@@ -45,7 +45,7 @@ internal static class RegistryRules
             if (decisions != 1)
             {
                 rule.Error(
-                    decisions == 0 ? "a rule that decides nothing" : "a rule that decides in several ways",
+                    decisions == 0 ? "the rule has no action" : "the rule has more than one action",
                     "one of skip: true, deny: true, keyless and publicKey"
                 );
             }

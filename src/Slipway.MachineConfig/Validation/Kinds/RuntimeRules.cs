@@ -46,7 +46,7 @@ internal static class RuntimeRules
         customization["name"].MustBe(KubernetesFormats.Key);
         if (customization["name"].Text == "customization")
         {
-            customization["name"].Error("Talos uses this name for the file of old", "another name");
+            customization["name"].Error("Talos reserves this name for the legacy customization file", "another name");
         }
     }
 
@@ -64,7 +64,7 @@ internal static class RuntimeRules
         var path = file["name"].Text;
         if (path.StartsWith('.') || path.StartsWith('/') || path.Split('/').Contains(".."))
         {
-            file["name"].Error($"'{path}' is no path in /etc", "a path below /etc, without /etc/");
+            file["name"].Error($"'{path}' is not a path in /etc", "a path below /etc, without /etc/");
         }
         else if (
             s_ownFiles.FirstOrDefault(own => own.EndsWith('/') ? $"{path}/".StartsWith(own, StringComparison.Ordinal) : path == own) is

@@ -35,11 +35,11 @@ internal static class StorageRules
         var value = volume[field];
         if (value.IsSet && !types.Any(volume["type"].Is))
         {
-            value.Error($"{field} is for the types {string.Join(" and ", types)}", hint: $"take {field} away");
+            value.Error($"{field} is for the types {string.Join(" and ", types)}", hint: $"remove {field}");
         }
         else if (value.IsSet && value.Number < least)
         {
-            value.Error($"{value.Text} is too few", $"at least {least}");
+            value.Error($"{value.Text} is too small", $"at least {least}");
         }
     }
 
@@ -48,7 +48,7 @@ internal static class StorageRules
         if (name.IsEmpty || name.Text.Length > longest || name.Text.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('-' or '_')))
         {
             name.Error(
-                name.IsEmpty ? "name is missing" : $"'{name.Text}' is no name for it",
+                name.IsEmpty ? "name is missing" : $"'{name.Text}' is not a valid name",
                 $"letters, digits, '-' and '_', at most {longest}"
             );
         }
@@ -67,7 +67,7 @@ internal static class SystemVolumeRules
             name.Error(
                 $"Talos has no volume '{name.Text}'",
                 $"one of {string.Join(", ", known)}",
-                "a volume of your own is a UserVolumeConfig"
+                "use a UserVolumeConfig for your own volumes"
             );
             return;
         }
@@ -107,7 +107,7 @@ internal static class SystemVolumeRules
     {
         foreach (var field in fields.Select(field => volume[field]).Where(field => !field.IsEmpty))
         {
-            field.Error($"the volume {volume["name"].Text} cannot have this", hint: "take it away");
+            field.Error($"the volume {volume["name"].Text} does not support this field", hint: "remove it");
         }
     }
 }

@@ -26,7 +26,7 @@ internal static class VolumeRules
         Name(volume["name"], LongestName);
         if (!volume["filesystemType"].Is("virtiofs"))
         {
-            volume["filesystemType"].Error("another filesystem than virtiofs", "virtiofs");
+            volume["filesystemType"].Error("the filesystem is not virtiofs", "virtiofs");
         }
         else
         {
@@ -57,7 +57,7 @@ internal static class VolumeRules
             {
                 if (!volume[name].IsEmpty)
                 {
-                    volume[name].Error($"a directory has no {name}", hint: $"take {name} away");
+                    volume[name].Error($"a directory has no {name}", hint: $"remove {name}");
                 }
             }
 
@@ -76,7 +76,7 @@ internal static class VolumeRules
         {
             // Talos: controllers/block/internal/volumes/locate.go. talosctl takes the config; only the node tells.
             match.Warning(
-                "a node looks for a whole disk without the variable system_disk, so this volume fails",
+                "the variable system_disk is not available when a node selects a whole disk, so this volume fails",
                 "a selector that names one disk by its own fields",
                 "write disk.serial == 'SERIAL'; 'talosctl get disks' shows it"
             );
@@ -100,7 +100,7 @@ internal static class VolumeRules
         {
             foreach (var field in new[] { least, most, provisioning["grow"] }.Where(field => !field.IsEmpty))
             {
-                field.Error("a volume that takes a whole disk has no size of its own", hint: "take minSize, maxSize and grow away");
+                field.Error("a volume that uses a whole disk cannot have a size", hint: "remove minSize, maxSize and grow");
             }
 
             return;
@@ -147,7 +147,7 @@ internal static class VolumeRules
     {
         if (zswap["maxPoolPercent"].Number is < 0 or > 100)
         {
-            zswap["maxPoolPercent"].Error("no percentage", "a number from 0 to 100");
+            zswap["maxPoolPercent"].Error("not a percentage", "a number from 0 to 100");
         }
     }
 
@@ -156,7 +156,7 @@ internal static class VolumeRules
         if (name.IsEmpty || name.Text.Length > longest || name.Text.Any(c => !char.IsAsciiLetterOrDigit(c) && c != '-'))
         {
             name.Error(
-                name.IsEmpty ? "name is missing" : $"'{name.Text}' is no name for a volume",
+                name.IsEmpty ? "name is missing" : $"'{name.Text}' is not a volume name",
                 $"letters, digits and '-'{(longest == LongestName ? $", at most {LongestName}" : "")}"
             );
         }
@@ -173,7 +173,7 @@ internal static class VolumeRules
         var isXfs = type.IsEmpty || type.Is("xfs");
         if (!isXfs && (filesystem["projectQuotaSupport"].IsTrue || filesystem["xfs"].IsSet))
         {
-            filesystem.Error($"the filesystem {type.Text} has no options of xfs", hint: "take projectQuotaSupport and xfs away");
+            filesystem.Error($"the filesystem {type.Text} does not support xfs options", hint: "remove projectQuotaSupport and xfs");
         }
     }
 }

@@ -34,7 +34,7 @@ internal static class ClusterRules
         }
         else if (cluster["etcd"].IsSet)
         {
-            cluster["etcd"].Error("etcd runs on control planes only", hint: "keep it in a patch for control planes");
+            cluster["etcd"].Error("etcd runs on control planes only", hint: "move it to a config patch for control planes");
         }
 
         foreach (var manifest in cluster["inlineManifests"].Items.Where(manifest => string.IsNullOrWhiteSpace(manifest["name"].Text)))
@@ -45,7 +45,7 @@ internal static class ClusterRules
         ValueChecks.Distinct(
             cluster["inlineManifests"].Items,
             manifest => manifest["name"].Text,
-            "a manifest with this name is here already"
+            "another manifest already has this name"
         );
     }
 
@@ -87,7 +87,7 @@ internal static class ClusterRules
         var url = UrlParts.Parse(service["endpoint"].Text);
         if (!service["endpoint"].IsEmpty && (url.Scheme.Length == 0 || url.Path is not ("" or "/")))
         {
-            service["endpoint"].Error("no URL, or one with a path", "a URL such as https://discovery.talos.dev/");
+            service["endpoint"].Error("not a URL, or a URL with a path", "a URL such as https://discovery.talos.dev/");
         }
 
         foreach (var field in s_discovery.Where(name => cluster[name].IsEmpty && !cluster.Talos.IsAtLeast(1, 14)))
@@ -132,13 +132,13 @@ internal static class ClusterRules
                 .Error(
                     name.Length == 0 ? "name is missing" : $"Talos does not install {name}",
                     "flannel, custom or none",
-                    name.Length == 0 ? null : "for Cilium none is right"
+                    name.Length == 0 ? null : "for Cilium, use none"
                 );
         }
 
         if (name != "custom" && !cni["urls"].HasNothing)
         {
-            cni["urls"].Error("urls are for the name custom only", hint: "take urls away");
+            cni["urls"].Error("urls can be used only with the name custom", hint: "remove urls");
         }
 
         foreach (var url in cni["urls"].Items.Where(_ => name == "custom"))
@@ -154,7 +154,7 @@ internal static class ClusterRules
             )
         )
         {
-            cni["flannel"].Error("settings for flannel, which is not installed", hint: "take flannel away");
+            cni["flannel"].Error("settings for flannel, which is not installed", hint: "remove flannel");
         }
     }
 
@@ -172,7 +172,7 @@ internal static class ClusterRules
 
         if (!etcd["subnet"].IsEmpty && !etcd["advertisedSubnets"].HasNothing)
         {
-            etcd["subnet"].Error("subnet and advertisedSubnets say the same", "advertisedSubnets alone");
+            etcd["subnet"].Error("subnet and advertisedSubnets configure the same setting", "advertisedSubnets alone");
         }
 
         ValueChecks.Subnets(etcd["advertisedSubnets"]);

@@ -44,7 +44,7 @@ internal static class InterfaceRules
             {
                 foreach (var vip in device["vlans"].Items.Prepend(device).Select(link => link["vip"]).Where(vip => vip.IsSet))
                 {
-                    vip.Error("a virtual IP is for control planes only", hint: "keep it in a patch for control planes");
+                    vip.Error("a virtual IP is for control planes only", hint: "move it to a config patch for control planes");
                 }
             }
 
@@ -100,7 +100,7 @@ internal static class InterfaceRules
         if (device["interface"].IsEmpty == !selector.IsSet)
         {
             device.Error(
-                selector.IsSet ? "interface and deviceSelector cannot be set at the same time" : "it is not said which link this is",
+                selector.IsSet ? "interface and deviceSelector cannot be set at the same time" : "no link is selected",
                 "interface or deviceSelector"
             );
         }
@@ -126,20 +126,22 @@ internal static class InterfaceRules
         {
             if (!FieldValue.IsPrefix(address.Text) && !FieldValue.IsAddress(address.Text))
             {
-                address.Error($"'{address.Text}' is no address", "an address with the length of its network, such as 10.0.0.11/24");
+                address.Error($"'{address.Text}' is not an address", "an address with its prefix length, such as 10.0.0.11/24");
             }
         }
 
         // A VLAN's virtual IP is checked only by the node itself.
         if (vip.IsSet && !FieldValue.IsAddress(vip["ip"].Text) && !link["vlanId"].IsSet)
         {
-            vip["ip"].Error(vip["ip"].IsEmpty ? "ip is missing" : $"'{vip["ip"].Text}' is no address", "an IP address without a length");
+            vip["ip"].Error(vip["ip"].IsEmpty ? "ip is missing" :
+                $"'{vip["ip"].Text}' is not an address",
+                "an IP address without a prefix length");
         }
 
         var hasAddressing = link["dhcp"].IsTrue || !cidr.IsEmpty || !addresses.HasNothing || vip.IsSet;
         if (owners.TryGetValue(link["interface"].Text, out var owner) && hasAddressing)
         {
-            link.Error($"a part of {owner} has no addresses of its own", $"addresses, dhcp and vip at {owner}");
+            link.Error($"a member of {owner} cannot have its own addresses", $"addresses, dhcp and vip on {owner}");
         }
     }
 
@@ -154,7 +156,7 @@ internal static class InterfaceRules
 
             if (!route["network"].IsEmpty && !FieldValue.IsPrefix(route["network"].Text))
             {
-                route["network"].Error($"'{route["network"].Text}' is no network", "a network such as 10.0.0.0/8");
+                route["network"].Error($"'{route["network"].Text}' is not a network", "a network such as 10.0.0.0/8");
             }
 
             foreach (
@@ -163,7 +165,7 @@ internal static class InterfaceRules
                 )
             )
             {
-                address.Error($"'{address.Text}' is no address", "an IP address without a length");
+                address.Error($"'{address.Text}' is not an address", "an IP address without a prefix length");
             }
         }
     }
@@ -184,7 +186,7 @@ internal static class InterfaceRules
             ValueChecks.HostAndPort(peer["endpoint"]);
             foreach (var network in peer["allowedIPs"].Items.Where(network => !FieldValue.IsPrefix(network.Text)))
             {
-                network.Error($"'{network.Text}' is no network", "a network such as 10.0.0.0/8");
+                network.Error($"'{network.Text}' is not a network", "a network such as 10.0.0.0/8");
             }
         }
     }
@@ -222,7 +224,7 @@ internal static class InterfaceRules
             )
         )
         {
-            delay.Error($"no multiple of miimon, which is {interval}", "a multiple of miimon");
+            delay.Error($"not a multiple of miimon, which is {interval}", "a multiple of miimon");
         }
 
         foreach (var option in new[] { bond["arpIPTarget"], bond["adActorSystem"] }.Where(option => !option.HasNothing))

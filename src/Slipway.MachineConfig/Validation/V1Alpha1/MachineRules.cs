@@ -37,7 +37,7 @@ internal static class MachineRules
                 .Where(entry => !entry.Value.IsSet)
         )
         {
-            registry.Error("a registry without a value", hint: "take it away, or give it its fields");
+            registry.Error("a registry without a value", hint: "remove it, or add its fields");
         }
     }
 
@@ -52,7 +52,7 @@ internal static class MachineRules
 
         if (install["disk"].IsEmpty && !selector.IsSet)
         {
-            install.Error("it is not said where to install Talos", "disk or diskSelector");
+            install.Error("no install disk is set", "disk or diskSelector");
         }
 
         if (!selector["name"].IsEmpty)
@@ -62,7 +62,7 @@ internal static class MachineRules
 
         if (!selector["type"].IsEmpty && !s_diskTypes.Contains(selector["type"].Text))
         {
-            selector["type"].Error($"there is no type of disks {selector["type"].Text}", string.Join(", ", s_diskTypes));
+            selector["type"].Error($"there is no disk type {selector["type"].Text}", string.Join(", ", s_diskTypes));
         }
 
         if (!install["extraKernelArgs"].HasNothing && install["grubUseUKICmdline"].IsTrue)
@@ -74,7 +74,7 @@ internal static class MachineRules
                 );
         }
 
-        ValueChecks.Distinct(install["extensions"].Items, extension => extension["image"].Text, "this extension is here already");
+        ValueChecks.Distinct(install["extensions"].Items, extension => extension["image"].Text, "this extension is already listed");
     }
 
     private static void Features(ConfigValue features, bool isControlPlane)
@@ -100,7 +100,7 @@ internal static class MachineRules
         NodeRules.Roles(access["allowedRoles"]);
         if (!isControlPlane)
         {
-            access.Error("only control planes give pods access to Talos' API", hint: "keep it in a patch for control planes");
+            access.Error("only control planes give pods access to Talos' API", hint: "move it to a config patch for control planes");
         }
 
         if (!features["rbac"].IsTrue && !features.Talos.IsAtLeast(1, 12))
@@ -124,7 +124,7 @@ internal static class MachineRules
         ValueChecks.Subnets(kubeSpan["filters"]["endpoints"]);
         foreach (var network in kubeSpan["filters"]["excludeAdvertisedNetworks"].Items.Where(network => !FieldValue.IsPrefix(network.Text)))
         {
-            network.Error($"'{network.Text}' is no network", "a network such as 10.0.0.0/8");
+            network.Error($"'{network.Text}' is not a network", "a network such as 10.0.0.0/8");
         }
 
         // Since 1.14 documents can say the same, and WholeConfigRules looks at both.
@@ -138,7 +138,7 @@ internal static class MachineRules
         )
         {
             kubeSpan.Error(
-                "KubeSpan finds its peers by the cluster's discovery",
+                "KubeSpan needs cluster discovery to find its peers",
                 "cluster.discovery.enabled: true, cluster.id and cluster.secret"
             );
         }
@@ -150,7 +150,7 @@ internal static class MachineRules
         {
             foreach (var partition in disk["partitions"].ItemsWithoutNull().SkipLast(1).Where(partition => partition["size"].IsEmpty))
             {
-                partition.Error("a partition without a size takes the rest of the disk", "a size, or its place at the end of the list");
+                partition.Error("a partition without a size takes the rest of the disk", "a size on every partition except the last");
             }
         }
     }

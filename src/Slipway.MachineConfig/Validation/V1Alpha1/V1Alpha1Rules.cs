@@ -62,12 +62,12 @@ internal static class V1Alpha1Rules
 
         if (ca["crt"].IsEmpty && machine["acceptedCAs"].HasNothing)
         {
-            ca["crt"].Error("without a CA nobody can reach the machine", "ca.crt or acceptedCAs");
+            ca["crt"].Error("without a CA, no client can connect to the machine", "ca.crt or acceptedCAs");
         }
 
         foreach (var key in new[] { ca["key"], context.Value("cluster.ca.key") }.Where(key => !key.IsEmpty))
         {
-            key.Error("the key of a CA is for control planes only", hint: "take the key away and keep crt");
+            key.Error("the key of a CA is for control planes only", hint: "remove the key and keep crt");
         }
     }
 }

@@ -111,7 +111,7 @@ public sealed class InitTests : IDisposable
 
         var draft = await CliRun.At(_clock, folder.Path, "init", "--nodes", $"{host.Nodes[0].Address},127.0.0.214");
 
-        Assert.Matches(@"role: worker\n +# This machine did not answer.*\n( +#.*\n)? +install: \{disk: /dev/CHANGE-ME}\n\n", draft.Out);
+        Assert.Matches(@"role: worker\n +# This machine did not respond.*\n( +#.*\n)? +install: \{disk: /dev/CHANGE-ME}\n\n", draft.Out);
         Assert.True(_clock.GetUtcNow() - start >= TimeSpan.FromSeconds(30), draft.Error);
     }
 

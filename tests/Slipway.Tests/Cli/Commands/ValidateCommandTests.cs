@@ -21,7 +21,7 @@ public sealed class ValidateCommandTests
     }
 
     [Theory]
-    [InlineData("validate", "observe", "warning: xdp.mode: no node is marked as a validator, so no node gets the filter")]
+    [InlineData("validate", "observe", "warning: xdp.mode: no node is marked as a validator, so no node gets the XDP filter")]
     [InlineData("extension installer", "off", "no node in the spec is a validator")]
     public async Task Without_a_validator_the_hint_names_the_profile_of_the_spec(string command, string mode, string expected)
     {

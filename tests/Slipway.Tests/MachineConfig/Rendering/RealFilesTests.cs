@@ -113,7 +113,7 @@ public sealed class RealFilesTests
     [InlineData(
         "1.13",
         "all: [{machine: {nodeLabels: " + Label + "}}]",
-        "(w1); hint: a worker never has this: move it to a patch for control planes, such as patches.controlPlane"
+        "(w1); hint: workers never have this field: move the deletion to a patch for control planes, such as patches.controlPlane"
     )]
     [InlineData("1.13", "controlPlane: [{machine: {nodeLabels: " + Label + "}}]", null)]
     [InlineData(

@@ -72,7 +72,7 @@ public sealed class VirtualIpTests
     [InlineData("virtualIP: 10.0.0.10", "virtualIP: 10.0.0.21", "is the address of w1")]
     [InlineData("virtualIP: 10.0.0.10", "virtualIP: 10.0.0.1", "is a gateway")]
     [InlineData("virtualIP: 10.0.0.10", "virtualIP: 10.0.0.255", "is reserved in the network 10.0.0.0/24")]
-    [InlineData("virtualIP: 10.0.0.10", "virtualIP: 0.0.0.0", "is no address of a host")]
+    [InlineData("virtualIP: 10.0.0.10", "virtualIP: 0.0.0.0", "is not a host address")]
     [InlineData("virtualIP: 10.0.0.10", "virtualIP: 10.244.0.9", "is in the pod range")]
     [InlineData("virtualIP: 10.0.0.10", "virtualIP: 10.0.0.10/24", "is not an IP address")]
     [InlineData(", interface: {name: eth0, addresses: [10.0.0.11/24], gateway: 10.0.0.1}", "", "cp1 has no link for the virtual IP")]

@@ -114,7 +114,7 @@ public sealed class EndpointTests
 
         var seen = await fleet.Node(At("127.0.0.2")).ObserveAsync(ObservationDepth.Stage, Cancel);
 
-        Assert.Contains("takes this loopback address for its own", seen.Failure?.Message, StringComparison.Ordinal);
+        Assert.Contains("treats this loopback address as its own", seen.Failure?.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -33,6 +33,6 @@ public sealed class SilentPeerTests
             )
         );
 
-        Assert.Equal((FailureReason.Unreachable, "no answer within 0.5 s"), (error.Reason, error.Found));
+        Assert.Equal((FailureReason.Unreachable, "no response within 0.5 s"), (error.Reason, error.Found));
     }
 }

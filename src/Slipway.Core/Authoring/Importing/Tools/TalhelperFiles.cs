@@ -73,7 +73,7 @@ internal static class TalhelperFiles
             ? draft.Output.KeepUnfinished(
                 name,
                 $"the patch {name} is a template",
-                "write the values that 'talhelper genconfig' puts in",
+                "replace the template expressions with the values that 'talhelper genconfig' generates",
                 text
             )
             : draft.Keep(name, text);
@@ -87,7 +87,7 @@ internal static class TalhelperFiles
         {
             var variable = $"${{{name}}}";
             draft.Output.LeaveOut(
-                $"{path} {(stored is null ? "cannot be read" : "is encrypted")}: its plain content belongs at {variable}"
+                $"{path} {(stored is null ? "cannot be read" : "is encrypted")}: its plain content must replace {variable}"
             );
             return draft.Expand(variable);
         }

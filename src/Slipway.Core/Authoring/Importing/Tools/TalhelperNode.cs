@@ -42,8 +42,8 @@ internal sealed class TalhelperNode
         if (hasDocuments && Setting("networkInterfaces") is not null)
         {
             draft.Output.Note(
-                "settings of networkInterfaces that 'interface' does not cover stay in machine.network.interfaces; "
-                    + "talhelper made documents of them, so a plan may show a change"
+                "settings of networkInterfaces that 'interface' does not cover stay in machine.network.interfaces; talhelper converted "
+                    + "them to separate documents, so a plan may show a change"
             );
         }
 
@@ -130,7 +130,7 @@ internal sealed class TalhelperNode
             .ToLookup(entry => TalhelperFiles.IsTemplate(entry.Value));
         foreach (var (name, _) in entries[true])
         {
-            _draft.Output.LeaveOut($"{_name}: {key}.{name} is a template: add the value that 'talhelper genconfig' puts in");
+            _draft.Output.LeaveOut($"{_name}: {key}.{name} is a template: add the value that 'talhelper genconfig' generates");
         }
 
         return Tree.Section(entries[false].Select(entry => (entry.Key, (YamlNode?)Tree.Text(entry.Value))));
@@ -156,8 +156,8 @@ internal sealed class TalhelperNode
             .Select((address, index) => (Name: addresses.Length == 1 ? _name : $"{_name}-{index + 1}", address))
             .ToList();
         _draft.Output.LeaveOut(
-            $"{string.Join(", ", machines.Select(machine => machine.Name))}: ignoreHostname has no place in a spec, and a node's name "
-                + "becomes its hostname: write the current hostnames as names; 'talosctl get hostname' shows them"
+            $"{string.Join(", ", machines.Select(machine => machine.Name))}: ignoreHostname has no equivalent in a spec, and a node's "
+                + "name becomes its hostname: use the current hostnames as the node names; 'talosctl get hostname' shows them"
         );
         return machines;
     }

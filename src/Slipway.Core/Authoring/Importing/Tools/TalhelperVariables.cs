@@ -39,7 +39,7 @@ internal sealed partial class TalhelperVariables
 
                 if (value.TextOrNothing().Contains("${", StringComparison.Ordinal))
                 {
-                    draft.Output.Note($"{file}: the value of {name} is taken as it stands; talhelper may have replaced a variable in it");
+                    draft.Output.Note($"{file}: the value of {name} is imported literally; talhelper may have expanded a variable in it");
                 }
 
                 // Also without the key: under 'sops exec-env' the value comes from the environment.
@@ -119,8 +119,8 @@ internal sealed partial class TalhelperVariables
             (source, encryptedFile) switch
             {
                 (not null, _) when _substitutes.ContainsKey(name) =>
-                    $"{found.Value} is encrypted, and cluster.yaml would show it: if it may, delete the written files. "
-                        + $"Then move the variable to talenv.yaml and import again, or import inside 'sops exec-env {source}'",
+                    $"{found.Value} is encrypted, and cluster.yaml would show it in plain text. If that is acceptable, delete the written "
+                        + $"files. Then move the variable to talenv.yaml and import again, or import inside 'sops exec-env {source}'",
                 (not null, _) =>
                     $"{found.Value} is encrypted in {source}: delete the written files, and import again with sops and its key",
                 (_, not null) => $"a variable in {encryptedFile} has no value in talenv.yaml: 'slipway validate' shows where",

@@ -116,7 +116,7 @@ internal sealed class ToolDraft
             return text;
         }
 
-        Output.Note($"{path} is encrypted: its settings apply, but the keys of cluster.yaml and these notes do not know them");
+        Output.Note($"{path} is encrypted: its settings apply, but are not reflected in the keys of cluster.yaml or in these notes");
         return "";
     }
 
@@ -124,7 +124,7 @@ internal sealed class ToolDraft
     {
         foreach (var key in maps.SelectMany(map => map.Left))
         {
-            Output.LeaveOut($"{key} has no place in a spec");
+            Output.LeaveOut($"{key} has no equivalent in a spec");
         }
     }
 
@@ -137,14 +137,14 @@ internal sealed class ToolDraft
             return Tree.Text(value);
         }
 
-        Output.NotePlaceholder($"the file does not say {key}: write it into cluster.yaml");
+        Output.NotePlaceholder($"the file does not set {key}: add it to cluster.yaml");
         return null;
     }
 
     /// <summary>For a file without one: each release of talhelper and topf then has its own.</summary>
     public string AssumeTalos()
     {
-        Output.Note($"the file names no version of Talos, so talos.version is {AssumedTalos}: write the version that the nodes run");
+        Output.Note($"the file sets no Talos version, so talos.version is {AssumedTalos}: write the version that the nodes run");
         return AssumedTalos;
     }
 
@@ -171,7 +171,8 @@ internal sealed class ToolDraft
             return made;
         }
 
-        Output.LeaveOut($"{node}: {string.Join(", ", rest)}: name the installer of this schematic under its talos.installer");
+        Output.LeaveOut(
+            $"{node}: {string.Join(", ", rest)} cannot be imported: set the node's talos.installer to the installer of this schematic");
         return null;
     }
 

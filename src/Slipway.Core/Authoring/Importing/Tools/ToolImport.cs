@@ -24,7 +24,9 @@ public static class ToolImport
         if (SopsFile.IsEncrypted(text))
         {
             const string Hint = "import the running cluster, or a decrypted copy of this file that you delete afterwards";
-            throw new BadInputException([Diagnostic.ForFile(file, "the file is encrypted, and a spec cannot be", "plain text", Hint)]);
+            throw new BadInputException([Diagnostic.ForFile(file,
+                "the file is encrypted, but a spec cannot be encrypted",
+                "plain text", Hint)]);
         }
 
         Dictionary<string, string> marks = [];
@@ -50,7 +52,7 @@ public static class ToolImport
         var masked = Repeat(withheld, [.. encrypted.Keys.Except(inSpec)]);
         var shown = inSpec
             .Except(withheld)
-            .Select(name => $"cluster.yaml shows the value of {name}, which {encrypted[name]} has encrypted");
+            .Select(name => $"cluster.yaml shows the value of {name}, which is encrypted in {encrypted[name]}");
         return Trace() with { Notes = [.. masked.Notes, .. shown], LeftOut = masked.LeftOut };
 
         ImportedSpec Trace()
@@ -96,7 +98,7 @@ public static class ToolImport
             throw new BadInputException([
                 Diagnostic.ForFile(
                     file,
-                    "this is neither talhelper's nor topf's file",
+                    "this is neither a talhelper nor a topf config file",
                     "clusterName and nodes, or clusterEndpoint and nodes"
                 ),
             ]);

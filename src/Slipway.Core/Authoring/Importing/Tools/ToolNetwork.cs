@@ -25,15 +25,15 @@ internal static class ToolNetwork
         if ((patched ?? plugin) is { } named and not "none")
         {
             draft.Output.LeaveOut(
-                $"{(patched is null ? "cniConfig" : "cluster.network.cni")} is {named}: Slipway installs Cilium itself, and never beside "
-                    + "another network plugin or kube-proxy"
+                $"{(patched is null ? "cniConfig" : "cluster.network.cni")} is {named}: Slipway installs Cilium itself, and never "
+                    + "alongside another CNI or kube-proxy"
             );
         }
         else if ((patched ?? plugin) is null && !IsPatched("KubeFlannelCNIConfig", "/cluster/network/cni"))
         {
             draft.Output.Note(
-                "the files name no network plugin, so a cluster made from them runs flannel. The spec has Cilium in its place: "
-                    + "'slipway up' refuses a running cluster until flannel and kube-proxy are deleted"
+                "the files set no CNI, so a cluster created from them runs flannel. The spec uses Cilium instead: 'slipway up' refuses a "
+                    + "running cluster until flannel and kube-proxy are deleted"
             );
         }
         else if (
@@ -42,7 +42,8 @@ internal static class ToolNetwork
         )
         {
             draft.Output.Note(
-                "the files leave kube-proxy on, and the spec replaces it by Cilium; an import of the running cluster keeps it"
+                "the files leave kube-proxy enabled, but the spec replaces it with Cilium; to keep kube-proxy, import the running cluster "
+                    + "instead"
             );
         }
 
@@ -77,9 +78,9 @@ internal static class ToolNetwork
         spec.Put("nodes", null);
         spec.Put("nodes", nodes);
         draft.Output.Note(
-            "the file does not say how Cilium runs, so the spec has the newest compatible version, its chart's tunnel and NAT, "
-                + $"and the links' smallest MTU ({mtu}); "
-                + "'slipway import' without a file reads the values of a running cluster"
+            "the file does not say how Cilium runs, so the spec has the newest compatible version, the chart's default tunnel and "
+                + $"masquerading mode, and the links' smallest MTU ({mtu}); 'slipway import' without a file reads the values of a running "
+                + "cluster"
         );
     }
 

@@ -31,7 +31,7 @@ internal static class TopfSpec
         }
         else
         {
-            draft.Output.Note("shared patches are listed under each node, to keep topf's order: list them for a new node too");
+            draft.Output.Note("shared patches are listed under each node, to keep topf's order: when you add a node, list them there too");
         }
 
         // These keys are read only for a node, so a file without nodes would leave them unread.
@@ -148,7 +148,7 @@ internal static class TopfSpec
             return draft.ReadSchematic(node, schematic);
         }
 
-        draft.Output.LeaveOut($"{node}: name the installer of @{file} under talos.installer; 'topf schematic-ids' prints it");
+        draft.Output.LeaveOut($"{node}: set talos.installer to the installer of @{file}; 'topf schematic-ids' prints it");
         return null;
     }
 
