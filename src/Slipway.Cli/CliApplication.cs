@@ -98,11 +98,8 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
             return true;
         }
 
-        // Help was requested for a command of another tool.
-        if (
-            parsed is { Action: HelpPage, UnmatchedTokens: [var word, ..] }
-            && CommandNames.SuggestForHabit(MeantCommand(parsed), word) is not null
-        )
+        // Help was requested for a command that Slipway has under another name.
+        if (parsed.Action is HelpPage && CommandGuesses.Find(parsed) is not null)
         {
             return true;
         }

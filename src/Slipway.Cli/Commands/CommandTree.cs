@@ -19,7 +19,12 @@ internal static class CommandTree
     /// <param name="rehearse">The rehearsal itself, in its own program; null for what starts that program.</param>
     public static RootCommand Build(SlipwayCommand? rehearse = null)
     {
-        var root = new RootCommand("Create and maintain a Kubernetes cluster for Solana validators on Talos Linux machines.")
+        var root = new RootCommand(
+            "Slipway turns Talos Linux machines into a Kubernetes cluster for Solana validators, and keeps it "
+                + "healthy. It patches the machine configs through the Talos API, and adds an XDP filter that rate "
+                + "limits floods. It installs Cilium as the CNI and kube-proxy replacement, with Hubble and network "
+                + "policies. You describe the cluster in cluster.yaml, which is called the spec."
+        )
         {
             new InitCommand(),
             new ImportCommand(),
@@ -29,7 +34,7 @@ internal static class CommandTree
             new RollbackCommand(),
             new CommandGroup(
                 "etcd",
-                "Show etcd, save its data, and start again from a saved state",
+                "Show the status of etcd, take snapshots and restore them",
                 new EtcdStatusCommand(),
                 new EtcdSnapshotCommand(),
                 new EtcdRestoreCommand()
@@ -42,7 +47,7 @@ internal static class CommandTree
             new RebootCommand(),
             new CommandGroup(
                 "node",
-                "Add, remove, replace and reset single nodes",
+                "Add, remove, replace and reset nodes",
                 new NodeAddCommand(),
                 new NodeRemoveCommand(),
                 new NodeReplaceCommand(),
@@ -54,7 +59,7 @@ internal static class CommandTree
             new VerifyCommand(),
             new FlowsCommand(),
             new SupportCommand(),
-            new CommandGroup("hubble", "Open the pages of Hubble, which shows Cilium's traffic", new HubbleUiCommand()),
+            new CommandGroup("hubble", "Open the Hubble UI, which shows the cluster's network flows", new HubbleUiCommand()),
             new ServeCommand(),
             new ApproveCommand(),
             new PauseCommand(),
@@ -77,13 +82,13 @@ internal static class CommandTree
             ),
             new CommandGroup(
                 "secrets",
-                "Generate or show the secrets of a cluster",
+                "Generate or show a cluster's secrets file",
                 new SecretsGenerateCommand(),
                 new SecretsShowCommand()
             ),
             new CommandGroup(
                 "extension",
-                "Build Talos installers with the XDP filter; build, check and push the filter's system extension",
+                "Build the XDP filter's Talos system extension, and installers that include it",
                 new ExtensionBuildCommand(),
                 new ExtensionCheckCommand(),
                 new ExtensionPushCommand(),
@@ -91,7 +96,7 @@ internal static class CommandTree
             ),
             new CommandGroup(
                 "xdp",
-                "Show the XDP filter of each node, explain its decisions, and change its mode",
+                "Inspect the XDP filter and its rate limits, and change its mode",
                 new XdpStatusCommand(),
                 new XdpReportCommand(),
                 new XdpTopCommand(),
@@ -102,14 +107,14 @@ internal static class CommandTree
             ),
             new CommandGroup(
                 "cilium",
-                "Show the values and objects that Cilium is installed with, and what a run would change in them",
+                "Show Cilium's Helm values and manifests, and compare them with the cluster",
                 new CiliumValuesCommand(),
                 new CiliumRenderCommand(),
                 new CiliumDiffCommand()
             ),
             new CommandGroup(
                 "policy",
-                "Show the network policies and who could reach what under them, enforce them, or stop enforcing them",
+                "Show, simulate and enforce the network policies, or return to audit mode",
                 new PolicyRenderCommand(),
                 new PolicySimulateCommand(),
                 new PolicyEnforceCommand(),
@@ -117,7 +122,7 @@ internal static class CommandTree
             ),
             new CommandGroup(
                 "validator",
-                "Run validators on nodes of the cluster",
+                "Inspect, stop and restart validators, and move an identity to a spare node",
                 new ValidatorManifestCommand(),
                 new ValidatorArgumentsCommand(),
                 new ValidatorStatusCommand(),
@@ -130,7 +135,7 @@ internal static class CommandTree
                 new ValidatorSwitchCommand(),
                 new ValidatorRemoveCommand()
             ),
-            new CommandGroup("bench", "Measure a running cluster against its targets", new BenchNetworkCommand()),
+            new CommandGroup("bench", "Benchmark a running cluster against its performance targets", new BenchNetworkCommand()),
             new TalosconfigCommand(),
             new KubeconfigCommand(),
             new CompletionCommand(),

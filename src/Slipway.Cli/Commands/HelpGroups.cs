@@ -1,18 +1,23 @@
 namespace Slipway.Cli.Commands;
 
-/// <summary>The order in which <c>slipway --help</c> lists the commands.</summary>
+/// <summary>The order in which <c>slipway --help</c> lists the commands. The first group has the README's commands.</summary>
 internal static class HelpGroups
 {
     public static IReadOnlyList<(string Title, string[] Commands)> All { get; } =
     [
-        ("Everyday commands", ["init", "plan", "up", "status", "doctor", "validator", "rehearse"]),
-        ("Protect validators", ["xdp", "policy", "extension", "verify"]),
-        ("Look at nodes", ["nodes", "service", "logs", "dmesg", "events", "discover", "versions"]),
+        (
+            "Build a cluster (start with init or import, then continue in this order)",
+            ["init", "import", "extension installer", "up", "policy enforce", "verify"]
+        ),
+        ("Try Slipway without hardware", ["rehearse"]),
+        ("Operate a cluster", ["status", "plan", "doctor", "validator", "versions"]),
+        ("Manage Cilium, network policies and the XDP filter", ["cilium", "policy", "flows", "hubble", "xdp", "extension", "bench"]),
+        ("Inspect nodes", ["nodes", "service", "logs", "dmesg", "events", "discover"]),
         ("Change nodes", ["node", "reboot", "reprovision", "boot-script"]),
-        ("Troubleshoot and recover", ["flows", "hubble", "bench", "support", "rollback", "etcd"]),
-        ("Watch and repair", ["serve", "pause", "resume", "approve", "monitoring"]),
-        ("Spec and configs", ["validate", "import", "config", "cilium", "schematic", "schema"]),
-        ("Access", ["kubeconfig", "talosconfig", "secrets"]),
-        ("This program", ["completion", "version"]),
+        ("Back up and recover", ["etcd", "rollback", "support"]),
+        ("Monitor and repair", ["serve", "pause", "resume", "approve", "monitoring"]),
+        ("Work with the spec and machine configs", ["validate", "config", "schematic", "schema"]),
+        ("Manage credentials", ["kubeconfig", "talosconfig", "secrets"]),
+        ("Other commands", ["completion", "version"]),
     ];
 }

@@ -34,7 +34,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
             var nameWidth = commands.Max(below => below.Name.Length);
             foreach (var (title, names) in HelpGroups.All)
             {
-                yield return List(title, names.SelectMany(name => commands.Where(below => below.Name == name)).Select(Row), nameWidth);
+                yield return List(title, names.Select(name => (name, Summarize(FindCommand(command, name)))), nameWidth);
             }
         }
         else
@@ -54,7 +54,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
         );
         if (command is RootCommand)
         {
-            yield return ["'slipway <command> --help' shows the options and examples of a command."];
+            yield return ["Run 'slipway <command> --help' for the options and examples of a command."];
         }
     }
 
@@ -84,8 +84,14 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
 
     private static string Label(Argument argument) => $"<{argument.HelpName ?? argument.Name}>";
 
+    /// <param name="path">The command's name, after the names of the groups that contain it.</param>
+    private static Command FindCommand(Command root, string path) =>
+        path.Split(' ').Aggregate(root, (parent, name) => parent.Subcommands.Single(below => below.Name == name));
+
     /// <summary>A list has the first clause of each description; the command's own page has the rest.</summary>
-    private static (string, string) Row(Command command) => (command.Name, EndOfClause().Split(command.Description ?? "")[0]);
+    private static string Summarize(Command command) => EndOfClause().Split(command.Description ?? "")[0];
+
+    private static (string, string) Row(Command command) => (command.Name, Summarize(command));
 
     private static (string, string) Row(Argument argument) =>
         (Label(argument), argument.Description + (argument.HasDefaultValue ? Default(argument.GetDefaultValue()) : ""));

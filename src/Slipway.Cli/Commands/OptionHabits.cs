@@ -37,8 +37,8 @@ internal sealed class OptionHabits(ParseResult parsed, string folder)
     public string? Suggest() =>
         _command switch
         {
-            // The parser takes the second word of 'gen secrets' for the command.
-            _ when _words is ["gen", ..] => CommandNames.SuggestForHabit(parsed.RootCommandResult.Command, "gen"),
+            // The options of a command that does not exist are not worth correcting.
+            _ when CommandGuesses.Find(parsed) is not null => null,
             not SlipwayCommand => null,
             { Name: "status" } when _words[0] == "status" && ValueOf("-n", "--nodes") is { } nodes =>
                 $"did you mean 'slipway doctor -n {ShellText.Quote(nodes)}'?",

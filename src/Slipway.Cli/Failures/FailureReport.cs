@@ -47,12 +47,13 @@ public sealed record FailureReport
 
     public static FailureReport OfUsage(ParseResult parsed)
     {
+        if (CommandGuesses.Find(parsed) is { } guess)
+        {
+            return For(FailureReason.BadInput, $"'{guess.Parent}' has no command '{guess.Word}'") with { Hint = guess.Hint };
+        }
+
         var command = parsed.CommandResult.Command;
         var path = CommandPath(parsed);
-        if (parsed.UnmatchedTokens is [var habit, ..] && CommandNames.SuggestForHabit(command, habit) is { } hint)
-        {
-            return For(FailureReason.BadInput, $"'{path}' has no command '{habit}'") with { Hint = hint };
-        }
 
         // After a mistyped subcommand, its options are unknown too.
         if (

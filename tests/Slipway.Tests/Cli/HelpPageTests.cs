@@ -22,16 +22,31 @@ public sealed class HelpPageTests
     }
 
     [Fact]
-    public async Task Every_command_is_listed_once_under_a_group_and_the_everyday_ones_come_first()
+    public async Task The_main_page_begins_with_what_Slipway_does()
     {
         var help = await CliRun.StartAsync("--help");
 
-        var groups = help.Out[help.Out.IndexOf("Everyday commands:", StringComparison.Ordinal)..].Split("Global options:")[0];
-        var listed = Regex.Matches(groups, @"^  (\w[\w-]*)", RegexOptions.Multiline).Select(match => match.Groups[1].Value).ToList();
+        var introduction = help.Out.Split("Usage:")[0];
+        string[] subjects = ["Talos", "Solana", "Cilium", "XDP filter", "network policies", "cluster.yaml"];
+        Assert.All(subjects, subject => Assert.Contains(subject, introduction, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_commands_of_the_readme_come_first_in_the_order_of_use()
+    {
+        var listed = await ListMainCommandsAsync();
+
+        Assert.Equal(["init", "import", "extension installer", "up", "policy enforce", "verify"], listed.Take(6));
+    }
+
+    [Fact]
+    public async Task Every_command_is_listed_once_under_a_group()
+    {
+        var listed = (await ListMainCommandsAsync()).FindAll(name => !name.Contains(' ', StringComparison.Ordinal));
+
         var commands = _root.Subcommands.Where(command => !command.Hidden).Select(command => command.Name).ToList();
         Assert.All(commands, name => Assert.True(listed.Contains(name), $"add '{name}' to {nameof(HelpGroups)}"));
         Assert.Equal(commands.Count, listed.Count);
-        Assert.Equal(["init", "plan", "up", "status"], listed.Take(4));
     }
 
     [Theory]
@@ -103,6 +118,14 @@ public sealed class HelpPageTests
 
     /// <summary>Joins wrapped lines, and those that a backslash continues.</summary>
     internal static string Unfold(string text) => Regex.Replace(text, @"( \\\n)?\s+", " ");
+
+    /// <summary>Returns the commands that 'slipway --help' lists, in order. A subcommand has two words.</summary>
+    private static async Task<List<string>> ListMainCommandsAsync()
+    {
+        var help = await CliRun.StartAsync("--help");
+        var groups = help.Out[help.Out.IndexOf(HelpGroups.All[0].Title, StringComparison.Ordinal)..].Split("Global options:")[0];
+        return [.. Regex.Matches(groups, @"^  ([\w-]+(?: [\w-]+)?)  ", RegexOptions.Multiline).Select(match => match.Groups[1].Value)];
+    }
 
     private static async Task<string> PrintOnTerminalAsync(string[] command, int width)
     {

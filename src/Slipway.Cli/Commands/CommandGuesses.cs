@@ -1,0 +1,122 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+
+namespace Slipway.Cli.Commands;
+
+/// <summary>A command that does not exist, with a hint that leads to the right one.</summary>
+/// <param name="Parent">The part of the command line that does exist, such as <c>slipway node</c>.</param>
+/// <param name="Word">The first word that is not a command.</param>
+internal sealed record CommandGuess(string Parent, string Word, string Hint);
+
+/// <summary>Commands that users guess, or know from talosctl, kubectl, cilium and terraform.</summary>
+internal static class CommandGuesses
+{
+    /// <summary>Each guess has one or two words. A two-word guess takes precedence over its first word alone.</summary>
+    public static IReadOnlyList<(string[] Guesses, string Hint)> All { get; } =
+    [
+        // The whole cluster
+        (["apply", "apply-config", "config apply", "config apply-config", "deploy"], "did you mean 'slipway up'?"),
+        (["bootstrap", "etcd bootstrap"], "did you mean 'slipway up'? It also bootstraps etcd"),
+        (
+            ["create", "install", "cluster create"],
+            "did you mean 'slipway up'? It needs a spec, which 'slipway init --nodes ADDRESSES' or 'slipway import' generates"
+        ),
+        (
+            ["upgrade", "upgrade-k8s", "node upgrade", "node upgrade-k8s", "cilium upgrade", "validator upgrade"],
+            "did you mean 'slipway up'? Change the version in the spec first"
+        ),
+        (["diff"], "did you mean 'slipway plan'? To compare two machine configs, run 'slipway config diff OLD NEW'"),
+        (["drift"], "did you mean 'slipway plan --detailed-exitcode'? 'slipway serve' watches for drift"),
+        (["health", "cluster status"], "did you mean 'slipway status'? 'slipway doctor' looks for the cause of a problem"),
+        (
+            ["destroy", "delete", "down", "cluster destroy", "cluster delete"],
+            "no command destroys a cluster; 'slipway node remove NODE' removes one node, and 'slipway node reset NODE' wipes one. "
+                + "To wipe all of them, see docs/how-to/start-over.md"
+        ),
+        (["daemon"], "did you mean 'slipway serve'?"),
+        // Nodes
+        (["node list", "node ls", "node get", "node status", "get nodes", "get node", "list nodes"], "did you mean 'slipway nodes'?"),
+        (["node reprovision", "node reinstall", "reinstall"], "did you mean 'slipway reprovision NODE'?"),
+        (["node reboot", "node restart"], "did you mean 'slipway reboot NODE'?"),
+        (
+            ["node drain", "node cordon", "drain", "cordon"],
+            "did you mean 'slipway reboot NODE' or 'slipway node remove NODE'? Both drain the node first. "
+                + "To only drain or cordon a node, use kubectl, after 'slipway validator stop NODE' if the node runs a validator"
+        ),
+        (["node delete", "node destroy", "node rm", "delete node"], "did you mean 'slipway node remove NODE'?"),
+        (["reset", "node wipe"], "did you mean 'slipway node reset NODE'?"),
+        (["node logs"], "did you mean 'slipway logs SERVICE NODE'?"),
+        // Cilium and network policies
+        (["cilium status"], "did you mean 'slipway status'? 'slipway doctor network' checks Cilium in detail"),
+        (["cilium install"], "did you mean 'slipway up'? It installs the Cilium version that the spec names"),
+        (["cilium connectivity"], "did you mean 'slipway verify --connectivity-test'?"),
+        (["hubble observe", "hubble flows"], "did you mean 'slipway flows'? It shows dropped packets; 'slipway hubble ui' shows all flows"),
+        (
+            ["policy list", "policy ls", "policy get", "policy show", "get policies"],
+            "did you mean 'slipway policy render'? 'slipway status' shows whether the network policies are enforced"
+        ),
+        (["policy status"], "did you mean 'slipway status'?"),
+        (["policy apply"], "did you mean 'slipway up'? To leave audit mode, run 'slipway policy enforce'"),
+        (["policy enable", "enforce"], "did you mean 'slipway policy enforce'?"),
+        (["policy disable"], "did you mean 'slipway policy audit'?"),
+        // The XDP filter
+        (["filter"], "did you mean 'slipway xdp status'? 'slipway xdp --help' lists all commands for the XDP filter"),
+        (
+            ["xdp enable", "xdp on", "filter enable"],
+            "did you mean 'slipway xdp mode observe'? If the nodes do not have the XDP filter yet, "
+                + "see docs/how-to/enable-the-xdp-filter.md"
+        ),
+        (["xdp install"], "did you mean 'slipway extension installer'? 'slipway up' then installs the XDP filter on the nodes"),
+        (["xdp disable", "xdp off", "filter disable"], "did you mean 'slipway xdp mode off'?"),
+        (["xdp observe"], "did you mean 'slipway xdp mode observe'?"),
+        (["xdp guard"], "did you mean 'slipway xdp mode guard'?"),
+        (["xdp enforce"], "did you mean 'slipway xdp mode enforce'?"),
+        // Validators
+        (["validator list", "validator ls", "validators", "get validators"], "did you mean 'slipway validator status'?"),
+        (["switch", "failover", "validator failover"], "did you mean 'slipway validator switch'?"),
+        // etcd
+        (["etcd backup", "backup", "snapshot"], "did you mean 'slipway etcd snapshot FILE'?"),
+        (["restore"], "did you mean 'slipway etcd restore FILE'? To undo a run, use 'slipway rollback'"),
+        (["etcd members"], "did you mean 'slipway etcd status'?"),
+        // Other talosctl commands
+        (["gen"], "did you mean 'slipway secrets generate', or 'slipway config render --node NODE'?"),
+        (
+            ["machineconfig", "patch", "edit"],
+            "'slipway config patch FILE -p PATCH' patches a file; for a node, add the config patch to the spec and run 'slipway up'"
+        ),
+        (["get"], ReferToTalosctl("get")),
+        (["dashboard"], ReferToTalosctl("dashboard")),
+        (["shutdown"], ReferToTalosctl("shutdown")),
+    ];
+
+    /// <summary>Returns null unless the command line begins with one of the guesses.</summary>
+    public static CommandGuess? Find(ParseResult parsed)
+    {
+        var unknown = parsed.UnmatchedTokens.Where(word => !word.StartsWith('-')).ToList();
+        if (unknown.Count == 0)
+        {
+            return null;
+        }
+
+        // The parser skips unknown words, so it reads 'get nodes' as the command 'nodes'. Only the tokens have the order that was typed.
+        var tokens = parsed.Tokens.Where(token => token.Type == TokenType.Command || unknown.Contains(token.Value)).ToList();
+        var words = tokens.ConvertAll(token => token.Value);
+        var hint = FindHint(words.Take(2)) ?? FindHint(words.Take(1));
+        if (hint is null)
+        {
+            return null;
+        }
+
+        var parents = tokens.TakeWhile(token => token.Type == TokenType.Command).Select(token => token.Value);
+        return new CommandGuess(string.Join(' ', parents.Prepend("slipway")), unknown[0], hint);
+    }
+
+    private static string? FindHint(IEnumerable<string> words)
+    {
+        var typed = string.Join(' ', words);
+        return All.Where(row => row.Guesses.Contains(typed)).Select(row => row.Hint).FirstOrDefault();
+    }
+
+    private static string ReferToTalosctl(string command) =>
+        $"use 'talosctl {command}'; 'slipway talosconfig' writes a talosconfig for the cluster of your spec";
+}
