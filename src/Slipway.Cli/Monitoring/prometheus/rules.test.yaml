@@ -2,7 +2,7 @@
 rule_files: [rules.yaml]
 evaluation_interval: 1m
 tests:
-  - name: a healthy cluster is silent, whatever its policies refuse
+  - name: a healthy cluster raises no alert, whatever its network policies deny
     interval: 1m
     input_series:
       - {series: 'slipway_node_ready{node="w1"}', values: "1x120"}
@@ -25,7 +25,7 @@ tests:
       - {series: 'slipway_validator_up{node="w1"}', values: "1x10 0x3 1x106"}
       - {series: 'slipway_validator_caught_up{node="w1"}', values: "1x10 stale _x3 0x5 1x99"}
       - {series: 'slipway_validator_delinquent{node="w1"}', values: "0x120"}
-      # One look in the middle of a switch, one lost turn and a new epoch, a ledger that grows fast on an empty disk, and one at its limit.
+      # One sample during a switch, four skipped slots and a new epoch, a ledger that grows fast on an empty disk, and one at its limit.
       - {series: 'slipway_validator_conflict{node="w1"}', values: "0x50 1 0x68"}
       - {series: 'slipway_validator_skipped_slots{node="w1"}', values: "40x20 44x40 0x58"}
       - {series: 'slipway_validator_disk_size_bytes{node="w1",disk="ledger"}', values: "2000x120"}
@@ -67,7 +67,7 @@ tests:
     promql_expr_test:
       - {expr: "count by (alertname) (max_over_time(ALERTS{alertstate=\"firing\"}[2h]))", eval_time: 2h, exp_samples: []}
 
-  - name: a validator that runs out of disk, SOL or luck
+  - name: a validator that runs out of disk space or SOL, or skips slots
     interval: 1m
     input_series:
       - {series: 'slipway_validator_conflict{node="w1"}', values: "1x60"}
@@ -111,7 +111,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="RepairsPaused"}', value: 1}
 
-  - name: each alert fires for its own trouble
+  - name: each alert fires for its own condition
     interval: 1m
     input_series:
       - {series: 'slipway_node_ready{node="w1"}', values: "0x120"}
@@ -181,22 +181,24 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, node: w1}
             exp_annotations:
-              summary: "w1: the packet filter drops 100 packets/s of staked validators"
+              summary: "w1: the XDP filter drops 100 packets/s from staked validators"
               description: >-
-                During a flood that spoofs their addresses, keep the filter on: it protects the other validators. Without a flood, a
-                limit or rule does not fit their traffic. To see which case applies and what to change, run: slipway xdp report --node
-                w1
+                During a flood that spoofs their addresses, keep the XDP filter on: it protects the other validators. Without a flood,
+                a rate limit or rule does not fit their traffic. To see which case applies and what to change, run: slipway xdp report
+                --node w1
       - eval_time: 1h
         alertname: PacketsLost
         exp_alerts:
           - exp_labels: {severity: warning, node: w1, reason: "CT: Map insertion failed"}
             exp_annotations:
               summary: "w1 loses 10 packets/s: CT: Map insertion failed"
-              description: "No policy asked for this. Run: slipway flows --node w1"
+              description: "These drops are not caused by a network policy. Run: slipway flows --node w1"
       - eval_time: 1h
         alertname: MetricsMissing
         exp_alerts:
           - exp_labels: {severity: warning, node: w1, job: cilium-agent}
             exp_annotations:
               summary: "no metrics from cilium-agent on w1"
-              description: "It is down, or a policy blocks its port. Run: slipway doctor network. For 'slipway serve': systemctl status slipway"
+              description: >-
+                The target is down, or a network policy blocks its port. Run: slipway doctor network. For 'slipway serve', run: systemctl
+                status slipway

@@ -1,4 +1,4 @@
-# Jobs for a Prometheus that runs as a pod of the cluster; its service account may list nodes and pods.
+# Jobs for a Prometheus that runs as a pod of the cluster; its service account must be allowed to list nodes and pods.
 # Alerts and dashboards need the label 'node' that these jobs set. Cilium's own ServiceMonitors set it as well.
 scrape_configs:
   - job_name: slipway
