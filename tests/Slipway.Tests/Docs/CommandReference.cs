@@ -15,16 +15,20 @@ internal static partial class CommandReference
 {
     private static readonly Dictionary<int, string> s_exitCodes = new()
     {
-        [ExitCodes.Ok] = "done, or nothing to do",
-        [ExitCodes.Failure] = "failed",
+        [ExitCodes.Ok] = "The command succeeded, or there was nothing to do.",
+        [ExitCodes.Failure] = "The command failed for a reason that has no code of its own.",
         [ExitCodes.ChangesPending] =
-            "something differs: `plan` and `status` with `--detailed-exitcode`, `config diff`, `cilium diff`, `talosconfig --check`",
-        [ExitCodes.BadInput] = "bad input; each finding as `file:line:column: what; expected; hint`",
-        [ExitCodes.Preflight] = "a check failed",
-        [ExitCodes.Unreachable] = "a node or an API does not answer or is not trusted, so something is unknown or left out",
-        [ExitCodes.TimedOut] = "timed out",
-        [ExitCodes.Unsafe] = "refused for safety, or not approved; `policy simulate`: control traffic is cut off",
-        [ExitCodes.Interrupted] = "interrupted",
+            "Differences were found: by `plan` or `status` with `--detailed-exitcode`, by `config diff` or by `cilium diff`. For "
+            + "`talosconfig --check`, a certificate is due for renewal.",
+        [ExitCodes.BadInput] =
+            "The command line or a file is invalid. Each finding in a file is printed as `file:line:column: problem; expected; hint`.",
+        [ExitCodes.Preflight] = "A check failed.",
+        [ExitCodes.Unreachable] = "A node or an API is unreachable, denies access or is not trusted, so the result is incomplete.",
+        [ExitCodes.TimedOut] = "The command timed out.",
+        [ExitCodes.Unsafe] =
+            "Slipway refused an unsafe change, or the plan was not approved. For `policy simulate`, the network "
+            + "policies would block control plane traffic.",
+        [ExitCodes.Interrupted] = "The command was interrupted, for example by Ctrl-C.",
     };
 
     /// <summary>All commands with the global flags, and with the flags of the rehearsal's own program.</summary>
@@ -46,9 +50,12 @@ internal static partial class CommandReference
         var root = BuildTree();
         var commands = Below("slipway", root).Where(entry => entry.Command is SlipwayCommand).ToList();
         var page = new Page("Commands")
-            .Add("`--help` prints the same for one command. See also [global flags](#global-flags) and [exit codes](#exit-codes).")
+            .Add(
+                "This page lists every command with its arguments, options and examples. `slipway COMMAND --help` prints the same for one "
+                    + "command. See also the [global flags](#global-flags) and the [exit codes](#exit-codes)."
+            )
             .AddTable(
-                ["command", "does"],
+                ["Command", "Description"],
                 commands.Select(entry =>
                     new[] { $"[`{entry.Path["slipway ".Length..]}`](#{entry.Path.Replace(' ', '-')})", Escape(entry.Command.Description) }
                 )
@@ -59,7 +66,7 @@ internal static partial class CommandReference
         foreach (var (path, command) in commands)
         {
             page.Add($"## {path}").Add(Escape(command.Description).TrimEnd('.') + ".");
-            page.AddTable(["argument", "default", "description"], command.Arguments.Select(Row));
+            page.AddTable(["Argument", "Default", "Description"], command.Arguments.Select(Row));
             AddFlags(page, command);
             page.Add(
                 string.Join('\n', ((SlipwayCommand)command).Examples.Select(example => $"    # {example.Purpose}\n    {example.Line}"))
@@ -76,7 +83,7 @@ internal static partial class CommandReference
 
     private static void AddFlags(Page page, Command command) =>
         page.AddTable(
-            ["flag", "default", "description"],
+            ["Flag", "Default", "Description"],
             command.Options.Where(option => option is not (HelpOption or System.CommandLine.VersionOption)).Select(Row)
         );
 
@@ -84,11 +91,12 @@ internal static partial class CommandReference
     {
         var codes = typeof(ExitCodes).GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => (int)field.GetValue(null)!);
         page.Add("## Exit codes")
-            .AddTable(["code", "meaning"], codes.Order().Select(code => new[] { Text(code), s_exitCodes[code] }))
+            .AddTable(["Code", "Meaning"], codes.Order().Select(code => new[] { Text(code), s_exitCodes[code] }))
             .Add(
                 """
-                `status` ends with 0 whatever it finds, or with 5 when it could not look at everything. Another machine at a node's address
-                counts as not looked at. `plan --detailed-exitcode` ends with 7 when `up` would refuse the plan.
+                `status` exits with code 0 even if it finds problems. It exits with code 5 if it could not check everything, for example
+                because an unrecognized machine responds at a node's address. `plan --detailed-exitcode` exits with code 7 if `up` would
+                refuse the plan.
                 """
             );
     }

@@ -29,34 +29,34 @@ namespace Slipway.Tests.Docs;
 /// <summary>Generates docs/reference/limits.md. Each number is read from the constant that enforces it.</summary>
 internal static class LimitReference
 {
-    private static readonly string[] s_columns = ["what", "at most"];
+    private static readonly string[] s_columns = ["Input", "Maximum"];
 
     public static string Generate() =>
         new Page("Input limits")
             .Add(
                 """
-                Input over a limit is refused, unless its row says otherwise. The ranges of single keys and the lengths of lists are in
-                [the keys of cluster.yaml](cluster-yaml.md).
+                Slipway rejects input that exceeds these limits, unless the row says otherwise. For the ranges of individual keys and the
+                lengths of lists, see [the keys of cluster.yaml](cluster-yaml.md). For rate limits, see [the XDP filter](xdp-filter.md).
                 """
             )
             .Add("## Your files")
             .AddTable(s_columns, Files())
-            .Add("Characters, depth and values count a YAML alias as if it were written out.")
+            .Add("The limits on characters, values and depth apply after YAML aliases are expanded.")
             .Add("## The command line")
             .AddTable(s_columns, CommandLine())
             .Add("## Extension images")
             .AddTable(s_columns, Images(CheckLimits.Default))
-            .Add("## Answers of nodes, Kubernetes and programs")
+            .Add("## Responses from nodes, Kubernetes and other programs")
             .AddTable(s_columns, Answers())
-            .Add("## The packet filter's agent")
+            .Add("## The XDP filter's agent")
             .AddTable(s_columns, Agent())
             .ToString();
 
     private static string[][] Files() =>
         [
-            ["a file that is read whole, such as a patch, the secrets or a talosconfig", Bytes(RegularFile.LargestText)],
+            ["a file that is read into memory, such as a config patch, the secrets file or a talosconfig", Bytes(RegularFile.LargestText)],
             ["`cluster.yaml`", Yaml(Field<YamlLimits>(typeof(SpecReader), "Limits"))],
-            ["a patch or a machine config", Yaml(YamlLimits.Default)],
+            ["a config patch or a machine config", Yaml(YamlLimits.Default)],
             ["nodes in a spec", Count(typeof(ClusterKeys), "MaxNodes")],
             ["characters of a name, path or other text in a spec", Count(typeof(TextFormat), "LongestText")],
             ["CPU number in a profile", Number(CpuSet.Most - 1)],
@@ -65,7 +65,7 @@ internal static class LimitReference
             ["addresses in `xdp.stake.file`", Count(typeof(StakeList), "MaxEntries")],
             ["ports in one entry of a network policy", Count(typeof(PortChecks), "MaxPorts")],
             [
-                "characters of a CEL expression in a machine config; only Talos checks a longer one",
+                "characters of a CEL expression in a machine config; a longer expression is checked only by Talos",
                 Count(typeof(CelExpressions), "LongestText"),
             ],
         ];
@@ -77,44 +77,47 @@ internal static class LimitReference
             ["`--tail`", Count(typeof(FollowCommand), "Max")],
             ["`--request-timeout`, in minutes", Number((long)RequestTimeoutSetting.Max.TotalMinutes)],
             ["bytes of a frame for `xdp explain`", Count(typeof(XdpExplainCommand), "LargestFrame")],
-            ["files that `import` takes from one folder; the rest is not read", Count(typeof(ToolFolder), "Max")],
+            ["files that `import` reads from one directory; additional files are ignored", Count(typeof(ToolFolder), "Max")],
         ];
 
     private static string[][] Images(CheckLimits limits) =>
         [
             ["all layers, unpacked", Bytes(limits.Unpacked)],
-            ["files and folders in all layers", Number(limits.Entries)],
+            ["files and directories in all layers", Number(limits.Entries)],
             ["images in one layout", Number(limits.Images)],
             ["an index, manifest or configuration of the image", Bytes(limits.Document)],
-            ["a file in it that is read, such as `manifest.yaml`", Bytes(limits.ReadFile)],
+            ["a file in the image that Slipway reads, such as `manifest.yaml`", Bytes(limits.ReadFile)],
         ];
 
     private static string[][] Answers() =>
         [
             ["one message of the Talos API", Size(typeof(TalosConnection), "MaxMessage")],
             ["a text file read from a node", Size(typeof(FilesApi), "LargestText")],
-            ["characters in a line of a node's log; the rest is cut off", Count(typeof(TextLines), "Longest")],
+            ["characters in a line of a node's log; longer lines are truncated", Count(typeof(TextLines), "Longest")],
             ["the machine config that a node reports", Yaml(Field<YamlLimits>(typeof(ReportedConfig), "s_limits"))],
             ["documents in that config", Count(typeof(ReportedConfig), "MaxDocuments")],
             [
-                "a machine config that Slipway sends, which must also keep the two limits above",
+                "a machine config that Slipway sends, which must also stay within the two limits above",
                 Size(typeof(ReportedConfig), "MaxMessageBytes"),
             ],
-            ["objects in one list of Kubernetes", Count(typeof(KubernetesCluster), "MaxObjects")],
-            ["helm's record of a release, unpacked", Size(typeof(ReleaseRecord), "MaxBytes")],
+            ["objects in one list from the Kubernetes API", Count(typeof(KubernetesCluster), "MaxObjects")],
+            ["Helm's release record, uncompressed", Size(typeof(ReleaseRecord), "MaxBytes")],
             ["the values in that record", Size(typeof(ReleaseRecord), "MaxValueBytes")],
             ["objects of Cilium's release that are compared for manual edits", Count(typeof(ReleaseManifest), "MaxObjects")],
-            ["output of helm or the imager", Bytes(ProgramOutput.Most)],
+            ["output of Helm or the imager", Bytes(ProgramOutput.Most)],
         ];
 
     private static string[][] Agent() =>
         [
-            ["its configuration file", Bytes(ConfigText.LargestFile)],
+            ["the agent's configuration file", Bytes(ConfigText.LargestFile)],
             ["networks in each list of that file", Count(typeof(ConfigReader), "MaxCidrs")],
-            ["guarded addresses of the node, for each of IPv4 and IPv6; further ones are not guarded", Count(typeof(FilterPlan), "MaxOwn")],
-            ["one answer of the RPC for stake", Size(typeof(RpcStakeSource), "LongestAnswer")],
-            ["entries in that answer", Count(typeof(RpcList<object>), "MaxEntries")],
-            ["addresses in the table of stakes", Number(StakeTable.MaxEntries)],
+            [
+                "protected addresses of the node, for each of IPv4 and IPv6; additional addresses are not protected",
+                Count(typeof(FilterPlan), "MaxOwn"),
+            ],
+            ["one response from the stake source's RPC", Size(typeof(RpcStakeSource), "LongestAnswer")],
+            ["entries in that response", Count(typeof(RpcList<object>), "MaxEntries")],
+            ["addresses in the stake table", Number(StakeTable.MaxEntries)],
         ];
 
     /// <summary>Reads a constant that is private because nothing else in the product needs it.</summary>

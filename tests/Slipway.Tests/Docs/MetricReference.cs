@@ -18,20 +18,26 @@ internal static partial class MetricReference
         using var served = new MemoryStream();
         await metrics.Registry.CollectAndExportAsTextAsync(served, TestContext.Current.CancellationToken);
 
-        string[] columns = ["metric", "type", "meaning"];
+        string[] columns = ["Metric", "Type", "Meaning"];
         return new Page("Metrics and alerts")
             .Add("[Run the daemon](../how-to/run-the-daemon.md#set-up-alerts-and-dashboards) shows how to get these into Prometheus.")
             .Add("## Alerts")
-            .Add("A word in capitals, such as NODE, stands for a label or the value of the alert.")
-            .AddTable(["alert", "severity", "means", "what to do", "fires when"], MonitoringFilesTests.Rules().Select(DescribeAlert))
+            .Add("An uppercase word, such as NODE or VALUE, is a placeholder for one of the alert's labels or for its value.")
+            .AddTable(["Alert", "Severity", "Summary", "What to do", "Fires when"], MonitoringFilesTests.Rules().Select(DescribeAlert))
             .Add("## Metrics of the daemon")
-            .Add("`slipway serve` has them at `127.0.0.1:9469/metrics`. Those of a validator have the label `node`.")
+            .Add("`slipway serve` exposes these metrics at `127.0.0.1:9469/metrics`. Validator metrics have the label `node`.")
             .AddTable(columns, DescribeMetrics(Encoding.UTF8.GetString(served.ToArray())))
             .Add("The label `kind` of `slipway_drift` is `pending`, `problem`, `unknown`, `leftover` or `edited`.")
-            .Add("`slipway_node_ready` has the label `node`, `slipway_failovers_total` `pair`, and `slipway_repair_runs_total` `result`.")
-            .Add("The label `reason` of `slipway_repairs_held` is `operator`, `policy`, `window`, `stopped`, or else `waiting`.")
-            .Add("## Metrics of the packet filter")
-            .Add("The filter's agent has them on port 9967 of its node.")
+            .Add(
+                "`slipway_node_ready` has the label `node`, `slipway_failovers_total` has the label `pair`, and "
+                    + "`slipway_repair_runs_total` has the label `result`."
+            )
+            .Add(
+                "The label `reason` of `slipway_repairs_held` is `operator`, `policy`, `window`, `stopped`, or "
+                    + "`waiting` for any other reason."
+            )
+            .Add("## Metrics of the XDP filter")
+            .Add("The XDP filter's agent exposes these metrics on port 9967 of its node.")
             .AddTable(columns, DescribeMetrics(AgentMetrics.Render(Samples.Full)))
             .ToString();
     }

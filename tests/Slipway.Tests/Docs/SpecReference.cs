@@ -10,16 +10,20 @@ namespace Slipway.Tests.Docs;
 /// <summary>Generates docs/reference/cluster-yaml.md from the key tables that the spec's reader uses.</summary>
 internal static class SpecReference
 {
-    private static readonly string[] s_columns = ["key", "type", "default", "description"];
+    private static readonly string[] s_columns = ["Key", "Type", "Default", "Description"];
 
     public static string Generate()
     {
         var page = new Page("Keys of cluster.yaml").Add(
             """
-            `slipway init` writes a spec, `slipway validate` checks one, and `slipway schema` prints these keys as a JSON Schema for
-            editors. Any other key is an error. `[]` stands for each item of a list, `NAME` for a key that you choose.
-            A required key of an optional mapping is needed only when that mapping is there.
-            A choice may have any letter case. `yes`, `on` and `true` mean the same, and so do `no`, `off` and `false`.
+            This page lists every key of the spec, `cluster.yaml`. `slipway init` and `slipway import` write a spec, `slipway validate`
+            checks it, and `slipway schema` prints these keys as a JSON Schema for editors.
+
+            - A key that is not listed here is an error.
+            - In a key's path, `[]` stands for each item of a list, and `NAME` for a key that you choose.
+            - A required key inside an optional mapping is required only if that mapping is present.
+            - Values from a fixed set of choices are case-insensitive.
+            - `yes`, `on` and `true` are equivalent, and so are `no`, `off` and `false`.
             """
         );
         var keys = ((MappingShape)ClusterKeys.Root.Shape).Keys;
@@ -32,7 +36,7 @@ internal static class SpecReference
         var formats = Formats(ClusterKeys.Root.Shape).Select(format => (format.Name, format.Expected)).Distinct();
         return page.Add("## Types")
             .AddTable(
-                ["type", "form"],
+                ["Type", "Format"],
                 formats
                     .Select(format => new[] { Bare(format.Name), Escape(format.Expected) })
                     .OrderBy(row => row[0], StringComparer.OrdinalIgnoreCase)
