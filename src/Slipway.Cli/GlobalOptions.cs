@@ -18,7 +18,7 @@ public sealed class GlobalOptions
     public Option<string?> File { get; } =
         new("--file", "-f")
         {
-            Description = $"the cluster's spec, or - for standard input (default {DefaultFile})",
+            Description = $"the spec that describes the cluster, or - for standard input (default {DefaultFile})",
             HelpName = "cluster.yaml",
             CompletionSources = { FileCompletions.Source(".yaml", ".yml") },
         };
@@ -27,20 +27,20 @@ public sealed class GlobalOptions
 
     public Option<ProgressMode> Progress { get; } = Choice.Option<ProgressMode>("--progress", [], "how to show progress");
 
-    public Option<bool> NoColor { get; } = new("--no-color") { Description = "disable colours (same as setting NO_COLOR)" };
+    public Option<bool> NoColor { get; } = new("--no-color") { Description = "disable colors (same as setting NO_COLOR)" };
 
     public Option<string?> StateFolder { get; } =
         new("--state-dir")
         {
-            Description = "folder for journals and logs (default $SLIPWAY_STATE_DIR, or .slipway beside the spec)",
-            HelpName = "folder",
+            Description = "state directory, which stores journals and logs (default $SLIPWAY_STATE_DIR, or .slipway next to the spec)",
+            HelpName = "directory",
             CompletionSources = { FileCompletions.Folders },
         };
 
     public Option<TimeSpan?> RequestTimeout { get; } =
         DurationOption.Named(
             "--request-timeout",
-            $"time to wait for one answer of a node or of Kubernetes (default ${RequestTimeoutSetting.Variable}, or 10s for most)",
+            $"timeout for one request to a node or to Kubernetes (default ${RequestTimeoutSetting.Variable}, or 10s for most requests)",
             RequestTimeoutSetting.Min,
             RequestTimeoutSetting.Max
         );
@@ -48,14 +48,18 @@ public sealed class GlobalOptions
     public Option<string[]> Endpoints { get; } =
         new("--endpoints", "-e")
         {
-            Description = "Talos API endpoints that forward calls to nodes (default: the control planes, or those of the talosconfig)",
+            Description =
+                "Talos API endpoints that proxy requests to the nodes (default: the control planes, or the talosconfig's endpoints)",
             HelpName = "host:port,…",
         };
 
     public Option<bool> Verbose { get; } =
         new("--verbose", "-v") { Description = "show more details, and stack traces of unexpected errors" };
 
-    public Option<bool> Yes { get; } = new("--yes", "-y") { Description = "apply the plan without asking; it is still printed" };
+    public Option<bool> Yes { get; } = new("--yes", "-y")
+    {
+        Description = "apply the plan without asking for approval; the plan is still printed",
+    };
 
     public IEnumerable<Option> All => [File, Output, Progress, NoColor, StateFolder, RequestTimeout, Endpoints, Verbose, Yes];
 

@@ -95,7 +95,7 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
         var (fence, machine) = (_setup.Fence, site.Machines.Single(one => one.Address == node.Address));
         if (fence == Fence.Fails)
         {
-            return "the fence command ended with exit code 1";
+            return "the fence command exited with code 1";
         }
 
         var answer = TimeSpan.FromSeconds(fence == Fence.Works ? 2 : 25);

@@ -8,7 +8,7 @@ namespace Slipway.Cli.Commands;
 public sealed partial class RehearsalCommand : SlipwayCommand
 {
     public const string Summary =
-        "Rehearse the installation of a cluster on simulated machines; needs no hardware and no " + "root, takes under a minute";
+        "Build a cluster on simulated machines. Needs no hardware or root access, and takes under a minute";
 
     private static readonly string s_program = Path.Combine(AppContext.BaseDirectory, "slipway-rehearsal");
 
@@ -39,7 +39,7 @@ public sealed partial class RehearsalCommand : SlipwayCommand
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
         throw new SlipwayException(FailureReason.NotFound, $"could not start the rehearsal: {s_program}")
         {
-            Expected = "the program slipway-rehearsal in the same folder as slipway",
+            Expected = "the program slipway-rehearsal in the same directory as slipway",
             Found = Marshal.GetPInvokeErrorMessage(_error),
             Hint = "reinstall Slipway with all its files",
         };

@@ -11,7 +11,7 @@ internal sealed class RenamedFlag : Option<bool>
         : base(formerName)
     {
         _flag = flag;
-        Description = $"former name of {flag.Name}";
+        Description = $"previous name of {flag.Name}";
         Hidden = true;
     }
 

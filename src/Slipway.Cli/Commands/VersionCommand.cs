@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Slipway.Cli.Commands;
 
-internal sealed class VersionCommand() : SlipwayCommand("version", "Print the version of slipway, its runtime and platform")
+internal sealed class VersionCommand() : SlipwayCommand("version", "Print Slipway's version, runtime and platform")
 {
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway version", "one line"), new("slipway version -o json", "for a script")];
+    [new("slipway version", "print the version on one line"), new("slipway version -o json", "print JSON for a script")];
 
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {

@@ -54,7 +54,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             var belongsInGit = file.IsEncrypted && (file.Use != FileUse.None || IsKnownKeyFile(file));
             if (belongsInGit && GitIgnore.TryRemove(file.Path))
             {
-                context.Output.Note($"{file.Path} is encrypted now, so it was taken out of .gitignore");
+                context.Output.Note($"{file.Path} is encrypted now, so it was removed from .gitignore");
             }
 
             return;
@@ -132,7 +132,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             let hint = file.Use == FileUse.PartOfSpec ? AdviseEncryption(file) : "delete it once 'slipway status' works"
             select Warn(file.Path, Message, hint),
             .. from path in SealedConfig.ListPlain(session.Folder)
-            select Warn(path, Message, "'slipway up' encrypts it if it has today's CA; otherwise delete it"),
+            select Warn(path, Message, "'slipway up' encrypts it if it has the current CA; otherwise delete it"),
         ];
     }
 
@@ -189,7 +189,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
     private static string AdviseEncryption(FolderFile file) => $"run: {SopsFile.WriteEncryptCommand(file.Path, file.IsEncrypted)}";
 
     private static Diagnostic WarnOfAdding(FolderFile file, string hint) =>
-        Warn(file.Path, $"this file has {file.Secret} in plain text, and 'git add' would take it", hint);
+        Warn(file.Path, $"this file has {file.Secret} in plain text, and 'git add' would stage it", hint);
 
     private static Diagnostic Warn(string file, string message, string hint) =>
         Diagnostic.ForFile(file, message, hint: hint) with

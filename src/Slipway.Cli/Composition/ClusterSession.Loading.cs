@@ -287,7 +287,7 @@ public sealed partial record ClusterSession
                     Line = 0,
                     Column = 0,
                     Path = "cilium.chart.standIn",
-                    Message = "the stand-in chart has no network functions; a real cluster needs Cilium's chart",
+                    Message = "the stub chart provides no networking; a real cluster needs Cilium's chart",
                     Expected = "repository, oci, folder or archive",
                 },
             ]);

@@ -10,7 +10,7 @@ internal static class GitWarning
     {
         if (GitIgnore.IsMissing(path))
         {
-            context.Output.Warn($"{path} holds secrets and could not be added to the .gitignore beside it; keep it out of git");
+            context.Output.Warn($"{path} holds secrets and could not be added to the .gitignore in its directory; keep it out of git");
         }
     }
 }

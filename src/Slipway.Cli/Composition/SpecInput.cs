@@ -113,12 +113,13 @@ public sealed record SpecInput
         const string Draft = "draft one with 'slipway init --nodes …'";
         if (TalosconfigNodes.FindDefaultPath(context) is { } path)
         {
-            return $"run 'slipway import' to write one for the cluster of {path}; for blank machines, {Draft}";
+            return $"run 'slipway import' to write one for the cluster of {path}; for machines in maintenance mode, {Draft}";
         }
 
         // 'talosctl gen config' leaves it here, without addresses.
         return System.IO.File.Exists(context.FullPath("talosconfig"))
-            ? $"run 'slipway import --talosconfig talosconfig -n CONTROL-PLANE --dir cluster' to write one; for blank machines, {Draft}"
+            ? "run 'slipway import --talosconfig talosconfig -n CONTROL-PLANE --dir cluster' to write one; for "
+                + $"machines in maintenance mode, {Draft}"
             : Draft;
     }
 }

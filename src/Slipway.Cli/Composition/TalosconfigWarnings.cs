@@ -54,7 +54,7 @@ internal static class TalosconfigWarnings
             .ToList();
         if (gone.Count > 0 && endpoints.Any(wanted.Contains))
         {
-            context.Output.Warn($"{path}: context '{name}' has endpoints that are no nodes of the spec: {string.Join(", ", gone)}");
+            context.Output.Warn($"{path}: context '{name}' has endpoints that are not nodes of the spec: {string.Join(", ", gone)}");
             context.Output.Hint(
                 $"talosctl --talosconfig {ShellText.Quote(path)} --context {ShellText.Quote(name)} "
                     + $"config endpoint {string.Join(' ', wanted)}"

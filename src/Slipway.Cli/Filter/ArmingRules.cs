@@ -24,43 +24,49 @@ internal static class ArmingRules
     {
         if (status.Mode == FilterMode.Off)
         {
-            yield return Unknown("the filter is off and counts nothing", "run 'slipway xdp mode observe'");
+            yield return Unknown("the XDP filter is off and counts nothing", "run 'slipway xdp mode observe'");
             yield break;
         }
 
         if (report.Since is null)
         {
-            yield return Unknown("the agent is too old to record what it observes", "build the extension anew and install it");
+            yield return Unknown("the agent is too old to record what it observes", "run 'slipway extension installer', then 'slipway up'");
             yield break;
         }
 
         var wanted = status.Interfaces.Where(nic => nic.Slot != "off").ToList();
         if (wanted.Count == 0 || wanted.Exists(nic => nic.Attach == "none"))
         {
-            yield return Unknown("the filter is not attached to every interface, so it misses traffic", Status);
+            yield return Unknown("the XDP filter is not attached to every interface, so it misses traffic", Status);
         }
 
         if (status.Stake is not { } stake)
         {
-            yield return Unknown("the filter has no stake source, so all validators are strangers", "set xdp.stake and run 'slipway up'");
+            yield return Unknown(
+                "the XDP filter has no stake source, so it treats all validators as unknown senders",
+                "set xdp.stake and run 'slipway up'"
+            );
         }
         else if (stake.Stale is { } gap)
         {
-            yield return Unknown(gap, "check that the validator runs and that xdp.stake is of its cluster; update a stake list");
+            yield return Unknown(
+                gap,
+                "check that the validator runs, and that xdp.stake points to its Solana cluster; if you use a stake list, update it"
+            );
         }
         else if (report.SecondsWithStake < minObserved.TotalSeconds)
         {
             var seen = TimeSpan.FromSeconds(Math.Max(report.SecondsWithStake, 0));
             yield return Unknown(
                 $"observed for only {Durations.Format(seen)} with a fresh stake table",
-                $"ask again in {Durations.Format(minObserved - seen)}, or lower --min-observed"
+                $"check again in {Durations.Format(minObserved - seen)}, or lower --min-observed"
             );
         }
 
         if (!report.Traffic.Any(row => row.Group == PeerGroup.Staked))
         {
             yield return Unknown(
-                "no packet of a staked sender came to a guarded port",
+                "no packet from a staked sender arrived at a guarded port",
                 "check that the validator runs, with its ports in policies.gossip"
             );
         }
@@ -94,7 +100,8 @@ internal static class ArmingRules
             var name = Choice.Format(role.Key);
             yield return new ArmingFinding(
                 ArmingDecision.Unsafe,
-                $"{role.First().Address} is a node of the Solana cluster, and was over the limit for {name} as a newcomer",
+                $"{role.First().Address} is a node of the Solana cluster, and exceeded the rate limit for {name} "
+                    + "while it was still an unknown sender",
                 DescribeRaise(tables, role.Key, PeerGroup.Unknown, Reason.SourceLimit)
             );
         }
@@ -110,7 +117,7 @@ internal static class ArmingRules
         var sender = report.Senders.FirstOrDefault(sender =>
             sender.Role == drop.Role && sender.Reason == drop.Reason && Choice.Format(sender.Class) == Choice.Format(drop.Group)
         );
-        var packets = $"{drop.Packets:N0} of {all:N0} {Choice.Format(drop.Role)} packets of {Choice.Format(drop.Group)} senders";
+        var packets = $"{drop.Packets:N0} of {all:N0} {Choice.Format(drop.Role)} packets from {Choice.Format(drop.Group)} senders";
         var example = sender is null ? "" : $", such as {sender.Address},";
         var raise = DescribeRaise(tables, drop.Role, drop.Group, drop.Reason);
         return drop.Group switch
@@ -118,22 +125,22 @@ internal static class ArmingRules
             // A limit must never cost a validator a packet, however few.
             PeerGroup.Staked or PeerGroup.Known when isLimit => new ArmingFinding(
                 isNoise && drop.Group == PeerGroup.Known ? ArmingDecision.Safe : ArmingDecision.Unsafe,
-                $"{packets}{example} were over a limit",
-                $"{raise}, unless a flood forged their addresses"
+                $"{packets}{example} exceeded a rate limit",
+                $"{raise}, unless a flood spoofed their addresses"
             ),
             PeerGroup.Staked or PeerGroup.Known when !isNoise => new ArmingFinding(
                 ArmingDecision.Unsafe,
                 $"{packets}{example} broke the rule {Choice.Format(drop.Reason)}",
-                "capture one with 'talosctl pcap' and give it to 'slipway xdp explain'; a newer client may need a newer filter"
+                "capture one with 'talosctl pcap' and pass it to 'slipway xdp explain'; a newer client may need a newer XDP filter"
             ),
             PeerGroup.Unknown when isSourceLimit && !isNoise && MayCarryFeeds(drop.Role) => new ArmingFinding(
                 ArmingDecision.Unsafe,
-                $"{packets}{example} were over the limit of one sender, as those of a feed or a new node would be",
-                $"add a sender that you want to xdp.known and any other to policies.denyCIDRs, or {raise}"
+                $"{packets}{example} exceeded the per-sender rate limit; they may come from a legitimate feed or a new node",
+                $"add legitimate senders to xdp.known and all others to policies.denyCIDRs, or {raise}"
             ),
             PeerGroup.Unknown when isLimit && !isSourceLimit && !isNoise => new ArmingFinding(
                 ArmingDecision.Safe,
-                $"{packets} were over their common limit, which honest strangers share with floods",
+                $"{packets} exceeded their shared rate limit, which legitimate unknown senders share with floods",
                 $"if there was no flood, {raise}"
             ),
             _ => null,
@@ -161,7 +168,7 @@ internal static class ArmingRules
         };
         return $"raise xdp.limits.roles.{Choice.Format(role)}.{Choice.Format(group)}.{key}";
 
-        static string Describe(string key, int? rate) => rate is null ? key : $"{key} (now {rate:N0} a second)";
+        static string Describe(string key, int? rate) => rate is null ? key : $"{key} (now {rate:N0} per second)";
     }
 
     private static ArmingFinding Unknown(string message, string fix) => new(ArmingDecision.Unknown, message, fix);

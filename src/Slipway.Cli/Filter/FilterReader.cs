@@ -39,7 +39,7 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
                 {
                     Node = node.Name,
                     Address = node.Address.ToString(),
-                    Problems = [$"no answer within {patience.TotalSeconds} s"],
+                    Problems = [$"no response within {patience.TotalSeconds} s"],
                 };
             }
         }

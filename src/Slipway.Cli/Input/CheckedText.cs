@@ -7,7 +7,7 @@ namespace Slipway.Cli.Input;
 internal static partial class CheckedText
 {
     public static string Namespace(string option, string text) =>
-        Check(Label(), option, text, "a namespace: at most 63 lower-case letters, digits and '-', no '-' at the ends");
+        Check(Label(), option, text, "a namespace: at most 63 lowercase letters, digits and '-', no '-' at the ends");
 
     public static string Image(string option, string text) =>
         Check(Reference(), option, text, "an image such as registry.example/agave:v4.5.0");

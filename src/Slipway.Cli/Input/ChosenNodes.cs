@@ -37,7 +37,9 @@ internal static class ChosenNodes
 
     /// <summary>As <see cref="ToNames"/>, for a command that takes one node.</summary>
     public static string ToName(ClusterSpec spec, string[] names, string option) =>
-        ToNames(spec, names, option) is [var name] ? name : throw TextFiles.Bad(option, "this takes exactly one node", "a name or address");
+        ToNames(spec, names, option) is [var name]
+            ? name
+            : throw TextFiles.Bad(option, "this command accepts exactly one node", "a name or address");
 
     private static NodeSpec? FindNode(ClusterSpec spec, string nameOrAddress, string option)
     {

@@ -52,7 +52,7 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, SpecFolder File
         if (errors.Count > 0)
         {
             DiagnosticsView.Write(context, errors);
-            context.Output.Warn("addresses and links that patches or base configs give to nodes may be missing here");
+            context.Output.Warn("addresses and links that config patches or base configs assign to nodes may be missing here");
         }
 
         return loaded with

@@ -62,7 +62,7 @@ internal static class MaintenanceSurvey
     {
         if (ListSilent() is [_, ..] first)
         {
-            context.Output.Note($"waiting up to {s_bootTimeout.TotalSeconds} s for {ShortList.Names(first, 3)} to answer");
+            context.Output.Note($"waiting up to {s_bootTimeout.TotalSeconds} s for {ShortList.Names(first, 3)} to respond");
             await foreach (var _ in context.Environment.Time.AttemptsAsync(s_bootTimeout, TimeSpan.FromSeconds(3), cancellationToken))
             {
                 var again = await RunAsync(ListSilent(), context, cancellationToken);
@@ -94,8 +94,8 @@ internal static class MaintenanceSurvey
         if (image.Lost.Concat(leftOut).ToList() is [_, ..] lost)
         {
             context.Output.Warn(
-                $"{node.Address}: its entry lacks what the machine booted with or needs: {PlainText.Escape(string.Join(", ", lost))}; "
-                    + "unless its installer has that, add it under the node's 'talos'"
+                $"{node.Address}: its entry in the spec omits items that the machine booted with or needs: "
+                    + $"{PlainText.Escape(string.Join(", ", lost))}; unless its installer includes them, add them under the node's 'talos'"
             );
         }
     }

@@ -83,7 +83,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
 
         return result.IsSuccess && FindWrapped(SopsFile.ReadDocuments(result.StandardOutput)) is { } data && SopsFile.IsCiphertext(data)
             ? result.StandardOutput
-            : throw new SlipwayException(FailureReason.BadInput, $"sops could not encrypt a patch that has values of {model}")
+            : throw new SlipwayException(FailureReason.BadInput, $"sops could not encrypt a config patch that contains values from {model}")
             {
                 Hint = "nothing was written; give that file a rule in .sops.yaml that has only path_regex and your keys",
             };
@@ -127,7 +127,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
         throw new SlipwayException(FailureReason.BadInput, $"sops could not decrypt {file}")
         {
             // Its own messages may quote the file, and the daemon's log has other readers.
-            Found = result.ExitCode == NoKey ? "no key that fits" : $"exit code {result.ExitCode}",
+            Found = result.ExitCode == NoKey ? "no matching key" : $"exit code {result.ExitCode}",
             Hint =
                 result.ExitCode == NoKey
                     ? $"give this process the key, for example in SOPS_AGE_KEY_FILE; {details}"
@@ -165,7 +165,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
         {
             throw new SlipwayException(FailureReason.TimedOut, $"sops did not finish with {file} within {s_timeout.TotalMinutes} minutes")
             {
-                Hint = "check that its key service answers, and that it does not wait for a passphrase",
+                Hint = "check that its key service responds, and that it does not wait for a passphrase",
             };
         }
     }

@@ -35,7 +35,7 @@ internal static class ValidatorNames
     {
         var nodes = ToNodes(spec, names, option);
         return nodes.Distinct().Count() > 1
-            ? throw TextFiles.Bad(option, "this takes exactly one node", string.Join(" or ", nodes.Distinct()))
+            ? throw TextFiles.Bad(option, "this command accepts exactly one node", string.Join(" or ", nodes.Distinct()))
             : ChosenNodes.ToName(spec, nodes, option);
     }
 

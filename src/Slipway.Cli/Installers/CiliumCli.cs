@@ -76,7 +76,7 @@ internal static partial class CiliumCli
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new Answer<SuiteResult>(Command, null, "it printed too much and was stopped: run it by hand");
+            return new Answer<SuiteResult>(Command, null, "it printed too much output and was stopped: run it manually");
         }
         catch (Win32Exception error)
         {
@@ -89,7 +89,7 @@ internal static partial class CiliumCli
         var isSuccess = report?.StartsWith("All ", StringComparison.Ordinal) == true;
         return (exitCode, report) switch
         {
-            (0, null) => new(Command, null, $"it ended without reporting a test that ran: {Install}"),
+            (0, null) => new(Command, null, $"it exited without reporting a test that ran: {Install}"),
             (0, _) => new(Command, new(isSuccess, report)),
             (_, not null) when !isSuccess => new(Command, new(false, report)),
             // An old release lacks our flags, and the agent's program of the same name lacks the command.

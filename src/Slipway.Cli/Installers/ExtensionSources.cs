@@ -23,7 +23,7 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
 {
     public const string FilterFile = $"{FilterExtension.Name}.tar";
 
-    private const string BuildHint = $"a release has it beside slipway; in Slipway's sources, image/build.sh builds {FilterFile}";
+    private const string BuildHint = $"a release includes it next to slipway; in Slipway's sources, image/build.sh builds {FilterFile}";
 
     private readonly Dictionary<ReleaseVersion, IReadOnlyDictionary<string, string>> _official = [];
 
@@ -121,10 +121,15 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
                 : throw TextFiles.Bad(found, $"it holds the extension {source.Name}", FilterExtension.Name, BuildHint);
         }
 
-        var problem = $"not found in this folder or in {Path.TrimEndingDirectorySeparator(home)}";
+        var problem = $"not found in this directory or in {Path.TrimEndingDirectorySeparator(home)}";
         if (!isPrinted)
         {
-            throw TextFiles.Bad(FilterFile, problem, "the extension with the filter, there or as --extension", BuildHint);
+            throw TextFiles.Bad(
+                FilterFile,
+                problem,
+                "the XDP filter's extension, in one of these directories or as --extension",
+                BuildHint
+            );
         }
 
         context.Output.Warn($"{FilterFile}: {problem}; the commands need it: {BuildHint}");
@@ -205,7 +210,7 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
         {
             throw new SlipwayException(error.Reason, $"the installer would lack {string.Join(", ", needed)}", error)
             {
-                Expected = $"their images for Talos {talos} from the image factory {spec.ImageFactory}",
+                Expected = $"their images for Talos {talos} from the Image Factory {spec.ImageFactory}",
                 Found = error.Message,
                 Hint = $"{GiveHint(needed)}; the file image-digests in ghcr.io/siderolabs/extensions:{talos} lists the official ones",
             };

@@ -134,7 +134,7 @@ internal sealed record Imager(string Program)
         {
             throw new SlipwayException(FailureReason.LocalState, $"{file} cannot be written: {error.Message}", error)
             {
-                Hint = "free disk space, or make that folder writable; the spec was not changed",
+                Hint = "free disk space, or make that directory writable; the spec was not changed",
             };
         }
         finally
@@ -148,8 +148,8 @@ internal sealed record Imager(string Program)
 
     private static string Advise(string lastLine) =>
         lastLine.Contains("permission denied", StringComparison.OrdinalIgnoreCase)
-            ? "check that your user may run the imager, and that it may read the extensions and write to the output folder; "
-                + "'ausearch -m avc' shows denials of SELinux"
+            ? "check that your user may run the imager, and that it may read the extensions and write to the output directory; 'ausearch "
+                + "-m avc' shows denials of SELinux"
             : "the imager's output is above; it must reach the registries of the base installer and the extensions";
 
     /// <param name="profile">Standard input of the imager.</param>

@@ -35,7 +35,7 @@ internal static class InstallerScript
 
         if (request.IsSent && !request.Image.Talos.IsAtLeast(1, 13))
         {
-            lines.Add($"# Talos {request.Image.Talos} takes installers only from a registry: add --push REGISTRY/NAME");
+            lines.Add($"# Talos {request.Image.Talos} accepts installers only from a registry: add --push REGISTRY/NAME");
         }
         else if (request.NameInSpec(specFolder, file, reference) is { } name)
         {

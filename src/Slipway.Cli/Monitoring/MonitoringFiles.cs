@@ -49,9 +49,9 @@ internal static class MonitoringFiles
                 .. changed.Select(file =>
                     Diagnostic.ForFile(
                         file.Key,
-                        "the file exists and has another content",
+                        "the file exists and has different content",
                         null,
-                        "replace it with --force, or choose another folder"
+                        "replace it with --force, or choose another directory"
                     )
                 ),
             ]);

@@ -6,5 +6,5 @@ internal static class SimulationMark
     public const string Text = "Simulated cluster: these results say nothing about real machines.";
 
     /// <summary>Printed once, when the first simulated machine answers.</summary>
-    public const string Note = "this cluster is simulated ('slipway rehearse'); no real machine takes part";
+    public const string Note = "this cluster is simulated ('slipway rehearse'); no real machine is involved";
 }

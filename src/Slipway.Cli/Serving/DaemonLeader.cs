@@ -34,7 +34,7 @@ internal sealed partial class DaemonLeader(
     public LeaderState State => leadership.State;
 
     public static Gauge CreateGauge(CollectorRegistry registry) =>
-        Metrics.WithCustomRegistry(registry).CreateGauge("slipway_leader", "1 when this daemon is the one that repairs and fails over.");
+        Metrics.WithCustomRegistry(registry).CreateGauge("slipway_leader", "1 if this daemon is the leader, which repairs and fails over.");
 
     /// <summary>Passes a check on to the repairs, with the actions that this daemon must hold back.</summary>
     public async Task ReviewAsync(RunContext check, ClusterStatus seen, CancellationToken cancellationToken)
@@ -123,13 +123,16 @@ internal sealed partial class DaemonLeader(
     [LoggerMessage(Level = LogLevel.Information, Message = "the leader is {Leader}")]
     private partial void LogLeader(string leader);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "this daemon no longer leads")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "this daemon is no longer the leader")]
     private partial void LogEnded();
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "could not take part in the election of a leader: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "could not take part in the leader election: {Problem}")]
     private partial void LogProblem(string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "--runs-on names none of the nodes {Nodes}: this daemon reboots and upgrades none")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "--runs-on names none of the nodes {Nodes}: this daemon will not reboot or upgrade any node"
+    )]
     private partial void LogUnknownNode(string nodes);
 
     private sealed record Handover(CancellationToken? Term);

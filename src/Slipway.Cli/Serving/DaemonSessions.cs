@@ -8,7 +8,7 @@ namespace Slipway.Cli.Serving;
 /// <param name="serviceAccounts">The folder with the files of two service accounts; null to use the cluster's keys.</param>
 internal sealed class DaemonSessions(CommandContext context, string? serviceAccounts = null)
 {
-    private const string Hint = "'slipway validate' shows it; the daemon quotes no file, because the text may be a password";
+    private const string Hint = "'slipway validate' shows the details; the daemon does not quote files, because they may contain passwords";
 
     public bool HasKeys => serviceAccounts is null;
 

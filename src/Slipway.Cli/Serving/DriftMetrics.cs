@@ -27,7 +27,7 @@ internal sealed class DriftMetrics
         _drift = factory.CreateGauge("slipway_drift", "Differences between the cluster and its spec.", "kind");
         _nodeReady = factory.CreateGauge(
             "slipway_node_ready",
-            "1 when Talos reports the node as ready; 0 when not, or without an answer.",
+            "1 if Talos reports the node as ready; 0 if the node is not ready or is unreachable.",
             "node"
         );
         _lastCheck = factory.CreateGauge("slipway_last_check_timestamp_seconds", "Time of the last successful check.");
@@ -36,17 +36,21 @@ internal sealed class DriftMetrics
         var later = new GaugeConfiguration { SuppressInitialValue = true };
         _lastRun = factory.CreateGauge(
             "slipway_last_run_timestamp_seconds",
-            "Start of the last run of 'slipway up' from this machine.",
+            "Start time of the last run of 'slipway up' from this machine.",
             later
         );
-        _lastRunSuccess = factory.CreateGauge("slipway_last_run_success", "0 when the last 'up' failed or was interrupted, else 1.", later);
-        _simulated = factory.CreateGauge("slipway_simulated", "1 when the cluster is simulated; absent for a real one.", later);
+        _lastRunSuccess = factory.CreateGauge(
+            "slipway_last_run_success",
+            "0 if the last 'slipway up' failed or was interrupted, otherwise 1.",
+            later
+        );
+        _simulated = factory.CreateGauge("slipway_simulated", "1 if the cluster is simulated; absent for a real cluster.", later);
         Validators = new ValidatorMetrics(factory);
         Repairs = new RepairMetrics(factory);
         Certificates = new CertificateMetrics(factory);
-        Checks = factory.CreateCounter("slipway_checks_total", "Checks that have ended, failed ones too.");
+        Checks = factory.CreateCounter("slipway_checks_total", "Completed checks, including failed ones.");
         Failovers = factory.CreateCounter("slipway_failovers_total", "Failovers that this daemon has completed.", "pair");
-        BrokenWatches = factory.CreateGauge("slipway_broken_watches", "Watches that failed and are retried.");
+        BrokenWatches = factory.CreateGauge("slipway_broken_watches", "Watches that have failed and are being retried.");
         FailedChecks = factory.CreateCounter("slipway_failed_checks_total", "Checks that failed with an error.");
     }
 

@@ -32,7 +32,7 @@ internal sealed class FenceCommand(string program, TimeSpan timeout, TimeProvide
                 .WithValidation(CommandResultValidation.None)
                 .ExecuteAsync(linked.Token);
             linked.Token.ThrowIfCancellationRequested();
-            return result.IsSuccess ? null : $"the fence command ended with exit code {result.ExitCode}{Quote()}";
+            return result.IsSuccess ? null : $"the fence command exited with code {result.ExitCode}{Quote()}";
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

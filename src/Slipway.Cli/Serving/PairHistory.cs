@@ -20,7 +20,7 @@ internal sealed record PairHistory(ValidatorSpec Validator, IReadOnlyList<Switch
     {
         if (kubernetes is null)
         {
-            return new(validator, null) { Obstacle = "this daemon has no keys of the cluster" };
+            return new(validator, null) { Obstacle = "this daemon does not have the cluster's keys" };
         }
 
         try
@@ -33,7 +33,7 @@ internal sealed record PairHistory(ValidatorSpec Validator, IReadOnlyList<Switch
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
-            return new(validator, null) { Obstacle = error is SlipwayException ? error.Message : "the Kubernetes API does not answer" };
+            return new(validator, null) { Obstacle = error is SlipwayException ? error.Message : "the Kubernetes API does not respond" };
         }
     }
 }

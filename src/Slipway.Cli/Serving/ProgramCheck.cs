@@ -19,7 +19,7 @@ internal sealed partial class ProgramCheck(string? searchPath)
 
     private static readonly char[] s_blanks = [' ', '\t'];
 
-    private static readonly Advice s_damaged = new("is no complete program", "copy or build the program again");
+    private static readonly Advice s_damaged = new("is not a complete program", "copy or build the program again");
 
     public static bool IsExecutable(string path)
     {
@@ -37,11 +37,14 @@ internal sealed partial class ProgramCheck(string? searchPath)
             {
                 [] => new("is empty", "write the script into it"),
                 [0xEF, 0xBB, 0xBF, ..] or [0xFF, 0xFE, ..] => new("begins with a byte order mark", "save it as UTF-8 without a BOM"),
-                [(byte)'#', (byte)'!', ..] when depth == MaxScripts => new("is one script too many in this chain", FirstLineHint),
+                [(byte)'#', (byte)'!', ..] when depth == MaxScripts => new(
+                    "exceeds the limit of nested script interpreters",
+                    FirstLineHint
+                ),
                 [(byte)'#', (byte)'!', ..] head => CheckScript(head, depth),
                 [0x7F, (byte)'E', (byte)'L', (byte)'F', ..] when OperatingSystem.IsLinux() => CheckElf(file),
                 [0xCF, 0xFA, 0xED, 0xFE, ..] or [0xCA, 0xFE, 0xBA, 0xBE, ..] when OperatingSystem.IsMacOS() => null,
-                _ => new("does not begin with #! and is no program for this system", FirstLineHint),
+                _ => new("does not begin with #! and is not a program for this system", FirstLineHint),
             };
         }
         catch (EndOfStreamException)

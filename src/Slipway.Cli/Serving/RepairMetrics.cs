@@ -9,17 +9,41 @@ internal sealed class RepairMetrics(IMetricFactory factory)
 {
     private static readonly GaugeConfiguration s_later = new() { SuppressInitialValue = true };
 
-    private readonly Gauge _paused = factory.CreateGauge("slipway_repairs_paused", "1 from 'slipway pause' to 'slipway resume'.", s_later);
+    private readonly Gauge _paused = factory.CreateGauge(
+        "slipway_repairs_paused",
+        "1 while repairs are paused by 'slipway pause'.",
+        s_later
+    );
 
-    private readonly Gauge _stopped = factory.CreateGauge("slipway_repairs_stopped", "Actions that the daemon has given up.", s_later);
+    private readonly Gauge _stopped = factory.CreateGauge(
+        "slipway_repairs_stopped",
+        "Repairs that the daemon has stopped retrying.",
+        s_later
+    );
 
-    private readonly Gauge _running = factory.CreateGauge("slipway_repair_running", "1 while this daemon changes the cluster.", s_later);
+    private readonly Gauge _running = factory.CreateGauge(
+        "slipway_repair_running",
+        "1 while this daemon is changing the cluster.",
+        s_later
+    );
 
-    private readonly Gauge _approvals = factory.CreateGauge("slipway_approvals_waiting", "Wiped nodes that wait for approval.", s_later);
+    private readonly Gauge _approvals = factory.CreateGauge(
+        "slipway_approvals_waiting",
+        "Wiped nodes whose reinstallation is waiting for approval.",
+        s_later
+    );
 
-    private readonly Gauge _held = factory.CreateGauge("slipway_repairs_held", "Pending changes, by what they wait for.", ["reason"]);
+    private readonly Gauge _held = factory.CreateGauge(
+        "slipway_repairs_held",
+        "Pending changes that the daemon is holding back, by reason.",
+        ["reason"]
+    );
 
-    private readonly Counter _runs = factory.CreateCounter("slipway_repair_runs_total", "Runs of this daemon that have ended.", ["result"]);
+    private readonly Counter _runs = factory.CreateCounter(
+        "slipway_repair_runs_total",
+        "Completed runs of this daemon, by result.",
+        ["result"]
+    );
 
     public void Set(RepairState state)
     {

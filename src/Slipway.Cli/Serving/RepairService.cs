@@ -146,10 +146,10 @@ internal sealed partial class RepairService(
 
     private string Redact(string text) => context.Output.Redactor.Redact(text);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "the daemon's policy is {Policy}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "the repair policy is {Policy}")]
     private partial void LogPolicy(string policy);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "repairs wait: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "repairs are waiting: {Reason}")]
     private partial void LogBlocked(string reason);
 
     [LoggerMessage(Message = "held back: {Target}: {Action}: {Reason}")]

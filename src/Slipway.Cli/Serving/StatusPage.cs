@@ -63,19 +63,19 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 {Lines([findings.Count == 0 ? status.Problem : null, .. DaemonLines()])}
                 <p class="soft">{Text(DescribeLastCheck())}</p>
                 {Section("verdict", "What is wrong, worst first", findings.Select(Card))}
-                {Section("approvals", "Approvals that wait", Repairs.Approvals.Select(Card))}
+                {Section("approvals", "Waiting for approval", Repairs.Approvals.Select(Card))}
                 {Section("stopped", "Failed repairs", Repairs.Failures.Select(Card))}
                 {Section("running", "Run in progress", new[] { Repairs.Running }.OfType<RepairRun>().Select(Card))}
                 {Section("validators", "Validators", Validators.Select(Card), small: true, isOld)}
                 {Section("switches", "Holders and last switches", status.Pairs.Select(Card))}
                 {Section("drift", "Differences from the spec", Drifts.OrderBy(drift => drift.Since).Select(Card), isOld: isOld)}
-                {Section("held", "Not repaired now", Repairs.Held.Where(held => !AwaitsApproval(held)).Select(Card))}
+                {Section("held", "Repairs on hold", Repairs.Held.Where(held => !AwaitsApproval(held)).Select(Card))}
                 {Section("parts", "Cluster", parts.Select(Card), small: true, isOld)}
-                {Section("filters", "Packet filter", status.Filters?.Select(Card) ?? [], small: true)}
+                {Section("filters", "XDP filter", status.Filters?.Select(Card) ?? [], small: true)}
                 {Section("nodes", "Nodes", nodes.OrderBy(IsHealthy).Select(Card), small: true, isOld)}
                 {Section("runs", "Last runs of this daemon", Repairs.LastRuns.Select(Card))}
                 </main>
-                <p id="lost" role="alert">Slipway does not answer. What you see is old.</p>
+                <p id="lost" role="alert">Slipway does not respond. This page is out of date.</p>
                 <noscript><meta http-equiv="refresh" content="10"></noscript>
                 <script>{StatusPageAssets.Script}</script>
                 </body>
@@ -122,7 +122,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     {
         if (Repairs.Pause is { } pause)
         {
-            yield return $"Paused: {pause}. 'slipway resume' goes on.";
+            yield return $"Paused: {pause}. Run 'slipway resume' to continue.";
         }
         else if (Repairs.Blocked is { } blocked)
         {
@@ -131,12 +131,12 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
 
         if (status.OtherLeader is { } leader)
         {
-            yield return $"On standby. Repairs are made, and their progress is shown, by {leader}.";
+            yield return $"On standby. The leader, {leader}, makes the repairs and shows their progress.";
         }
 
         if (status.View?.Status.NotChecked is { } parts)
         {
-            yield return $"This daemon has no keys of the cluster, so it does not check {parts}.";
+            yield return $"This daemon does not have the cluster's keys, so it does not check {parts}.";
         }
     }
 
@@ -177,7 +177,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             "bad",
             request.Node,
             $"since {Time(request.Since)}",
-            Lines([$"The blank machine at {request.Address} needs an approval, because {request.Reason}."])
+            Lines([$"The machine in maintenance mode at {request.Address} needs an approval, because {request.Reason}."])
                 + Lines(request.Plan, "soft")
                 + Command(request.ToCommand())
         );

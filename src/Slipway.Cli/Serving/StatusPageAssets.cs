@@ -16,7 +16,7 @@ internal static class StatusPageAssets
             document.body.classList.remove("lost");
           } catch {
             document.body.classList.add("lost");
-            document.title = "No answer from Slipway";
+            document.title = "No response from Slipway";
           }
         }
         async function loop() {

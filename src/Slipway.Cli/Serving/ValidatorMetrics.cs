@@ -17,36 +17,45 @@ internal sealed class ValidatorMetrics
     {
         _families =
         [
-            One("up", "1 when the validator's RPC answers.", report => Flag(Answers(report))),
-            One("pod_ready", "1 when its pod is ready.", report =>
+            One("up", "1 if the validator's RPC responds.", report => Flag(Answers(report))),
+            One("pod_ready", "1 if the validator's pod is ready.", report =>
                 report.Pod is { State: not "unknown" } pod ? Flag(pod.State == "ready") : null
             ),
-            One("healthy", "1 when getHealth says ok.", report => Flag(report.Healthy)),
-            One("caught_up", "1 when it is healthy and keeps up.", report =>
+            One("healthy", "1 if the RPC method getHealth returns ok.", report => Flag(report.Healthy)),
+            One("caught_up", "1 if the validator is healthy and has caught up.", report =>
                 Answers(report) ? Flag(report.State == ValidatorState.CaughtUp) : null
             ),
-            One("slot", "The newest slot that it has processed.", report => report.Slot),
-            One("slots_behind", "Slots by which it is behind the cluster.", report => report.SlotsBehind),
-            One("delinquent", "1 when its vote account is delinquent.", report => Flag(report.Delinquent)),
-            One("conflict", "1 when its identity runs twice, or nobody votes for its pair.", report =>
+            One("slot", "The newest slot that the validator has processed.", report => report.Slot),
+            One("slots_behind", "Slots by which the validator is behind the Solana cluster.", report => report.SlotsBehind),
+            One("delinquent", "1 if the validator's vote account is delinquent.", report => Flag(report.Delinquent)),
+            One("conflict", "1 if two nodes use the validator's identity, or if neither node of its pair votes.", report =>
                 report.Identity is null ? null : Flag(report.Conflict is not null)
             ),
-            One("leader_slots", "Its leader slots in this epoch so far.", report => report.LeaderSlots),
-            One("skipped_slots", "Its leader slots in this epoch that have no block.", report => report.SkippedSlots),
-            One("identity_balance_sol", "Balance of its staked identity.", report => report.IdentityLamports / LamportsPerSol),
-            One("vote_account_balance_sol", "Balance of its vote account.", report => report.VoteAccountLamports / LamportsPerSol),
-            Many("next_leader_timestamp_seconds", "Estimated time of its next leader slot.", [], (report, now) =>
+            One("leader_slots", "The validator's leader slots in this epoch so far.", report => report.LeaderSlots),
+            One("skipped_slots", "Leader slots in this epoch in which the validator produced no block.", report => report.SkippedSlots),
+            One("identity_balance_sol", "Balance of the validator's staked identity.", report => report.IdentityLamports / LamportsPerSol),
+            One(
+                "vote_account_balance_sol",
+                "Balance of the validator's vote account.",
+                report => report.VoteAccountLamports / LamportsPerSol
+            ),
+            Many("next_leader_timestamp_seconds", "Estimated time of the validator's next leader slot.", [], (report, now) =>
                 [([], now.ToUnixTimeSeconds() + report.SecondsToLeaderSlot)]
             ),
             Many("info", "Always 1. The role is holder or spare.", ["identity", "pair", "role"], (report, _) =>
                 report.Identity is { } identity ? [([identity, report.Pair ?? "", report.Role ?? ""], 1)] : []
             ),
-            Many("lacks_own_block", "1 while it stands before its own block; run 'slipway validator switch'.", ["pair"], (report, _) =>
+            Many("lacks_own_block", "1 while stalled at its own leader slot; run 'slipway validator switch'.", ["pair"], (report, _) =>
                 report.LacksOwnBlock ? [([report.Pair ?? ""], 1)] : []
             ),
-            One("stopped", "1 from 'slipway validator stop' to 'slipway validator start'.", report => report.StoppedOnPurpose ? 1 : null),
-            Many("disk_size_bytes", "Size of a data disk of its node.", ["disk"], (report, _) => OfDisks(report, disk => disk.SizeBytes)),
-            Many("disk_free_bytes", "Free space on a data disk of its node.", ["disk"], (report, _) =>
+            One("stopped", "1 while the validator is stopped by 'slipway validator stop'.", report => report.StoppedOnPurpose ? 1 : null),
+            Many(
+                "disk_size_bytes",
+                "Size of a data disk on the validator's node.",
+                ["disk"],
+                (report, _) => OfDisks(report, disk => disk.SizeBytes)
+            ),
+            Many("disk_free_bytes", "Free space on a data disk on the validator's node.", ["disk"], (report, _) =>
                 OfDisks(report, disk => disk.FreeBytes)
             ),
         ];

@@ -112,7 +112,7 @@ internal sealed class VoteLoop(
             }
             else if (_isActing)
             {
-                CallPerson(validator.Name, "its failover was interrupted, and goes on only when a daemon leads again");
+                CallPerson(validator.Name, "its failover was interrupted, and continues only when a daemon is the leader again");
             }
 
             return s_retry;
@@ -146,7 +146,9 @@ internal sealed class VoteLoop(
         }
         else if (isFirstStep && !cluster.HasKeys)
         {
-            var text = $"This daemon has no keys of the cluster, so it cannot see the votes of {name} or fail over. Run one with the keys.";
+            var text =
+                $"This daemon does not have the cluster's keys, so it cannot see the votes of {name} or fail over. Run "
+                + "a daemon with the keys.";
             Watch.ReportDaemonProblem(new(NewsKind.NeedsPerson, name, text));
         }
 
@@ -159,7 +161,7 @@ internal sealed class VoteLoop(
         var isSpecBroken = cluster.HasKeys && cluster.TimeWithoutGoodSpec >= s_longestEdit;
         if (isSpecBroken && !_wasSpecBroken)
         {
-            var text = $"The daemon cannot load its spec, and watches {name} by the last good one for less than a day.";
+            var text = $"The daemon cannot load its spec, and can watch {name} with the last valid spec for less than a day.";
             Watch.ReportDaemonProblem(
                 new ValidatorNews(NewsKind.NeedsPerson, name, text).With(new("to see why, run", AdvisedCommand.Validate))
             );
@@ -183,7 +185,7 @@ internal sealed class VoteLoop(
 
     private void CallPerson(string name, string reason) =>
         Watch.ReportDaemonProblem(
-            new ValidatorNews(NewsKind.NeedsPerson, name, $"{name} needs a person: {reason}.").With(SwitchHint.SeeStatus(name))
+            new ValidatorNews(NewsKind.NeedsPerson, name, $"{name} needs an operator: {reason}.").With(SwitchHint.SeeStatus(name))
         );
 
     private void Tell(ValidatorNews news)

@@ -23,7 +23,7 @@ internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<
 
     private readonly Channel<string> _queue = Channel.CreateBounded<string>(
         new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest },
-        _ => LogLost(log, "too many messages wait")
+        _ => LogLost(log, "too many messages are queued")
     );
 
     public void Post(string body) => _queue.Writer.TryWrite(body);
@@ -66,14 +66,14 @@ internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<
             request.Content = new StringContent(body, Encoding.UTF8, "application/json");
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             var isTransient = answer.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
-            return answer.IsSuccessStatusCode ? null : new($"it answered with status {(int)answer.StatusCode}", isTransient);
+            return answer.IsSuccessStatusCode ? null : new($"it responded with status {(int)answer.StatusCode}", isTransient);
         }
 #pragma warning disable CA1031 // An error of a hosted service would end the daemon.
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
             var cause = error is HttpRequestException failed ? $" ({failed.HttpRequestError})" : "";
-            return new($"it did not answer{cause}", IsTransient: true);
+            return new($"it did not respond{cause}", IsTransient: true);
         }
     }
 

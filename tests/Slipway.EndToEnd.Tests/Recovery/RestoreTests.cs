@@ -141,7 +141,7 @@ public sealed class RestoreTests
         var snapshot = await lab.SlipwayAsync("etcd", "snapshot", "etcd.db");
 
         Ended(snapshot);
-        Assert.Contains("not seen to have a leader", snapshot.Error, StringComparison.Ordinal);
+        Assert.Contains("has no known leader", snapshot.Error, StringComparison.Ordinal);
         Ended(await lab.SlipwayAsync("etcd", "restore", "etcd.db", "--dry-run"));
     }
 

@@ -45,7 +45,7 @@ public sealed class ServedSpecTests(StandingCluster cluster)
         await File.WriteAllTextAsync(spec, good.Replace("mtu: 9000", "mtu: 8000", StringComparison.Ordinal), Cancel);
         await http.UntilAsync("metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 6", StringComparison.Ordinal));
         await File.WriteAllTextAsync(spec, $"{good}patches: {{all: [{{machine: {{mistyped:{password}}}}}]}}\n", Cancel);
-        await http.UntilAsync("readyz", text => text.Contains("'slipway validate' shows it", StringComparison.Ordinal));
+        await http.UntilAsync("readyz", text => text.Contains("'slipway validate' shows the details", StringComparison.Ordinal));
         using (var refused = await http.GetAsync("readyz", Cancel))
         {
             var shown = await refused.Content.ReadAsStringAsync(Cancel) + await http.GetStringAsync("", Cancel);

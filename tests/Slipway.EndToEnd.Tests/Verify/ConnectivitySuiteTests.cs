@@ -28,7 +28,7 @@ public sealed class ConnectivitySuiteTests(StandingCluster cluster)
     [InlineData("echo '✅ [cilium-test-1] All 7 tests (30 actions) successful, 4 tests skipped.'", 0, "All 7 tests (30 actions)")]
     [InlineData(Failing, 4, "1/7 tests failed (2/30 actions)")]
     [InlineData("echo 'timeout reached waiting for DNS' >&2; echo waiting; exit 1", 4, "timeout reached waiting for DNS")]
-    [InlineData("echo '✅ [cilium-test-1] All 0 tests (0 actions) successful, 11 tests skipped.'", 5, "it ended without reporting")]
+    [InlineData("echo '✅ [cilium-test-1] All 0 tests (0 actions) successful, 11 tests skipped.'", 5, "it exited without reporting")]
     [InlineData("echo 'unknown flag: --namespace-labels' >&2; exit 1", 5, "unknown flag: --namespace-labels: install the newest")]
     [InlineData(null, 5, "the program cilium is not on the PATH: install")]
     public async Task The_report_of_the_suite_decides_the_exit_code(string? script, int exitCode, string value)

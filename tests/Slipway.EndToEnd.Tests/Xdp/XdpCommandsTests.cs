@@ -162,8 +162,8 @@ public sealed class XdpCommandsTests
         var packet = await XdpAsync(lab, "explain", "hello");
 
         Assert.Equal((3, 1, 3), (none.ExitCode, named.ExitCode, packet.ExitCode));
-        Assert.Contains("no node in the spec has the filter enabled", none.Error, StringComparison.Ordinal);
-        Assert.Contains("w1 has no filter in the spec", named.Out, StringComparison.Ordinal);
+        Assert.Contains("no node in the spec has the XDP filter enabled", none.Error, StringComparison.Ordinal);
+        Assert.Contains("w1 has no XDP filter in the spec", named.Out, StringComparison.Ordinal);
         Assert.Contains("the extension is not in the node's image", named.Out, StringComparison.Ordinal);
     }
 

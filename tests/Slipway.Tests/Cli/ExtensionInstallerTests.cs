@@ -203,7 +203,7 @@ public sealed class ExtensionInstallerTests : IDisposable
         Change("{version: v1.13.9}", $"{{version: v1.13.9, factory: \"{factory.Address.Authority}\", extensions: [siderolabs/amd-ucode]}}");
         Change("name: sol-2, ", "name: sol-2, talos: {version: v1.12.6, secureBoot: true, extensions: [siderolabs/nvme-cli]}, ");
 
-        Assert.Contains("sol-2: Talos v1.12.6 takes installers only from a registry", await FailAsync(), StringComparison.Ordinal);
+        Assert.Contains("sol-2: Talos v1.12.6 accepts installers only from a registry", await FailAsync(), StringComparison.Ordinal);
         var run = await RunAsync(Imager(), "--push", $"{registry.Authority}/team/x");
 
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error);
@@ -267,7 +267,7 @@ public sealed class ExtensionInstallerTests : IDisposable
         await BuildAsync();
         Change(Named, "");
         Change("{version: v1.13.9}", $"{{version: v1.13.9, installer: 'factory.talos.dev/metal-installer/{new string('a', 64)}:v1.13.9'}}");
-        Assert.Contains("does not tell all that is in", (await RunAsync(null, "--print")).Error, StringComparison.Ordinal);
+        Assert.Contains("does not describe all contents of", (await RunAsync(null, "--print")).Error, StringComparison.Ordinal);
 
         Change("metal-installer/", "metal-installer-secureboot/");
         Assert.Contains("talos.secureBoot: true", await FailAsync("--print"), StringComparison.Ordinal);

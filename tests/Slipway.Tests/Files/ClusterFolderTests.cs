@@ -43,8 +43,8 @@ public sealed class ClusterFolderTests : IDisposable
         var up = await _folder.Run("up", "--node", "nobody");
         await GitAsync("add .");
 
-        Assert.All(keys, key => Assert.Matches($"{key}: warning: .*'git add' would take it", before));
-        Assert.All(keys[1..], key => Assert.Matches($"{key}: warning: .*'git add' would take it", up.Error));
+        Assert.All(keys, key => Assert.Matches($"{key}: warning: .*'git add' would stage it", before));
+        Assert.All(keys[1..], key => Assert.Matches($"{key}: warning: .*'git add' would stage it", up.Error));
         Assert.Equal("secrets.yaml\n", await GitAsync("ls-files --others"));
         Assert.Equal(".gitignore\n", await GitAsync("ls-files *.gitignore"));
     }

@@ -19,13 +19,13 @@ public sealed class FenceCommandTests : IDisposable
 
     [Theory]
     [InlineData("echo warning >&2; cat; [ \"$*\" = 192.0.2.1 ]", null)]
-    [InlineData("echo first >&2; echo no session >&2; echo off; exit 3", "the fence command ended with exit code 3: no session")]
-    [InlineData("kill -9 $$", "the fence command ended with exit code 137")]
+    [InlineData("echo first >&2; echo no session >&2; echo off; exit 3", "the fence command exited with code 3: no session")]
+    [InlineData("kill -9 $$", "the fence command exited with code 137")]
     public async Task Only_exit_code_zero_counts(string script, string? problem) => Assert.Equal(problem, await RunAsync(script, Cancel));
 
     [Fact]
     public async Task Little_of_a_long_output_is_quoted() =>
-        Assert.Matches("^the fence command ended with exit code 1: 0{300}$", await RunAsync("printf %0200000d 0; exit 1", Cancel));
+        Assert.Matches("^the fence command exited with code 1: 0{300}$", await RunAsync("printf %0200000d 0; exit 1", Cancel));
 
     [Fact]
     public async Task A_program_that_is_gone_has_failed()

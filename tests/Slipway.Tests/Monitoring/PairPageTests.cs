@@ -62,7 +62,7 @@ public sealed class PairPageTests
     {
         var pair = await PairHistory.ReadAsync(s_main, null, TestContext.Current.CancellationToken);
 
-        Assert.Matches("not seen<.*No failover now: this daemon has no keys", Render(s_holder with { Role = null }, pair));
+        Assert.Matches("not seen<.*No failover now: this daemon does not have the cluster", Render(s_holder with { Role = null }, pair));
     }
 
     [Theory]

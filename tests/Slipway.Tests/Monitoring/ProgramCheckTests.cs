@@ -26,7 +26,7 @@ public sealed class ProgramCheckTests : IDisposable
     [InlineData("#!/usr/bin/env absent\n", "absent, which is not in the PATH")]
     [InlineData("#!/usr/bin/env -S A=b absent -e\n", "absent, which is not in the PATH")]
     [InlineData("#!/usr/bin/env sh -e\n", "several words")]
-    [InlineData("#!/usr/bin/env fence\n", "one script too many")]
+    [InlineData("#!/usr/bin/env fence\n", "limit of nested script interpreters")]
     public void A_script_that_cannot_start_is_told_why(string script, string reason) =>
         Assert.Contains(reason, Check(Encoding.UTF8.GetBytes(script)), StringComparison.Ordinal);
 
@@ -44,7 +44,7 @@ public sealed class ProgramCheckTests : IDisposable
     public void A_binary_must_be_whole()
     {
         Assert.Null(Check(_binary));
-        Assert.All([4, 60, 100, _binary.Length / 2], length => Assert.Equal("is no complete program", Check(_binary[..length])));
+        Assert.All([4, 60, 100, _binary.Length / 2], length => Assert.Equal("is not a complete program", Check(_binary[..length])));
     }
 
     [Fact]

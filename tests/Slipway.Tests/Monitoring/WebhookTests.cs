@@ -60,7 +60,7 @@ public sealed class WebhookTests
         var posted = Enumerable.Range(0, Webhook.MaxWaiting).Select(number => $"{number}").ToList();
 
         Assert.Equal(posted.Skip(1), await DeliverAsync(200, webhook => posted.ForEach(webhook.Post)));
-        Assert.Contains("too many messages wait", Assert.Single(_log.Lines), StringComparison.Ordinal);
+        Assert.Contains("too many messages are queued", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -44,7 +44,7 @@ internal sealed class AccessFile
         var path = context.FullPath(given);
         if (FileStatus.IsSpecial(path))
         {
-            throw TextFiles.Bad(given, "this is a link, folder or device", null, "name a regular file, or - for standard output");
+            throw TextFiles.Bad(given, "this is a link, a directory or a device", null, "name a regular file, or - for standard output");
         }
 
         if (context.Get(_force))

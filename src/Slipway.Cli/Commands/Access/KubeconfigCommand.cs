@@ -7,13 +7,13 @@ internal sealed class KubeconfigCommand : SlipwayCommand
     private readonly AccessFile _file;
 
     public KubeconfigCommand()
-        : base("kubeconfig", "Write a kubeconfig with a new administrator certificate; contacts no node") =>
+        : base("kubeconfig", "Write a kubeconfig with a new administrator certificate. Does not contact the cluster") =>
         _file = new AccessFile("kubeconfig", this);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway kubeconfig -f cluster.yaml", "writes ./kubeconfig"),
-        new("slipway kubeconfig ~/.kube/solana --force", "replaces an existing file"),
+        new("slipway kubeconfig -f cluster.yaml", "write ./kubeconfig"),
+        new("slipway kubeconfig ~/.kube/solana --force", "replace an existing file"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

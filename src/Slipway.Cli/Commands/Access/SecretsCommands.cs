@@ -29,7 +29,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
     private readonly Option<TalosCa> _ca = Choice.Option<TalosCa>(
         "--talos-ca",
         [],
-        "key type of the Talos API CA: ed25519 (as talosctl) or ecdsa-p256 (works with every TLS library)"
+        "key type of the Talos API's CA; talosctl uses ed25519, and ecdsa-p256 works with every TLS library"
     );
 
     private readonly Option<string?> _from = new("--from-controlplane-config")
@@ -40,18 +40,22 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
     };
 
     public SecretsGenerateCommand()
-        : base("generate", "Generate the secrets of a new cluster, or extract those of a running one (format of 'talosctl gen secrets')")
+        : base(
+            "generate",
+            "Generate the secrets for a new cluster, or extract them from a running one. The file has the same "
+                + "format as the output of 'talosctl gen secrets'"
+        )
     {
         AddOptions(_path, _talos, _ca, _from);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway secrets generate", "writes secrets.yaml (mode 0600) and adds it to .gitignore"),
+        new("slipway secrets generate", "write secrets.yaml (mode 0600), and add it to .gitignore"),
         new(
             "slipway secrets generate --output-file - "
                 + "| sops encrypt --input-type binary --filename-override secrets.sops.yaml /dev/stdin > secrets.sops.yaml",
-            "never written to disk unencrypted"
+            "encrypt the secrets without writing them to disk in plain text"
         ),
         new("slipway secrets generate --from-controlplane-config cp1.yaml", "adopt a cluster that Slipway did not create"),
     ];

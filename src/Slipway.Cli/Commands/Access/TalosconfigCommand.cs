@@ -13,32 +13,36 @@ internal sealed class TalosconfigCommand : SlipwayCommand
 
     private readonly Option<string[]> _roles = new("--roles")
     {
-        Description = $"comma-separated roles: {string.Join(", ", TalosRoles.All)} (default os:admin; with --renew the current roles)",
+        Description = $"comma-separated roles: {string.Join(", ", TalosRoles.All)} (default os:admin; with --renew, the current roles)",
         HelpName = "role,role",
         CompletionSources = { TalosRoles.All.ToArray() },
     };
 
     private readonly Option<TimeSpan?> _life = DurationOption.Named(
         "--ttl",
-        "validity of the certificate (default 365d; with --renew the current validity)",
+        "lifetime of the certificate (default 365d; with --renew, the current lifetime)",
         TimeSpan.FromMinutes(5),
         TimeSpan.FromDays(3650)
     );
 
     private readonly Option<string?> _context = new("--context")
     {
-        Description = "context name (default: the cluster name; with --renew all contexts of the cluster, with --check all)",
+        Description =
+            "name of the context (default: the cluster name; with --renew, all of the cluster's contexts; with --check, all contexts)",
         HelpName = "name",
     };
 
     private readonly Option<bool> _renew = new("--renew")
     {
-        Description = "replace the certificates in an existing file (default: talosctl's); everything else stays unchanged",
+        Description =
+            "renew the certificates in an existing talosconfig, and change nothing else; without a path, use talosctl's current file",
     };
 
     private readonly Option<bool> _check = new("--check")
     {
-        Description = "only show when the certificates in the file (default: talosctl's) expire; exits with 2 when one should be renewed",
+        Description =
+            "only show when the certificates expire; without a path, use talosctl's current file. Exits with code 2 "
+            + "if a certificate is due for renewal",
     };
 
     public TalosconfigCommand()
@@ -50,9 +54,9 @@ internal sealed class TalosconfigCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway talosconfig -f cluster.yaml", "writes ./talosconfig for an administrator; contacts no node"),
-        new("slipway talosconfig reader.yaml --roles os:reader --ttl 30d", "read-only access for a colleague"),
-        new("slipway talosconfig ~/.talos/config --check", "show expiry dates; exit code 2 when a certificate should be renewed"),
+        new("slipway talosconfig -f cluster.yaml", "write ./talosconfig for an administrator, without contacting a node"),
+        new("slipway talosconfig reader.yaml --roles os:reader --ttl 30d", "give a colleague read-only access for 30 days"),
+        new("slipway talosconfig ~/.talos/config --check", "show when the certificates expire"),
         new("slipway talosconfig ~/.talos/config --renew", "renew the certificates with the same roles; other contexts stay unchanged"),
     ];
 

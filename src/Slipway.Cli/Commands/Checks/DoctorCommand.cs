@@ -13,12 +13,18 @@ internal sealed class DoctorCommand : SlipwayCommand
 {
     private readonly NodesOption _nodes = new();
 
-    private readonly TalosconfigOptions _talosconfig = new("check nodes without a spec, against their own config");
+    private readonly TalosconfigOptions _talosconfig = new(
+        "use this talosconfig instead of a spec, and check each node against its own machine config"
+    );
 
     private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures" };
 
     public DoctorCommand()
-        : base("doctor", "Check live nodes in detail; for each problem, explain why it matters and how to fix it; changes nothing")
+        : base(
+            "doctor",
+            "Diagnose problems on the nodes, and suggest a fix for each. Changes nothing. Exits with code 4 if a "
+                + "check fails, or 5 if a check could not run"
+        )
     {
         AddOptions([_nodes, .. _talosconfig.All, _brief]);
         Subcommands.Add(new DoctorNetworkCommand());
@@ -26,9 +32,9 @@ internal sealed class DoctorCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway doctor -f cluster.yaml", "check all nodes and the cluster; exit code 4 when a check fails, 5 when one could not run"),
+        new("slipway doctor -f cluster.yaml", "check all nodes and the cluster"),
         new("slipway doctor -f cluster.yaml --node worker1 --brief", "show the problems of one node"),
-        new("slipway doctor -f cluster.yaml -o json", "for a script"),
+        new("slipway doctor -f cluster.yaml -o json", "print JSON for a script"),
         new("slipway doctor --talosconfig ./talosconfig --node 10.0.0.21", "check a node of a cluster that Slipway did not create"),
     ];
 
@@ -74,15 +80,19 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
     private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures" };
 
     public DoctorNetworkCommand()
-        : base("network", "Find out why pods cannot talk, Cilium does not start, XDP does not attach, or packets are lost; changes nothing")
+        : base(
+            "network",
+            "Diagnose network problems: pods that cannot connect, a Cilium agent that does not start, an XDP filter that does not attach, "
+                + "or packet loss. Changes nothing. Exits with code 4 if a check fails"
+        )
     {
         AddOptions(_nodes, _brief);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway doctor network --brief", "each problem with its cause and fix; exit code 4 when there is one"),
-        new("slipway doctor network --node worker1 -o json", "for a script"),
+        new("slipway doctor network --brief", "show each problem with its cause and fix"),
+        new("slipway doctor network --node worker1 -o json", "print JSON for a script"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

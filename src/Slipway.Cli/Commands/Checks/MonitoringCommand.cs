@@ -8,23 +8,23 @@ namespace Slipway.Cli.Commands.Checks;
 
 internal sealed class MonitoringCommand : SlipwayCommand
 {
-    private readonly Argument<string> _folder = new("folder")
+    private readonly Argument<string> _folder = new("directory")
     {
-        Description = "output folder",
+        Description = "output directory",
         DefaultValueFactory = _ => "monitoring",
         CompletionSources = { FileCompletions.Folders },
     };
 
-    private readonly Option<bool> _force = new("--force") { Description = "replace files that differ" };
+    private readonly Option<bool> _force = new("--force") { Description = "replace existing files that have different content" };
 
     private readonly Option<string?> _namespace = new("--manifests")
     {
-        Description = "print Kubernetes objects for this namespace instead: a PrometheusRule and a ConfigMap with the dashboards",
+        Description = "instead of writing files, print a PrometheusRule and a ConfigMap with the dashboards, both in this namespace",
         HelpName = "namespace",
     };
 
     public MonitoringCommand()
-        : base("monitoring", "Write alerts and scrape jobs for Prometheus, and dashboards for Grafana")
+        : base("monitoring", "Write Prometheus alerts and scrape jobs, and Grafana dashboards")
     {
         Arguments.Add(_folder);
         AddOptions(_force, _namespace);
@@ -32,10 +32,10 @@ internal sealed class MonitoringCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway monitoring", "write the folder 'monitoring': rules.yaml and scrape.yaml for Prometheus, dashboards for Grafana"),
+        new("slipway monitoring", "write rules.yaml, scrape.yaml and the dashboards to ./monitoring"),
         new(
             "slipway monitoring --manifests monitoring | kubectl --kubeconfig .slipway/solana/kubeconfig apply -f -",
-            "for kube-prometheus-stack in the namespace 'monitoring'"
+            "install the alerts and dashboards for kube-prometheus-stack in the namespace 'monitoring'"
         ),
     ];
 

@@ -24,18 +24,18 @@ internal sealed class SupportCommand : SlipwayCommand
         HelpName = "file.tar.gz",
     };
 
-    private readonly NodesOption _nodes = new("files, agent and logs of these nodes only (default: all)");
+    private readonly NodesOption _nodes = new("collect files, agent status and logs from these nodes only (default: all)");
 
     public SupportCommand()
-        : base("support", "Collect logs, status, policies and events of a cluster for somebody who helps; keys and tokens are masked")
+        : base("support", "Write a support bundle with logs, status, network policies and events. Keys and tokens are masked")
     {
         AddOptions(_file, _nodes);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway support -f cluster.yaml", "writes one file, mode 0600; MISSING.txt in it lists what could not be had"),
-        new("slipway support --node worker1 --to worker1.tar.gz", "when the trouble is on one node"),
+        new("slipway support -f cluster.yaml", "write the bundle (mode 0600); its MISSING.txt lists what could not be collected"),
+        new("slipway support --node worker1 --to worker1.tar.gz", "collect from one node only"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -44,7 +44,7 @@ internal sealed class SupportCommand : SlipwayCommand
         await using var session = ClusterSession.Open(context, input);
         var nodes = _nodes.Select(context, session.Spec);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
-        context.Output.Note($"asking {nodes.Count} nodes and Kubernetes ...");
+        context.Output.Note($"collecting from {nodes.Count} nodes and Kubernetes ...");
         List<SupportItem> items =
         [
             SupportText.Prepare("version.txt", $"slipway {BuildInfo.Version}\n"),
@@ -76,12 +76,12 @@ internal sealed class SupportCommand : SlipwayCommand
             console =>
             {
                 console.Line($"{path}: {items.Count(item => item.Text is not null)} files, {size / 1024.0:N0} KiB, mode 0600");
-                console.Line($"keys and tokens are masked; it has names, addresses and policies of the cluster");
+                console.Line($"keys and tokens are masked; names, addresses and network policies are not");
             }
         );
         if (missing.Count > 0)
         {
-            context.Output.Warn($"{missing.Count} files are missing or cut; MISSING.txt in the bundle says why");
+            context.Output.Warn($"{missing.Count} files are missing or truncated; MISSING.txt in the bundle says why");
         }
 
         return ExitCodes.Ok;

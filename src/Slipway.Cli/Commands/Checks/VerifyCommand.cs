@@ -22,45 +22,51 @@ internal sealed class VerifyCommand : SlipwayCommand
 {
     private readonly Option<string?> _html = new("--html")
     {
-        Description = "also write the result to this file, as one web page to hand to others",
+        Description = "also write the report to this file, as a self-contained HTML page",
         HelpName = "file",
         CompletionSources = { FileCompletions.Source(".html") },
     };
 
     private readonly Option<bool> _brief = new("--brief")
     {
-        Description = "show only the eight criteria of success, their next steps and what failed, on one screen",
+        Description = "show only the eight success criteria, next steps and failures",
     };
 
     private readonly Option<bool> _passive = new("--passive")
     {
-        Description = "only read the cluster; place no short-lived pods to try connections and policies",
+        Description = "only read the cluster's state; do not start probe pods to test connections and network policies",
     };
 
     private readonly Option<bool> _suite = new("--connectivity-test")
     {
-        Description = "also run 'cilium connectivity test', which takes minutes and needs Cilium's CLI on the PATH",
+        Description = "also run 'cilium connectivity test', which takes several minutes and requires the Cilium CLI on the PATH",
     };
 
     private readonly Option<string?> _provoke = new("--provoke-guard")
     {
-        Description = "also arm this node's filter for about 25 s, and exceed a stranger's limits with up to 100,000 packets/s from a pod",
+        Description =
+            "also test the XDP filter on this node: arm it for about 25 s, and send up to 100,000 packets/s from a pod to exceed the rate "
+            + "limits for unknown senders",
         HelpName = "node",
     };
 
     public VerifyCommand()
-        : base("verify", "Check that network, policies and filter work as the spec describes, and show the evidence")
+        : base(
+            "verify",
+            "Verify that Cilium, network policies and the XDP filter work. Shows the evidence for each criterion. Exits with code 4 if a "
+                + "criterion fails, or 5 if one could not be checked"
+        )
     {
         AddOptions(_brief, _html, _passive, _suite, _provoke);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway verify -f cluster.yaml", "each criterion with its evidence; exit code 4 when one fails, 5 when one is unknown"),
-        new("slipway verify -f cluster.yaml --html report.html", "the same as a page for a browser"),
-        new("slipway verify -f cluster.yaml --passive", "without probe pods"),
-        new("slipway verify --provoke-guard worker1", "compare the loss of staked and unstaked senders under load"),
-        new("slipway verify -f cluster.yaml -o json", "for a script"),
+        new("slipway verify -f cluster.yaml", "show each criterion with its evidence"),
+        new("slipway verify -f cluster.yaml --html report.html", "also write the report as an HTML page"),
+        new("slipway verify -f cluster.yaml --passive", "verify without starting probe pods"),
+        new("slipway verify --provoke-guard worker1", "compare the packet loss of staked and unstaked senders under load"),
+        new("slipway verify -f cluster.yaml -o json", "print JSON for a script"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -129,11 +135,11 @@ internal sealed class VerifyCommand : SlipwayCommand
 
         var node = ChosenNodes.SelectOne(spec, [name], _provoke.Name);
         return context.Get(_passive)
-                ? throw TextFiles.Bad(_provoke.Name, "needs probe pods, which --passive leaves out", "only one of the two")
+                ? throw TextFiles.Bad(_provoke.Name, "needs probe pods, which --passive disables", "only one of the two")
             : spec.Xdp.Mode is not (FilterMode.Guard or FilterMode.Enforce) || !AgentConfigJson.IsWanted(spec, node)
                 ? throw TextFiles.Bad(
                     _provoke.Name,
-                    $"{node.Name} has no filter in mode guard or enforce",
+                    $"{node.Name} has no XDP filter in mode guard or enforce",
                     "a validator's node, and xdp.mode: guard"
                 )
             : node;

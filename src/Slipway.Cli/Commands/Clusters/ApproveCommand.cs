@@ -12,31 +12,32 @@ internal sealed class ApproveCommand : SlipwayCommand
 {
     private readonly Argument<string?> _node = new("node")
     {
-        Description = "the node whose machine is in maintenance mode (default: list the plans that wait)",
+        Description = "the wiped node to reinstall (default: list the plans that are waiting for approval)",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private readonly Option<string?> _fingerprint = new("--fingerprint")
     {
-        Description = "from the last line 'server certificate issued' on the machine's console; without it, only the plan is shown",
+        Description =
+            "the fingerprint from the last 'server certificate issued' line on the machine's console; without it, the plan is only shown",
         HelpName = "fingerprint",
     };
 
     private readonly Option<string?> _plan = new("--plan")
     {
-        Description = "the plan that you have read, as 'slipway approve' names it; no other is approved (default: the one that waits now)",
+        Description = "approve only the plan with this ID, which 'slipway approve' prints (default: the plan that is currently waiting)",
         HelpName = "id",
     };
 
     private readonly Option<TimeSpan?> _wait = DurationOption.Named(
         "--wait",
-        "how long to wait for the daemon to begin (default 2m); 0s only records the approval",
+        "how long to wait for the daemon to start the installation (default 2m); 0s only records the approval",
         TimeSpan.Zero,
         ReinstallApproval.Life
     );
 
     public ApproveCommand()
-        : base("approve", "Let the daemon install a wiped node again, by the fingerprint on the machine's console")
+        : base("approve", "Approve the daemon's plan to reinstall a wiped node. Requires the fingerprint from the machine's console")
     {
         Arguments.Add(_node);
         AddOptions(_fingerprint, _plan, _wait);
@@ -44,10 +45,10 @@ internal sealed class ApproveCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway approve", "show the plans that wait for approval, with the disks that are kept or overwritten"),
+        new("slipway approve", "show the plans that are waiting for approval, including the disks that they keep or overwrite"),
         new(
             "slipway approve worker2 --fingerprint 8Hwfuh3T0qSr5kWBEcjzEYDsvrRoFSQTSCjSCoJgw2A= --plan 3f9a1c07be52",
-            "holds for this machine and this plan, once, and for an hour"
+            "approve this plan for this machine; the approval can be used once, within an hour"
         ),
     ];
 
@@ -74,7 +75,7 @@ internal sealed class ApproveCommand : SlipwayCommand
         if (plan is not null && !plan.Equals(request.PlanId, StringComparison.OrdinalIgnoreCase))
         {
             Print(context, [request], isApproved: false);
-            throw new SlipwayException(FailureReason.Unsafe, $"nothing was approved: another plan waits for {node.Name}")
+            throw new SlipwayException(FailureReason.Unsafe, $"nothing was approved: a different plan is waiting for {node.Name}")
             {
                 Node = node.Name,
                 Expected = $"plan {plan}",
@@ -96,9 +97,9 @@ internal sealed class ApproveCommand : SlipwayCommand
         Print(context, [request], isApproved: true);
         if ((context.Get(_wait) ?? TimeSpan.FromMinutes(2)) is { Ticks: > 0 } wait)
         {
-            context.Output.Note($"waiting for the daemon to begin (timeout {Durations.Format(wait)})");
+            context.Output.Note($"waiting for the daemon to start (timeout {Durations.Format(wait)})");
             await approvals.AwaitUseAsync(approval, wait, cancellationToken);
-            context.Output.Message($"the daemon installs {node.Name}; its log and 'slipway status' show the progress");
+            context.Output.Message($"the daemon is installing {node.Name}; its log and 'slipway status' show the progress");
         }
 
         return ExitCodes.Ok;
@@ -109,7 +110,7 @@ internal sealed class ApproveCommand : SlipwayCommand
         var lines = requests.SelectMany(request =>
             (IEnumerable<string>)
                 [
-                    $"{request.Node} ({request.Address}) is in maintenance mode, and claims {request.Machine}",
+                    $"{request.Node} ({request.Address}) is in maintenance mode, and identifies itself as {request.Machine}",
                     .. request.Plan.Select(line => $"  {line}"),
                     isApproved ? $"Approved: plan {request.PlanId}." : $"It needs an approval, because {request.Reason}:",
                     .. isApproved ? (string[])[] : [$"  {CommandPrinter.Line(context.Output.Result, request.ToCommand())}"],
@@ -123,7 +124,7 @@ internal sealed class ApproveCommand : SlipwayCommand
             isApproved,
             request.PlanId
         ));
-        context.Output.Write("Reinstalls", new ReinstallList([.. rows]), lines.DefaultIfEmpty("No plan waits for approval."));
+        context.Output.Write("Reinstalls", new ReinstallList([.. rows]), lines.DefaultIfEmpty("No plan is waiting for approval."));
     }
 }
 

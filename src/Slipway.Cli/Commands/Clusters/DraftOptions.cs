@@ -11,18 +11,18 @@ internal sealed class DraftOptions
 {
     private readonly Option<FilterMode?> _filter = Choice.Optional<FilterMode>(
         "--filter",
-        "put the packet filter on the workers, in this mode; guard and enforce need a validator (default: off, or guard with --image)"
+        "run the XDP filter on the workers in this mode; guard and enforce require a validator (default: off, or guard with --image)"
     );
 
     private readonly Option<ValidatorClient?> _profile = Choice.Optional<ValidatorClient>(
         "--profile",
-        "tune the workers for this client, and divide their CPUs if they have enough (default: agave with --filter or --image)"
+        "tune the workers for this validator client, and reserve CPUs for it if they have enough (default: agave with --filter or --image)"
     );
 
     private readonly Option<int?> _mtu = ValueOption.Parsed<int?>(
         "--mtu",
         "9000",
-        "MTU between the nodes; all NICs and switches must support it (default: the smallest that the machines have now)",
+        "MTU between the nodes; all NICs and switches must support it (default: the smallest current MTU of the machines)",
         word =>
             int.TryParse(word, CultureInfo.InvariantCulture, out var mtu) && mtu is >= NetworkSpec.MinMtu and <= NetworkSpec.MaxMtu
                 ? mtu
@@ -32,7 +32,8 @@ internal sealed class DraftOptions
 
     private readonly Option<MasqueradeProfile?> _masquerade = Choice.Optional<MasqueradeProfile>(
         "--masquerade",
-        "source NAT for pod egress; with none, your router needs a route to the pods (default: ebpf for a new Cilium)"
+        "masquerading mode for pod egress; with none, your router needs routes to the pod CIDRs (default: ebpf "
+            + "for a new Cilium installation)"
     );
 
     private readonly DraftValidatorOptions _validator = new();
@@ -40,12 +41,14 @@ internal sealed class DraftOptions
     public Option<string[]> Operators { get; } =
         new("--operator-cidrs")
         {
-            Description = "networks that you administer from, as the machines see them (default: this computer's, unless it is behind NAT)",
+            Description =
+                "networks from which you administer the cluster, as the machines see them (default: this computer's "
+                + "network, unless it is behind NAT)",
             HelpName = "cidr,…",
         };
 
     public Argument<string[]> ValidatorArguments { get; } =
-        new("arguments") { Description = "further arguments of the validator, after '--'", Arity = ArgumentArity.ZeroOrMore };
+        new("arguments") { Description = "additional arguments for the validator, after '--'", Arity = ArgumentArity.ZeroOrMore };
 
     /// <summary>All options except <see cref="Operators"/>.</summary>
     public IReadOnlyList<Option> Options => [_filter, _profile, _mtu, _masquerade, .. _validator.Options];
@@ -76,7 +79,7 @@ internal sealed class DraftOptions
         {
             throw TextFiles.Bad(
                 _filter.Name,
-                $"{Choice.Format(filter)} needs a validator, from which the filter learns who has stake",
+                $"{Choice.Format(filter)} needs a validator, from which the XDP filter learns the staked addresses",
                 null,
                 "begin with '--filter observe', or add a validator with --image, --cluster and --vote-account"
             );
@@ -87,7 +90,7 @@ internal sealed class DraftOptions
         {
             ValidatorClient.None when needsProfile => throw TextFiles.Bad(
                 _profile.Name,
-                "filter and validator need a client's profile",
+                "the XDP filter and a validator require a client profile",
                 "one such as agave"
             ),
             null when needsProfile => ValidatorClient.Agave,

@@ -13,7 +13,9 @@ internal sealed class DraftValidatorOptions
 {
     private readonly Option<string?> _image = new("--image")
     {
-        Description = "image of Agave or Jito; adds a validator on the first two workers, with data disks, policies and filter",
+        Description =
+            "container image of Agave or Jito; adds a validator on the first two workers, with data disks, network "
+            + "policies and the XDP filter",
         HelpName = "image",
     };
 
@@ -57,14 +59,19 @@ internal sealed class DraftValidatorOptions
 
         var name = context.Get(_cluster)!;
         var cluster = PublicCluster.Find(name)
-            ?? throw TextFiles.Bad(_cluster.Name, $"'{name}' is no public Solana cluster", "mainnet, testnet or devnet");
+            ?? throw TextFiles.Bad(_cluster.Name, $"'{name}' is not a public Solana cluster", "mainnet, testnet or devnet");
         var image = CheckedText.Image(_image.Name, context.Get(_image)!);
         if (
             new ValidatorRequest { Image = image }.IsJito
             && !arguments.Any(word => word.Contains(JitoOptions.Commission, StringComparison.Ordinal))
         )
         {
-            throw TextFiles.Bad(_image.Name, "Jito needs your share of the tips", null, $"for 8 %, add '-- {JitoOptions.Commission} 800'");
+            throw TextFiles.Bad(
+                _image.Name,
+                "Jito requires your commission on tips",
+                null,
+                $"for 8 %, add '-- {JitoOptions.Commission} 800'"
+            );
         }
 
         return new(image, cluster, context.Get(_voteAccount)!, arguments);

@@ -11,14 +11,14 @@ internal sealed class FailoverOptions
     public Option<string?> Fence { get; } =
         new("--fence-command")
         {
-            Description = "path of a program that cuts a machine's power in a failover; it gets the node's name and address",
+            Description = "fencing script that powers off a machine during a failover; its arguments are the node's name and address",
             HelpName = "program",
         };
 
     public Option<TimeSpan?> FenceTimeout { get; } =
         DurationOption.Named(
             "--fence-timeout",
-            "time after which that program is killed and counts as failed (default 60s)",
+            "time after which the fencing script is killed and counts as failed (default 60s)",
             TimeSpan.FromSeconds(1),
             TimeSpan.FromMinutes(10)
         );
@@ -26,7 +26,8 @@ internal sealed class FailoverOptions
     public Option<string?> WebhookFile { get; } =
         new("--webhook-file")
         {
-            Description = $"file with the URL of a Slack or Discord webhook for news of validators (default: {Webhook.Variable})",
+            Description =
+                $"file that contains the URL of a Slack or Discord webhook for validator notifications (default: ${Webhook.Variable})",
             HelpName = "file",
         };
 
@@ -41,7 +42,7 @@ internal sealed class FailoverOptions
         {
             throw TextFiles.Bad(
                 Fence.Name,
-                "names no file that this user may execute",
+                "is not a file that this user can execute",
                 "the path of a program, without arguments",
                 "write the command into a script, and run 'chmod +x' on it"
             );
@@ -60,7 +61,11 @@ internal sealed class FailoverOptions
         {
             yield return program.StartsWith('/') && !program.Any(char.IsWhiteSpace)
                 ? $"{Fence.Name}={program}"
-                : throw TextFiles.Bad(Fence.Name, "is no full path", "the path of a program in the image, such as /usr/local/bin/fence");
+                : throw TextFiles.Bad(
+                    Fence.Name,
+                    "is not an absolute path",
+                    "the path of a program in the image, such as /usr/local/bin/fence"
+                );
         }
 
         if (context.Get(FenceTimeout) is { } timeout)
@@ -77,7 +82,7 @@ internal sealed class FailoverOptions
             // The error about a missing file would quote a URL that was given in its place.
             var file when file.Length == 0 || file.Contains("://", StringComparison.Ordinal) => throw TextFiles.Bad(
                 WebhookFile.Name,
-                "names no file",
+                "is not a file name",
                 $"a file with the URL, or the URL in {Webhook.Variable}"
             ),
             var file => ParseUrl(file, await TextFiles.ReadAsync(context, file, cancellationToken)),
@@ -88,5 +93,5 @@ internal sealed class FailoverOptions
         && Uri.TryCreate(text.Trim(), UriKind.Absolute, out var url)
         && url is { Scheme: "https" or "http", UserInfo: "" }
             ? new(url.AbsoluteUri)
-            : throw TextFiles.Bad(source, "does not hold the URL of a webhook", "one https:// or http:// URL without a user name");
+            : throw TextFiles.Bad(source, "does not contain a webhook URL", "one https:// or http:// URL without a user name");
 }

@@ -13,7 +13,9 @@ internal sealed class IdentityOption : Option<string[]>
     public IdentityOption()
         : base("--identity")
     {
-        Description = "keypair of a validator, plain or in SOPS, for its Secret if there is none yet; - is standard input; repeatable";
+        Description =
+            "a validator's identity keypair, in plain text or encrypted with SOPS, or - for standard input; stored in the validator's "
+            + "Secret if that Secret does not exist yet; repeatable";
         HelpName = "[validator=]file";
     }
 
@@ -26,7 +28,7 @@ internal sealed class IdentityOption : Option<string[]>
         {
             if (session.Desired.Scope is not null)
             {
-                throw TextFiles.Bad(Name, "a run with --node changes no validator", null, "leave out --node");
+                throw TextFiles.Bad(Name, "a run with --node does not change validators", null, "leave out --node");
             }
 
             var key = await ReadAsync(context, validator, file, cancellationToken);
@@ -81,8 +83,8 @@ internal sealed class IdentityOption : Option<string[]>
         var text = await Sops.ReadAsync(context, IsStandardInput(file) ? TextFiles.StandardInput : file, cancellationToken);
         return Keypairs.Parse(text) switch
         {
-            null when Keypairs.HasForm(text) => throw Bad("is damaged: its public key does not fit its private key", "an intact copy"),
-            null => throw Bad("is no keypair", "a JSON list of 64 numbers, as solana-keygen writes it"),
+            null when Keypairs.HasForm(text) => throw Bad("is damaged: its public key does not match its private key", "an intact copy"),
+            null => throw Bad("is not a keypair", "a JSON list of 64 numbers, as solana-keygen writes it"),
             var key when key.PublicKey == validator.VoteAccount => throw Bad(
                 "is the keypair of its voteAccount",
                 "the identity here, and the vote account's address in the spec"

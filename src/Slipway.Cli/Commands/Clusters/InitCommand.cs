@@ -28,7 +28,8 @@ internal sealed class InitCommand : SlipwayCommand
     private readonly Option<int?> _controlPlanes = new("--control-planes")
     {
         Description =
-            "number of control planes (default 3, or 1 if the machines are too few); 0 prints only entries for workers to add to a cluster",
+            "number of control planes (default 3, or 1 if there are too few machines); 0 prints only worker entries, "
+            + "which you can add to an existing spec",
         HelpName = "number",
     };
 
@@ -42,7 +43,8 @@ internal sealed class InitCommand : SlipwayCommand
     private readonly Option<string?> _endpoint = new("--endpoint")
     {
         Description =
-            "URL of the Kubernetes API; a free address beside the control planes becomes their virtual IP (default: the first one)",
+            "URL of the Kubernetes API; an unused address in the control planes' subnet becomes their virtual IP "
+            + "(default: the first control plane)",
         HelpName = "https://host:6443",
     };
 
@@ -51,7 +53,7 @@ internal sealed class InitCommand : SlipwayCommand
     private readonly InitVersions _versions = new();
 
     public InitCommand()
-        : base("init", "Inspect machines in maintenance mode and print a commented cluster.yaml for them")
+        : base("init", "Generate a spec for machines in maintenance mode. Inspects their hardware, and prints a commented cluster.yaml")
     {
         AddOptions([_nodes, _controlPlanes, _name, _endpoint, _choices.Operators, .. _choices.Options, .. _versions.Options]);
         Arguments.Add(_choices.ValidatorArguments);
@@ -59,20 +61,26 @@ internal sealed class InitCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway init --nodes 10.0.0.11-13,10.0.0.21 > cluster.yaml", "three control planes and one worker"),
+        new("slipway init --nodes 10.0.0.11-13,10.0.0.21 > cluster.yaml", "write a spec with three control planes and one worker"),
         new(
             "slipway init --nodes 10.0.0.11-15 --filter observe --cilium-version 1.16 --mtu 9000 --masquerade none > cluster.yaml",
-            "with the packet filter, an older Cilium, jumbo frames and no NAT"
+            "use the XDP filter, Cilium 1.16, jumbo frames and no masquerading"
         ),
         new(
             "slipway init --nodes 203.0.113.11-15 --operator-cidrs 198.51.100.7 --image registry.example/agave:v4.5.0 "
                 + "--cluster testnet --vote-account ADDRESS > cluster.yaml",
-            "a whole spec with a validator and its spare"
+            "include a validator and its spare node"
         ),
-        new("slipway init --nodes 10.0.0.11-14 --endpoint https://10.0.0.10:6443 > cluster.yaml", "with a virtual IP"),
-        new("slipway init --nodes 10.0.0.11 --control-planes 1 --name lab > lab.yaml", "a single-node cluster"),
-        new("slipway init --nodes 203.0.113.11-14 --operator-cidrs 198.51.100.7 > cluster.yaml", "machines at a hoster"),
-        new("slipway init --nodes 10.0.0.22 --control-planes 0", "the entry of a worker to add to a cluster"),
+        new(
+            "slipway init --nodes 10.0.0.11-14 --endpoint https://10.0.0.10:6443 > cluster.yaml",
+            "use a virtual IP for the Kubernetes API"
+        ),
+        new("slipway init --nodes 10.0.0.11 --control-planes 1 --name lab > lab.yaml", "write a spec for a single-node cluster"),
+        new(
+            "slipway init --nodes 203.0.113.11-14 --operator-cidrs 198.51.100.7 > cluster.yaml",
+            "write a spec for machines at a hosting provider"
+        ),
+        new("slipway init --nodes 10.0.0.22 --control-planes 0", "print only the entry for a new worker"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -177,13 +185,14 @@ internal sealed class InitCommand : SlipwayCommand
             context.Output.Hint(
                 draft.IsEndpointTaken
                     ? $"another machine has the endpoint's address {candidate}; if that is not your load balancer, choose a free address"
-                    : $"nothing answers at {candidate}, so it is the virtual IP; if it is a load balancer's, remove network.virtualIP"
+                    : $"nothing responds at {candidate}, so it is the virtual IP; if it belongs to a load balancer, "
+                        + "remove network.virtualIP"
             );
         }
         else if (DraftVirtualIp.Choose(draft with { Endpoint = WithDefaultPort(draft.Endpoint) }) is { } free)
         {
             context.Output.Hint(
-                $"{free} can be the virtual IP only with port {ClusterSpec.ApiServerPort}; as it is, it needs a load balancer"
+                $"{free} can be the virtual IP only with port {ClusterSpec.ApiServerPort}; with any other port, it needs a load balancer"
             );
         }
     }
@@ -192,7 +201,9 @@ internal sealed class InitCommand : SlipwayCommand
     {
         if (draft.OperatorCidrs.Count == 0)
         {
-            context.Output.Warn("NAT or a proxy hides the address that the machines see of you: set network.operatorCIDRs in the file");
+            context.Output.Warn(
+                "NAT or a proxy hides the source address that the machines see for this computer: set network.operatorCIDRs in the spec"
+            );
         }
 
         if (context.Get(_controlPlanes) is null && controlPlanes == 1 && machines == 3)
@@ -221,7 +232,7 @@ internal sealed class InitCommand : SlipwayCommand
         {
             throw new SlipwayException(FailureReason.Unreachable, "the machines already belong to a cluster")
             {
-                Expected = "blank machines in maintenance mode",
+                Expected = "machines in maintenance mode",
                 Found = $"a machine config on {ShortList.Names([.. configured.Select(seen => seen.Name)], 3)}",
                 Hint = $"to manage that cluster, point TALOSCONFIG at its talosconfig and run: {WriteImportCommand(context)}",
             };
@@ -237,17 +248,19 @@ internal sealed class InitCommand : SlipwayCommand
             context.Output.Warn(
                 configured.Contains(node)
                     ? $"{node.Name} is already configured, so its hardware cannot be read; 'slipway import' reads a running cluster"
-                    : $"{node.Name} did not answer as a machine in maintenance mode: {node.Failure?.Message}"
+                    : $"{node.Name} did not respond as a machine in maintenance mode: {node.Failure?.Message}"
             );
         }
 
         return isAnyReachable
             ? machines
-            : throw new SlipwayException(FailureReason.Unreachable, "none of the nodes answered")
+            : throw new SlipwayException(FailureReason.Unreachable, "none of the machines responded")
             {
                 Expected = "machines in maintenance mode, reachable on port 50000",
                 Found = machines[0].Seen.Failure?.Message,
-                Hint = "boot them from a Talos image; their consoles show the address and 'maintenance'. Slow ones need --request-timeout",
+                Hint =
+                    "boot them from a Talos image; their consoles show the address and 'maintenance'. If they respond "
+                    + "slowly, increase --request-timeout",
             };
     }
 
@@ -284,7 +297,7 @@ internal sealed class InitCommand : SlipwayCommand
         {
             var folder = await ClusterFolder.ReadAsync(context.FullPath(GlobalOptions.DefaultFile), spec: null, [], cancellationToken);
             await folder.MakeSafeToCommitAsync(context, cancellationToken);
-            context.Output.Hint($"the validator gets {string.Join(" and ", validator.Nodes)}");
+            context.Output.Hint($"the validator will run on {string.Join(" and ", validator.Nodes)}");
         }
 
         context.Output.Hint(SpecWriter.DescribeNextSteps(draft));

@@ -20,29 +20,32 @@ internal sealed class InitVersions
     private static readonly PatchSearch s_cilium = new("quay.io", "cilium/charts/cilium", "");
 
     private readonly Option<ReleaseVersion?> _talos = VersionOption.Talos(
-        "Talos version (default: the newest patch of the line that the machines run)"
+        "Talos version (default: the newest patch release of the minor version that the machines run)"
     );
 
     private readonly Option<ReleaseVersion?> _kubernetes = VersionOption.Named(
         "--kubernetes-version",
         "v1.35.0",
-        "Kubernetes version (default: the newest one that fits Talos and Cilium)"
+        "Kubernetes version (default: the newest that is compatible with Talos and Cilium)"
     );
 
     private readonly Option<WantedCilium?> _cilium = WantedCilium.CreateOption(
-        "Cilium line or version; Kubernetes is chosen to fit. Neither can be downgraded later (default: the newest)"
+        "Cilium minor or exact version; a compatible Kubernetes version is selected. Neither can be downgraded later (default: the newest)"
     );
 
     private readonly Option<string?> _registry = ValueOption.Parsed(
         "--registry",
         "host[:port]",
-        "ask this mirror for the newest patches (default: ghcr.io and quay.io; none for simulated machines)",
+        "registry mirror to query for the newest patch releases (default: ghcr.io and quay.io; none for simulated machines)",
         word =>
             Uri.TryCreate($"https://{word}/", UriKind.Absolute, out var uri) && uri is { PathAndQuery: "/", UserInfo: "" } ? word : null,
         _ => "--registry: expected a host with an optional port, such as registry.example:5000"
     );
 
-    private readonly Option<bool> _offline = new("--offline") { Description = "ask no registry; take the patches that Slipway knows" };
+    private readonly Option<bool> _offline = new("--offline")
+    {
+        Description = "do not query a registry; use the patch releases that Slipway knows",
+    };
 
     public IEnumerable<Option> Options => [_talos, _kubernetes, _cilium, _registry, _offline];
 
@@ -82,7 +85,7 @@ internal sealed class InitVersions
 
             if (isOffline)
             {
-                return new(product, known, "no registry was asked");
+                return new(product, known, "no registry was queried");
             }
 
             search = search with { Registry = mirror ?? search.Registry };
@@ -117,8 +120,8 @@ internal sealed class InitVersions
         if (CiliumRelease.ForVersion(cilium) is { } release && kubernetes == fitting && release.WasTestedOn(kubernetes) == false)
         {
             context.Output.Hint(
-                $"Cilium {cilium.Line} was tested with Kubernetes {release.TestedRange}; "
-                    + $"{kubernetes.Line} is the nearest that the machines' Talos takes"
+                $"Cilium {cilium.Line} was tested with Kubernetes {release.TestedRange}; {kubernetes.Line} is the "
+                    + "closest version that the machines' Talos supports"
             );
         }
 
@@ -150,7 +153,7 @@ internal sealed class InitVersions
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var timedOut = $"{search.Registry} did not answer within {s_registryTimeout.TotalSeconds} s";
+            var timedOut = $"{search.Registry} did not respond within {s_registryTimeout.TotalSeconds} s";
             var reason = error is SlipwayException ? error.Message : timedOut;
             if (notFound is null)
             {
@@ -169,8 +172,8 @@ internal sealed class InitVersions
         foreach (var same in chosen.Where(choice => choice.Doubt is not null).GroupBy(choice => choice.Doubt))
         {
             context.Output.Hint(
-                $"{string.Join(", ", same.Select(choice => $"{choice.Product.Name} {choice.Version}"))}: there may be newer patches. "
-                    + $"Slipway's {VersionTable.Known.DescribeAge(context.Environment.Time.GetUtcNow())}, and {same.Key}"
+                $"{string.Join(", ", same.Select(choice => $"{choice.Product.Name} {choice.Version}"))}: there may be newer patch "
+                    + $"releases. Slipway's {VersionTable.Known.DescribeAge(context.Environment.Time.GetUtcNow())}, and {same.Key}"
             );
         }
     }
@@ -183,8 +186,8 @@ internal sealed class InitVersions
         foreach (var node in kept.Where(node => node.Talos is not null))
         {
             context.Output.Warn(
-                $"{node.Address} booted Talos {node.Observation.Talos}, so it gets its own talos.version; "
-                    + $"for Talos {talos.Line}, boot that and run 'init' again"
+                $"{node.Address} booted Talos {node.Observation.Talos}, so it gets its own talos.version; for Talos {talos.Line}, boot "
+                    + "that version and run 'init' again"
             );
         }
 

@@ -11,10 +11,16 @@ internal sealed class PauseCommand : SlipwayCommand
 {
     private const int LongestReason = 200;
 
-    private readonly Option<string?> _reason = new("--reason") { Description = "why, for colleagues; 'slipway status' shows it" };
+    private readonly Option<string?> _reason = new("--reason")
+    {
+        Description = "reason for the pause, which 'slipway status' shows to other operators",
+    };
 
     public PauseCommand()
-        : base("pause", "Stop the repairs and failovers of 'slipway serve' until 'slipway resume'; it goes on watching")
+        : base(
+            "pause",
+            "Pause the daemon's repairs and failovers. The daemon keeps monitoring the cluster. 'slipway resume' ends the pause"
+        )
     {
         _reason.Validators.Add(result =>
         {
@@ -27,7 +33,7 @@ internal sealed class PauseCommand : SlipwayCommand
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway pause -f cluster.yaml --reason 'trying sysctls on worker1'", "before you change something by hand")];
+    [new("slipway pause -f cluster.yaml --reason 'trying sysctls on worker1'", "pause before you make a manual change")];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
@@ -45,7 +51,7 @@ internal sealed class PauseCommand : SlipwayCommand
         if ((await kubernetes.LeaseAsync(cancellationToken)).Holder is { } holder)
         {
             context.Output.Warn(
-                $"a run of {holder} is active; if it is the daemon's, it stops in seconds, or when the node that it has drained is back"
+                $"a run of {holder} is active; if it is the daemon's run, it stops within seconds, or once the node that it drained is back"
             );
         }
 
@@ -57,16 +63,21 @@ internal sealed class ResumeCommand : SlipwayCommand
 {
     private readonly Option<bool> _all = new("--all")
     {
-        Description = "also end the holds after a rollback, a switch, an unfinished run or another spec; the daemon may then undo those",
+        Description =
+            "also release the holds that make the daemon wait after a rollback, an emergency switch, an unfinished run or a run with a "
+            + "different spec; the daemon may then undo those changes",
     };
 
     public ResumeCommand()
-        : base("resume", "End a pause of 'slipway serve', and let it try stopped repairs again") => AddOptions(_all);
+        : base(
+            "resume",
+            "Resume the daemon's repairs and failovers. The daemon also retries the repairs that it stopped after repeated failures"
+        ) => AddOptions(_all);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway resume -f cluster.yaml", "after 'slipway pause', or when the cause of a stopped repair is gone"),
-        new("slipway resume -f cluster.yaml --all", "after a rollback, once the daemon has the corrected spec"),
+        new("slipway resume -f cluster.yaml", "end a pause, or retry a stopped repair after you have fixed its cause"),
+        new("slipway resume -f cluster.yaml --all", "resume after a rollback, once the daemon has the corrected spec"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

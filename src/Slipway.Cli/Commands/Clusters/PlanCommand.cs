@@ -9,10 +9,10 @@ namespace Slipway.Cli.Commands.Clusters;
 internal sealed class PlanCommand()
     : ReadOnlyCommand(
         "plan",
-        "Show the changes that 'slipway up' would make, and which need a reboot; changes nothing",
-        "exit with 7 when 'slipway up' would refuse the plan, 5 when something could not be checked, 2 when the cluster differs "
-            + "from the spec, otherwise 0",
-        new NodesOption("only what 'slipway up --node' would change on these nodes (default: the whole cluster)"),
+        "Show the changes that 'slipway up' would make, and which need a reboot. Changes nothing",
+        "exit with code 7 if 'slipway up' would refuse the plan, 5 if something could not be checked, 2 if the "
+            + "cluster differs from the spec, and 0 otherwise",
+        new NodesOption("show only what 'slipway up --node' would change on these nodes (default: the whole cluster)"),
         new IdentityOption()
     )
 {

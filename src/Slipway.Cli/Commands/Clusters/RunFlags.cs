@@ -8,7 +8,10 @@ namespace Slipway.Cli.Commands.Clusters;
 /// <summary>Options of <c>up</c> for draining nodes before a reboot; named as in kubectl drain and talosctl upgrade.</summary>
 internal sealed class DrainFlags
 {
-    private readonly Option<bool> _skip = new("--no-drain") { Description = "do not cordon nodes or evict their pods before they go down" };
+    private readonly Option<bool> _skip = new("--no-drain")
+    {
+        Description = "do not cordon nodes or evict their pods before they reboot or shut down",
+    };
 
     private readonly Option<TimeSpan?> _timeout = DurationOption.Named(
         "--drain-timeout",
@@ -19,13 +22,15 @@ internal sealed class DrainFlags
 
     private readonly Option<bool> _emptyDir = new("--delete-emptydir-data")
     {
-        Description = "evict pods with emptyDir volumes, whose data is lost; =false refuses the drain instead",
+        Description =
+            "evict pods with emptyDir volumes and lose that data, which is the default; with =false, refuse to drain "
+            + "a node that has such pods",
         DefaultValueFactory = _ => true,
     };
 
     private readonly Option<bool> _force = new("--force-drain")
     {
-        Description = "also evict pods without a controller, which nothing recreates",
+        Description = "also evict pods that have no controller; they will not be recreated",
     };
 
     private readonly RestartWindowFlags _restartWindow = new();
@@ -48,19 +53,19 @@ internal sealed class RestartWindowFlags
 {
     private readonly Option<TimeSpan?> _minIdleTime = DurationOption.Named(
         "--min-idle-time",
-        "stop a validator only when it is not leader for this long (default 10m)",
+        "stop a validator only when its next leader slot is at least this far away (default 10m)",
         TimeSpan.FromSeconds(1),
         TimeSpan.FromDays(2)
     );
 
     private readonly Option<bool> _skipRestartWindow = new("--skip-restart-window")
     {
-        Description = "stop validators without asking them when they are leader; they may miss blocks and votes",
+        Description = "stop validators without waiting for a gap in their leader schedule; they may miss blocks and votes",
     };
 
     private readonly Option<bool> _skipCatchUp = new("--skip-catch-up")
     {
-        Description = "do not wait for validators that are down or behind; several may be down at the same time",
+        Description = "do not wait for validators that are down or behind to catch up; several may then be down at the same time",
     };
 
     public IEnumerable<Option> All => [_minIdleTime, _skipRestartWindow, _skipCatchUp];
@@ -79,7 +84,9 @@ internal sealed class RolloutFlags
 {
     private readonly Option<int?> _atOnce = new("--at-once")
     {
-        Description = "how many workers may be down at the same time (default 1 validator, or 4 others); never more than half of all",
+        Description =
+            "maximum number of workers that are down at the same time (default 1 validator, or 4 other workers); "
+            + "never more than half of all workers",
         HelpName = "N",
     };
 
@@ -90,7 +97,7 @@ internal sealed class RolloutFlags
         {
             if (result.GetValueOrDefault<int?>() is < 1)
             {
-                result.AddError("--at-once: expected a number from 1 on");
+                result.AddError("--at-once: expected a number of at least 1");
             }
         });
 
@@ -117,6 +124,7 @@ internal static class UntestedNetworkOption
     public static Option<bool> Create() =>
         new("--allow-untested-network-change")
         {
-            Description = "apply network changes that cannot be tested first; if they are wrong, only the console reaches the node",
+            Description =
+                "apply network changes that cannot be tested first; if a change is wrong, the node is reachable only through its console",
         };
 }

@@ -5,7 +5,7 @@ namespace Slipway.Cli.Commands.Clusters;
 internal sealed class SchemaCommand() : SlipwayCommand("schema", "Print the JSON Schema of cluster.yaml, for editors")
 {
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway schema > cluster.schema.json", "then configure it for cluster.yaml in your editor's YAML language server")];
+    [new("slipway schema > cluster.schema.json", "save the schema for your editor's YAML language server")];
 
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {

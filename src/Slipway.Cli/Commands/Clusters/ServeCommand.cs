@@ -23,34 +23,39 @@ internal sealed class ServeCommand : SlipwayCommand
 
     private readonly Option<TimeSpan?> _interval = DurationOption.Named(
         "--interval",
-        "time between two checks of the cluster; a change starts one earlier (default 10m)",
+        "time between periodic checks; a change in the cluster triggers a check earlier (default 10m)",
         TimeSpan.FromSeconds(1),
         TimeSpan.FromDays(1)
     );
 
     private readonly Option<TimeSpan?> _lease = DurationOption.Named(
         "--lease",
-        "time after which another daemon takes over from a leader that has fallen silent (default 60s)",
+        "time after which another daemon takes over from an unresponsive leader (default 60s)",
         TimeSpan.FromSeconds(3),
         TimeSpan.FromMinutes(10)
     );
 
     private readonly Option<string[]> _runsOn = new("--runs-on")
     {
-        Description = "name and addresses of the node under this daemon, which it leaves to another daemon to reboot",
+        Description =
+            "name and addresses of the node that hosts this daemon; the daemon never reboots that node, and leaves it to another daemon",
         HelpName = "name,address",
     };
 
     private readonly Option<string?> _serviceAccounts = new("--service-accounts")
     {
-        Description = "observe by a pod's service accounts of Talos and Kubernetes, without the cluster's keys",
+        Description = "only observe, using the pod's Talos and Kubernetes service accounts in this directory instead of the cluster's keys",
         HelpName = "/var/run/secrets",
     };
 
     private readonly FailoverOptions _failover = new();
 
     public ServeCommand()
-        : base("serve", "Watch a cluster until stopped: report differences from the spec, and repair them if daemon.policy allows it")
+        : base(
+            "serve",
+            "Run the daemon, which reports drift and serves a status page and metrics. It also repairs drift if the repair policy "
+                + "(daemon.policy) allows that"
+        )
     {
         _listen.Validators.Add(result =>
         {
@@ -68,8 +73,8 @@ internal sealed class ServeCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway serve -f cluster.yaml", "logs drift, and serves metrics for Prometheus on 127.0.0.1:9469"),
-        new("slipway serve -f cluster.yaml --listen 0.0.0.0:9469", "for a Prometheus on another machine"),
+        new("slipway serve -f cluster.yaml", "log drift, and serve the status page and Prometheus metrics on 127.0.0.1:9469"),
+        new("slipway serve -f cluster.yaml --listen 0.0.0.0:9469", "let a Prometheus on another machine scrape the metrics"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -22,33 +22,35 @@ internal sealed class ServeManifestCommand : SlipwayCommand
 
     private readonly Option<string> _image = new("--image")
     {
-        Description = "image of this version of Slipway, built from its Dockerfile",
+        Description = "container image of this Slipway version, built from its Dockerfile",
         HelpName = "image",
         Required = true,
     };
 
-    private readonly NodesOption _nodes = new("nodes that may run it, and so get the cluster's keys (default: the control planes)");
+    private readonly NodesOption _nodes = new(
+        "nodes that may run the daemon, and therefore get the cluster's keys (default: the control planes)"
+    );
 
     private readonly Option<bool> _withSecrets = new("--with-secrets")
     {
-        Description = "also print the Secret with all keys of the cluster; for a pipe into kubectl",
+        Description = "also print the Secret that contains all of the cluster's keys; pipe the output into kubectl",
     };
 
     private readonly Option<bool> _withoutKeys = new("--without-keys")
     {
-        Description = "only observe, by read-only service accounts; the pods get no key of the cluster, and check less",
+        Description = "only observe, using read-only service accounts; the pods get none of the cluster's keys, and run fewer checks",
     };
 
     private readonly Option<string?> _variablesFrom = new("--variables-from")
     {
-        Description = $"your Secret in {DaemonManifest.Namespace} whose keys become variables, such as {Webhook.Variable}",
+        Description = $"your own Secret in {DaemonManifest.Namespace} whose keys become environment variables, such as {Webhook.Variable}",
         HelpName = "secret",
     };
 
     private readonly FailoverOptions _failover = new();
 
     public ServeManifestCommand()
-        : base("manifest", "Print the Kubernetes objects that run 'slipway serve' in the cluster; contacts no cluster") =>
+        : base("manifest", "Print the Kubernetes manifests that run the daemon in the cluster. Does not contact the cluster") =>
         AddOptions(_image, _nodes, _withSecrets, _withoutKeys, _variablesFrom, _failover.Fence, _failover.FenceTimeout);
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -56,11 +58,11 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         new(
             "slipway serve manifest --image registry.example/slipway:1 --with-secrets"
                 + " | kubectl --kubeconfig .slipway/solana/kubeconfig apply --server-side -f -",
-            "starts the daemon, or gives it the edited spec"
+            "deploy the daemon, or update its copy of the spec"
         ),
         new(
             "slipway serve manifest --image registry.example/slipway:1 --node cp1,worker3",
-            "two replicas with one control plane; prints no keys"
+            "run two replicas in a cluster with one control plane; this prints no keys"
         ),
     ];
 
@@ -92,7 +94,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         {
             throw TextFiles.Bad(
                 input.File,
-                "policies or Talos' firewall keep pods from the Talos API",
+                "network policies or Talos' firewall block pods from reaching the Talos API",
                 "daemon.inCluster: true",
                 InCluster
             );
@@ -152,23 +154,23 @@ internal sealed class ServeManifestCommand : SlipwayCommand
     private static string Describe(string kind) =>
         kind switch
         {
-            "Namespace" => "Whoever may read Secrets, create pods or run commands in pods here is root on every node.",
+            "Namespace" => "Anyone who can read Secrets, create pods or run commands in pods in this namespace is root on every node.",
             "Secret" => "All keys of the cluster. Keep this out of git and logs.",
             "ConfigMap" => "The daemon makes the cluster match this copy of the spec. A change reaches it within about a minute.",
             "Deployment" => "Needs the Secret slipway. No Role and no token: the daemon signs its own certificates.",
-            _ => "The status page and the metrics. They ask for no login.",
+            _ => "The status page and the metrics. They require no login.",
         };
 
     private static string DescribeKeyless(ManifestId id) =>
         id.Kind switch
         {
-            "Namespace" => "Whoever may read Secrets or create pods here can read the state and the logs of every node.",
+            "Namespace" => "Anyone who can read Secrets or create pods in this namespace can read the state and the logs of every node.",
             "ServiceAccount" when id.ApiVersion != "v1" => "Talos puts a talosconfig with this role into a Secret of the same name.",
             "Secret" => "Files of the spec that may hold passwords. Keep this out of git and logs.",
             "ConfigMap" => "The daemon compares the cluster with this copy of the spec. A change reaches it within about a minute.",
-            "Deployment" => "It has no key of the cluster, and changes nothing.",
+            "Deployment" => "The daemon has none of the cluster's keys, and changes nothing.",
             "Service" => Describe(id.Kind),
-            _ => "The daemon may read these objects, and no Secret.",
+            _ => "The daemon may read these objects. It cannot read Secrets.",
         };
 
     private void Advise(CommandContext context, DaemonManifest manifest, IReadOnlyList<NodeSpec> withArchive)
@@ -179,7 +181,9 @@ internal sealed class ServeManifestCommand : SlipwayCommand
             output.Warn($"without the cluster's keys the daemon does not check {KeylessCheck.LeftOut}");
             if (manifest.VariablesFrom is not null || manifest.Spec.Validators.Any(validator => validator.Failover != FailoverMode.Off))
             {
-                output.Warn("without the keys it cannot fail over or tell a webhook of votes; for that, leave out --without-keys");
+                output.Warn(
+                    "without the keys, the daemon cannot fail over or send notifications about votes; for those, leave out --without-keys"
+                );
             }
         }
         else if (manifest.Replicas == 1)
@@ -189,12 +193,12 @@ internal sealed class ServeManifestCommand : SlipwayCommand
 
         foreach (var node in manifest.Nodes.Where(node => node.Role == NodeRole.Worker && !manifest.IsKeyless))
         {
-            output.Warn($"{node.Name} is a worker: whoever controls that machine, or takes its place, gets all keys of the cluster");
+            output.Warn($"{node.Name} is a worker: anyone who controls or impersonates that machine gets all keys of the cluster");
         }
 
         if (withArchive.Count > 0 && !manifest.IsKeyless)
         {
-            output.Warn("installer archives are too large for the pods: upgrades and installations from them are left to 'slipway up'");
+            output.Warn("installer archives are too large for the pods: upgrades and installations from them require 'slipway up'");
         }
 
         if (manifest.Spec is { Daemon.InCluster: false, Policies.Enabled: true })
@@ -204,7 +208,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
 
         if (context.Settings.Format != OutputFormat.Table)
         {
-            output.Hint("this document is for scripts; without -o the objects are printed as kubectl takes them");
+            output.Hint("this document is for scripts; omit -o to print manifests for kubectl");
         }
 
         if (!context.Get(_withSecrets) && manifest.Files.Where(file => file.IsSecret).ToList() is [_, ..] secret)
@@ -212,9 +216,9 @@ internal sealed class ServeManifestCommand : SlipwayCommand
             output.Warn($"not printed, because they may hold secrets: {string.Join(", ", secret.Select(file => file.Path))}");
             var sources = secret.Select(WriteFromFileOption);
             output.Hint(
-                "add --with-secrets, or make the Secret yourself and again when one of them changes: "
-                    + $"kubectl create secret generic {DaemonManifest.Name} -n {DaemonManifest.Namespace} {string.Join(' ', sources)}"
-                    + " --dry-run=client -o yaml | kubectl apply --server-side -f -"
+                "add --with-secrets, or create the Secret yourself, and again whenever one of these files changes: kubectl create secret "
+                    + $"generic {DaemonManifest.Name} -n {DaemonManifest.Namespace} {string.Join(' ', sources)} --dry-run=client -o yaml | "
+                    + "kubectl apply --server-side -f -"
             );
         }
     }

@@ -7,14 +7,18 @@ namespace Slipway.Cli.Commands.Clusters;
 internal sealed class StatusCommand()
     : ReadOnlyCommand(
         "status",
-        "Show the state of a cluster; changes nothing. Exits with 0, or with 5 when something could not be checked",
-        "exit with 2 when the cluster differs from the spec"
+        "Show the state of the cluster. Changes nothing. Exits with code 5 if something could not be checked, and otherwise with code 0, "
+            + "even if it finds problems",
+        "exit with code 2 if the cluster differs from the spec"
     )
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway status -f cluster.yaml", "nodes, validators, etcd, the Kubernetes API, Cilium, policies and filter"),
-        new("slipway status -f cluster.yaml -o json", "for a script"),
+        new(
+            "slipway status -f cluster.yaml",
+            "show nodes, validators, etcd, the Kubernetes API, Cilium, network policies and the XDP filter"
+        ),
+        new("slipway status -f cluster.yaml -o json", "print JSON for a script"),
     ];
 
     protected override async Task<ClusterStatus> GatherAsync(RunContext run, CancellationToken cancellationToken)

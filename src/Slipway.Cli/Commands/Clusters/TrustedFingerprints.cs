@@ -15,7 +15,9 @@ internal sealed class TrustedFingerprints
     public Option<string[]> Option { get; } =
         new(Name)
         {
-            Description = "confirm that the machine with this fingerprint is this node; compare it with the machine's console first",
+            Description =
+                "trust the machine in maintenance mode that has this fingerprint as this node; first compare the fingerprint with the "
+                + "machine's console; repeatable",
             HelpName = "node=fingerprint",
         };
 

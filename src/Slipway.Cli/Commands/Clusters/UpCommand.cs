@@ -20,17 +20,20 @@ public sealed class UpCommand : SlipwayCommand
 
     private readonly Option<bool> _outage = new("--allow-pod-network-outage")
     {
-        Description = "change the routing, NAT or IPAM of a running Cilium; pods lose their connections, and may have to be recreated",
+        Description =
+            "allow changes to the routing mode, masquerading mode or IPAM of a running Cilium; pods lose their "
+            + "connections, and may have to be recreated",
     };
 
     private readonly Option<bool> _bootstrap = new("--bootstrap-etcd")
     {
-        Description = "create an empty cluster: after all machines were reset, or on configured machines whose cluster never ran",
+        Description = "bootstrap a new, empty etcd: after all machines were reset, or on configured machines whose cluster has never run",
     };
 
     private readonly Option<TimeSpan?> _trialTime = DurationOption.Named(
         "--trial-time",
-        "upgrade a validator's last node when the new holder has made a block or voted for this long (default 30s)",
+        "before upgrading a validator's second node, wait until the upgraded node has produced a block, or has "
+            + "voted for this long (default 30s)",
         TimeSpan.FromSeconds(1),
         TimeSpan.FromHours(4)
     );
@@ -48,7 +51,7 @@ public sealed class UpCommand : SlipwayCommand
     private readonly IdentityOption _identity = new();
 
     public UpCommand()
-        : base("up", "Create the cluster, or change it to match the spec; safe to repeat")
+        : base("up", "Create the cluster, or change it to match the spec. Shows its plan and asks for approval first. Safe to run again")
     {
         _renamedUntested = new RenamedFlag("--yes-i-may-lose-it", _untested);
         AddOptions([_dryRun, _identity, _untested, _renamedUntested, _outage, _bootstrap, _nodes, _trusted.Option]);
@@ -57,9 +60,9 @@ public sealed class UpCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway up -f cluster.yaml", "show the plan, ask for approval, apply it; run it again to continue after an interruption"),
-        new("slipway up --identity ~/validator-keypair.json", "also give a new validator its key, and wait until it votes"),
-        new("slipway up -f cluster.yaml --yes --progress json", "for a pipeline: prints the plan and does not ask"),
+        new("slipway up -f cluster.yaml", "apply the spec; after an interruption, run the same command to continue"),
+        new("slipway up --identity ~/validator-keypair.json", "also give a new validator its identity key, and wait until it votes"),
+        new("slipway up -f cluster.yaml --yes --progress json", "run in a pipeline: print the plan, and apply it without asking"),
         new("slipway up -f cluster.yaml --drain-timeout 30m", "upgrade with more time to evict pods"),
         new("slipway up -f cluster.yaml --node worker1", "try a change on one node first"),
     ];
@@ -73,7 +76,10 @@ public sealed class UpCommand : SlipwayCommand
         var isDryRun = context.Get(_dryRun);
         if (isDryRun && context.Get(_bootstrap))
         {
-            throw new SlipwayException(FailureReason.BadInput, "--bootstrap-etcd has no dry run, because the state folder remembers it")
+            throw new SlipwayException(
+                FailureReason.BadInput,
+                "--bootstrap-etcd has no dry run, because it is recorded in the state directory"
+            )
             {
                 Hint = "run it without --dry-run and --yes: it shows the plan, and asks before it changes a machine",
             };

@@ -7,16 +7,18 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the spec and all files that it names; contacts no node")
+internal sealed class ValidateCommand() : SlipwayCommand(
+    "validate",
+    "Check the spec and all files that it references. Does not contact the cluster. Exits with code 3 if there are errors"
+)
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new(
             "slipway validate -f cluster.yaml",
-            "check spec, patches, base configs, Cilium values and policies; prints all findings with line numbers; exit code 3 "
-                + "on errors"
+            "check the spec, config patches, base configs, Cilium values and network policies, and print each finding with its line number"
         ),
-        new("cat cluster.yaml | slipway validate -f - -o json", "for an editor or a pipeline"),
+        new("cat cluster.yaml | slipway validate -f - -o json", "print the findings as JSON for an editor or a pipeline"),
     ];
 
     public override bool GivesAdvice => true;

@@ -10,18 +10,25 @@ namespace Slipway.Cli.Commands.Clusters;
 
 internal sealed class VersionsCommand : SlipwayCommand
 {
-    private readonly Option<bool> _known = new("--known") { Description = "print all releases that Slipway knows; needs no spec" };
+    private readonly Option<bool> _known = new("--known") { Description = "list all releases that Slipway knows; does not require a spec" };
 
-    private readonly Option<bool> _offline = new("--offline") { Description = "look only at the spec; contact no node" };
+    private readonly Option<bool> _offline = new("--offline") { Description = "read only the spec, without contacting the nodes" };
 
     public VersionsCommand()
-        : base("versions", "Show which Talos, Kubernetes, Cilium and Agave run, which are known, and the next step of an upgrade") =>
+        : base(
+            "versions",
+            "Show the running Talos, Kubernetes, Cilium and Agave versions. Also shows the newest known releases and the next upgrade "
+                + "step. Exits with code 5 if a version could not be read"
+        ) =>
         AddOptions(_known, _offline);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway versions -f cluster.yaml", "before an upgrade; exit code 5 when a version could not be read"),
-        new("slipway versions --known", "releases, what fits what, ends of life, and versions that fail together"),
+        new("slipway versions -f cluster.yaml", "check the versions before an upgrade"),
+        new(
+            "slipway versions --known",
+            "list the releases, their compatibility and end-of-life dates, and combinations that are known to fail"
+        ),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

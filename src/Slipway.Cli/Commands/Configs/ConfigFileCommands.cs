@@ -55,14 +55,14 @@ internal sealed class ConfigDiffCommand : SlipwayCommand
     private readonly FileArgument _after = new("after", "machine config to compare with", [".yaml", ".yml"]);
 
     public ConfigDiffCommand()
-        : base("diff", "Compare two machine configs by their meaning to Talos; secrets are masked")
+        : base("diff", "Compare two machine configs as Talos interprets them. Secrets are masked")
     {
         Arguments.Add(_before);
         Arguments.Add(_after);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway config diff old.yaml new.yaml", "exit code 0 when equal, 2 when different")];
+    [new("slipway config diff old.yaml new.yaml", "exits with code 0 if the configs are equivalent, or 2 if they differ")];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
@@ -99,7 +99,7 @@ internal sealed class ConfigRedactCommand : SlipwayCommand
         : base("redact", "Print a machine config with all secrets masked") => Arguments.Add(_config);
 
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway config redact controlplane.yaml", "safe to attach to a ticket")];
+    [new("slipway config redact controlplane.yaml", "print a copy that is safe to attach to a ticket")];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
@@ -115,7 +115,7 @@ internal sealed class ConfigPatchCommand : SlipwayCommand
 
     private readonly Option<string[]> _patches = new("--patch", "-p", "--config-patch")
     {
-        Description = "patch to apply: a file (with or without a leading @) or inline text; repeatable, applied in order",
+        Description = "config patch to apply: a file (with or without a leading @) or inline text; repeatable, applied in order",
         HelpName = "@file|text",
         Required = true,
         CompletionSources = { FileCompletions.Source(".yaml", ".yml", ".json") },
@@ -133,7 +133,7 @@ internal sealed class ConfigPatchCommand : SlipwayCommand
     );
 
     public ConfigPatchCommand()
-        : base("patch", "Apply patches to a machine config and print the result")
+        : base("patch", "Apply config patches to a machine config, and print the result")
     {
         Arguments.Add(_base);
         AddOptions(_patches, _once, _talos);
@@ -145,7 +145,7 @@ internal sealed class ConfigPatchCommand : SlipwayCommand
             "slipway config patch worker.yaml -p @10-sysctl.yaml -p @20-node.yaml > node.yaml",
             "apply two strategic merge patches in order"
         ),
-        new("slipway config patch worker.yaml -p '{\"machine\":{\"network\":{\"hostname\":\"worker1\"}}}'", "inline patch"),
+        new("slipway config patch worker.yaml -p '{\"machine\":{\"network\":{\"hostname\":\"worker1\"}}}'", "apply an inline config patch"),
         new("slipway config patch live.yaml --once -p @sans.yaml", "apply a patch again without duplicating list items"),
     ];
 

@@ -25,25 +25,28 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
 
     private readonly Option<string?> _folder = new("--output-dir")
     {
-        Description = "write one NODE.yaml per node (mode 0600) to this folder instead of standard output",
-        HelpName = "folder",
+        Description = "write one NODE.yaml per node (mode 0600) to this directory instead of standard output",
+        HelpName = "directory",
         CompletionSources = { FileCompletions.Folders },
     };
 
     public ConfigRenderCommand()
-        : base("render", "Print the machine config of each node in the spec; contacts no node")
+        : base("render", "Print the machine config of each node in the spec. Does not contact the cluster")
     {
         AddOptions(_nodes, _talos, _reveal, _folder);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway config render -f cluster.yaml --node worker1", "config of worker1, secrets masked"),
+        new("slipway config render -f cluster.yaml --node worker1", "print the machine config of worker1, with secrets masked"),
         new(
             "slipway config render -f cluster.yaml --talos-version v1.14.0 --output-dir next",
             "before an upgrade: check and read the configs for the new version"
         ),
-        new("slipway config render -f cluster.yaml --show-secrets --output-dir configs", "to apply them with talosctl"),
+        new(
+            "slipway config render -f cluster.yaml --show-secrets --output-dir configs",
+            "write complete machine configs that you can apply with talosctl"
+        ),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

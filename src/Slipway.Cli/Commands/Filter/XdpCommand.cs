@@ -11,7 +11,7 @@ namespace Slipway.Cli.Commands.Filter;
 /// <summary>Base of the commands that read the filters of nodes.</summary>
 internal abstract class XdpCommand : SlipwayCommand
 {
-    private readonly NodesOption _nodes = new("only these nodes (default: all nodes with the filter)");
+    private readonly NodesOption _nodes = new("only these nodes (default: all nodes with the XDP filter)");
 
     protected XdpCommand(string name, string description)
         : base(name, description) => Options.Add(_nodes);
@@ -61,10 +61,13 @@ internal abstract class XdpCommand : SlipwayCommand
     private static NodeFilterReport ExplainUnwanted(NodeFilterReport report) =>
         report.Status?.Mode switch
         {
-            null => report with { Problems = [$"{report.Node} has no filter in the spec", .. report.Problems] },
+            null => report with { Problems = [$"{report.Node} has no XDP filter in the spec", .. report.Problems] },
             Xdp.FilterMode.Guard or Xdp.FilterMode.Enforce => report with
             {
-                Problems = ["the filter drops packets although the spec wants none here; 'slipway up' switches it off", .. report.Problems],
+                Problems = [
+                    "the XDP filter drops packets although the spec disables it on this node; 'slipway up' switches it off",
+                    .. report.Problems,
+                ],
             },
             _ => report,
         };
@@ -72,7 +75,7 @@ internal abstract class XdpCommand : SlipwayCommand
     private static BadInputException NoFilter(CommandContext context) =>
         TextFiles.Bad(
             context.Settings.File ?? GlobalOptions.DefaultFile,
-            "no node in the spec has the filter enabled",
+            "no node in the spec has the XDP filter enabled",
             "xdp.mode observe, guard or enforce, and a node with a validator's profile",
             "use --node to check a node anyway"
         );

@@ -18,12 +18,15 @@ internal sealed class XdpExplainCommand : XdpCommand
 
     private readonly FileArgument _packet = new(
         "packet",
-        "Ethernet frame in hexadecimal digits; or @file (digits or raw bytes); or - for standard input",
+        "an Ethernet frame as hexadecimal digits, @file (digits or raw bytes), or - for standard input",
         [".hex", ".bin"]
     );
 
     public XdpExplainCommand()
-        : base("explain", "Explain why a packet would be passed or dropped, using each node's current tables; rate limits are ignored")
+        : base(
+            "explain",
+            "Explain why the XDP filter would pass or drop a packet. Uses each node's current tables, and ignores rate limits"
+        )
     {
         Arguments.Add(_packet);
     }
@@ -31,7 +34,7 @@ internal sealed class XdpExplainCommand : XdpCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway xdp explain @packet.hex --node worker1", "explain the decision of worker1 for this packet"),
-        new("slipway xdp explain 0242ac110002… -o json", "for a script"),
+        new("slipway xdp explain 0242ac110002… -o json", "print JSON for a script"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -9,12 +9,12 @@ using Spectre.Console;
 namespace Slipway.Cli.Commands.Filter;
 
 internal sealed class XdpLimitsCommand()
-    : SlipwayCommand("limits", "Print the filter's rate limits, each with the constants that it comes from; contacts no cluster")
+    : SlipwayCommand("limits", "Print the XDP filter's rate limits, and how each default is derived. Does not contact the cluster")
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp limits -f cluster.yaml", "the defaults, and what xdp.limits changes"),
-        new("slipway xdp limits -o json", "for a script"),
+        new("slipway xdp limits -f cluster.yaml", "show the defaults, and the overrides from xdp.limits"),
+        new("slipway xdp limits -o json", "print JSON for a script"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -31,7 +31,7 @@ internal sealed class XdpLimitsCommand()
         context.Output.Write("XdpLimits", limits, console => Write(console, limits));
         if (FindTooLow(limits.Limits) is { Count: > 0 } low)
         {
-            context.Output.Warn($"xdp.limits allows less than honest senders may send: {string.Join(", ", low)}");
+            context.Output.Warn($"xdp.limits allows less than legitimate senders may send: {string.Join(", ", low)}");
         }
 
         return ExitCodes.Ok;
@@ -61,16 +61,27 @@ internal sealed class XdpLimitsCommand()
             new("NEWCOMERS", row => Cell(row, LimitScope.Newcomers))
         );
         console.WriteLine();
-        console.Paragraph("", "Packets a second / burst. Newcomers are strangers that were not heard before, all together.");
-        console.Paragraph("", "A default under EACH holds once half of the pool is gone, or after a loss; the spec's always does.");
-        console.Paragraph("", $"Known are {string.Join(", ", limits.Known.Prepend("nodes in gossip without stake"))}.");
-        console.Paragraph("", "* once the agent has learnt the other ports from the node's own validator.");
-        console.Paragraph("", "These are the limits of this release's extension; 'slipway xdp status' names nodes with an older one.");
+        console.Paragraph(
+            "",
+            "Each rate limit is packets per second / burst. EACH applies to one sender, and POOL to all senders of the row together. "
+                + "NEWCOMERS is shared by all unknown senders that the XDP filter has not seen before."
+        );
+        console.Paragraph(
+            "",
+            "A default under EACH applies only once half of the pool is used up, or after packet loss. A rate "
+                + "limit from the spec always applies."
+        );
+        console.Paragraph("", $"Known senders are {string.Join(", ", limits.Known.Prepend("nodes in gossip without stake"))}.");
+        console.Paragraph("", "* Applies once the agent has learned the roles of the other ports from the node's own validator.");
+        console.Paragraph(
+            "",
+            "These are the rate limits of this release's extension. 'slipway xdp status' reports nodes that run an older one."
+        );
         console.WriteLine();
         console.Paragraph(
             "",
-            "Beside an empty pool, peers share these reserves: by stake, or else equally. "
-                + "A stakeholder gets the last column even where that exceeds them."
+            "When a pool is empty, its senders can still use these reserves. Staked senders share theirs by stake, and known senders "
+                + "equally. Each staked sender gets at least the rate in the last column, even if that exceeds the reserve."
         );
         console.Table(
             limits.Reserves.GroupBy(reserves => reserves.Role),
@@ -80,7 +91,7 @@ internal sealed class XdpLimitsCommand()
             new("EACH STAKED AT LEAST", role => Number(FindReserves(role, PeerGroup.Staked)?.Least))
         );
         console.WriteLine();
-        console.Paragraph("", $"Defaults are {limits.Headroom} times the following rates; paths are those of Agave 4.2.1:");
+        console.Paragraph("", $"Defaults are {limits.Headroom} times the following rates; file paths refer to the source of Agave 4.2.1:");
         foreach (var (index, basis) in bases.Index())
         {
             console.Paragraph($"[{index + 1}] ", basis);

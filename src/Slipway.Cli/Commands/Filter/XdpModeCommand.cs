@@ -12,20 +12,24 @@ internal sealed class XdpModeCommand : OperationCommand
 {
     private readonly Argument<FilterMode> _mode = Choice.Argument<FilterMode>(
         "mode",
-        "observe: only count packets that would be dropped; guard: drop them in a flood; enforce: always drop them; "
-            + "off: pass everything and free the XDP slot"
+        "observe: only count the packets that would be dropped; guard: drop them during a flood; enforce: always drop them; off: pass all "
+            + "packets and detach the XDP program"
     );
 
     public XdpModeCommand()
         : base(
             "mode",
-            "Change the mode of the filters: update the spec, show the plan, ask for approval, send the filter's settings alone"
+            "Change the XDP filter's mode. Shows a plan and asks for approval, then updates the spec and applies "
+                + "only the XDP filter's settings"
         ) => Arguments.Add(_mode);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp mode guard -f cluster.yaml", "drop floods; check first with 'slipway xdp report'"),
-        new("slipway xdp mode observe -f cluster.yaml --yes", "stop dropping packets at once; also works while 'slipway up' is running"),
+        new("slipway xdp mode guard -f cluster.yaml", "drop packets during floods; check 'slipway xdp report' first"),
+        new(
+            "slipway xdp mode observe -f cluster.yaml --yes",
+            "stop dropping packets immediately; also works while 'slipway up' is running"
+        ),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -73,7 +77,7 @@ internal sealed class XdpModeCommand : OperationCommand
         }
 
         var (filters, report) = await change.SwitchAsync(cancellationToken);
-        filters = filters with { Problems = [.. filters.Problems, .. unread.Select(error => $"a node was left out: {error}")] };
+        filters = filters with { Problems = [.. filters.Problems, .. unread.Select(error => $"a node was skipped: {error}")] };
         // Scripts know a different document from each of the two modes.
         if (mode == FilterMode.Off)
         {

@@ -13,19 +13,19 @@ internal sealed class XdpPeersCommand : XdpCommand
 
     private readonly Option<PeerClass?> _class = new("--class")
     {
-        Description = "show all peers of this class (default: the peers with the highest stake of each node)",
+        Description = "show all peers of this class (default: on each node, the peers with the highest stake)",
     };
 
     public XdpPeersCommand()
-        : base("peers", "Show the peers in each node's filter tables: validators by stake, operators, cluster nodes, banned addresses")
+        : base("peers", "Show the senders that the XDP filter knows: validators by stake, operators, cluster nodes and banned addresses")
     {
         Options.Add(_class);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp peers -f cluster.yaml --node worker1", "the validators with the highest stake, and all peers of other classes"),
-        new("slipway xdp peers --class banned -o json", "for a script, without a limit"),
+        new("slipway xdp peers -f cluster.yaml --node worker1", "show the validators with the highest stake"),
+        new("slipway xdp peers --class banned -o json", "print all banned addresses as JSON"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

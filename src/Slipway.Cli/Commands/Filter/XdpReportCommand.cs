@@ -11,19 +11,23 @@ internal sealed class XdpReportCommand : XdpCommand
 
     private readonly Option<TimeSpan?> _minObserved = DurationOption.Named(
         "--min-observed",
-        "how long a filter must have observed before it can be called safe (default: 1d)",
+        "minimum time for which the XDP filter must have observed traffic before it is reported as safe (default: 1d)",
         TimeSpan.FromSeconds(1),
         TimeSpan.FromDays(365)
     );
 
     public XdpReportCommand()
-        : base("report", "Show what each filter saw and would drop, and whether it is safe to arm; exits with 1 unless all are") =>
+        : base(
+            "report",
+            "Show what the XDP filter would drop, and whether it is safe to start dropping. Exits with code 1 "
+                + "unless that is safe on all nodes"
+        ) =>
         Options.Add(_minObserved);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp report -f cluster.yaml", "after a day in mode observe, before 'slipway xdp mode guard'"),
-        new("slipway xdp report --node worker1 --min-observed 2h -o json", "accept a shorter observation; all rows, for a script"),
+        new("slipway xdp report -f cluster.yaml", "run after a day in mode observe, and before 'slipway xdp mode guard'"),
+        new("slipway xdp report --node worker1 --min-observed 2h -o json", "accept a shorter observation, and print all rows as JSON"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -9,12 +9,12 @@ using Spectre.Console;
 namespace Slipway.Cli.Commands.Filter;
 
 internal sealed class XdpStatusCommand()
-    : XdpCommand("status", "Show the state of the XDP filter on each node; exits with 1 when a filter is missing or has a problem")
+    : XdpCommand("status", "Show the state of the XDP filter on each node. Exits with code 1 if it is missing or has a problem on any node")
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp status -f cluster.yaml", "mode, interfaces, attachment and drop counters"),
-        new("slipway xdp status --node worker1 -o json", "all data that the node's agent reports"),
+        new("slipway xdp status -f cluster.yaml", "show the mode, the attached interfaces and the drop counters"),
+        new("slipway xdp status --node worker1 -o json", "print everything that the node's agent reports"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -38,12 +38,15 @@ internal sealed class XdpTopCommand : XdpCommand
     private readonly Option<int?> _count = new("--count") { Description = "number of updates (default: until Ctrl-C)", HelpName = "n" };
 
     public XdpTopCommand()
-        : base("top", "Show packet rates and drops of each node's filter live") => AddOptions(_every.UpTo(86400), _count.UpTo(86400));
+        : base(
+            "top",
+            "Show the XDP filter's live packet and drop rates on each node"
+        ) => AddOptions(_every.UpTo(86400), _count.UpTo(86400));
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp top -f cluster.yaml", "until Ctrl-C"),
-        new("slipway xdp top --node worker1 --every 2 --count 10 -o json", "ten updates, one JSON document per line"),
+        new("slipway xdp top -f cluster.yaml", "update until Ctrl-C"),
+        new("slipway xdp top --node worker1 --every 2 --count 10 -o json", "print ten updates, one JSON document per line"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -16,30 +16,36 @@ internal sealed class ImportCommand : SlipwayCommand
 {
     private readonly Argument<string?> _file = new("file")
     {
-        Description = "talconfig.yaml of talhelper or topf.yaml of topf; without it, a running cluster is read",
+        Description = "talhelper's talconfig.yaml or topf's topf.yaml (default: read a running cluster)",
         Arity = ArgumentArity.ZeroOrOne,
         CompletionSources = { FileCompletions.Source(".yaml", ".yml") },
     };
 
-    private readonly TalosconfigOptions _talosconfig = new("access to the cluster, with the role os:admin");
+    private readonly TalosconfigOptions _talosconfig = new("talosconfig for the cluster, with the role os:admin");
 
     private readonly NodesOption _nodes = new("addresses of control planes (default: those in the talosconfig)");
 
     private readonly Option<string?> _folder = new("--dir")
     {
-        Description = "folder for cluster.yaml, secrets.yaml and patches; existing files are never replaced (default: this one)",
-        HelpName = "folder",
+        Description =
+            "directory for cluster.yaml, secrets.yaml and config patches; existing files are never replaced (default: "
+            + "the current directory)",
+        HelpName = "directory",
         CompletionSources = { FileCompletions.Folders },
     };
 
     private readonly DraftOptions _choices = new();
 
     private readonly Option<WantedCilium?> _cilium = WantedCilium.CreateOption(
-        "Cilium minor or exact version; it cannot be downgraded later (default: the running one, or the newest that fits Kubernetes)"
+        "Cilium minor or exact version; it cannot be downgraded later (default: the running version, or the newest that is compatible with "
+            + "the cluster's Kubernetes)"
     );
 
     public ImportCommand()
-        : base("import", "Write the spec of a running cluster, or of one that talhelper or topf describes; changes nothing in the cluster")
+        : base(
+            "import",
+            "Generate a spec for a running Talos cluster. Can also convert the files of talhelper or topf. Changes nothing in the cluster"
+        )
     {
         Arguments.Add(_file);
         Arguments.Add(_choices.ValidatorArguments);
@@ -52,13 +58,16 @@ internal sealed class ImportCommand : SlipwayCommand
     [
         new(
             "slipway import --talosconfig ./talosconfig --dir solana",
-            "'slipway plan -f solana/cluster.yaml' then shows what would change"
+            "import into ./solana; 'slipway plan -f solana/cluster.yaml' then shows what would change"
         ),
         new(
             "slipway import --cilium-version 1.16 --mtu 9000 --masquerade none --filter observe",
-            "for a cluster without a CNI: adds Cilium 1.16, jumbo frames and the packet filter to the spec"
+            "import a cluster without a CNI, and add Cilium 1.16, jumbo frames and the XDP filter to the spec"
         ),
-        new("slipway import talconfig.yaml", "writes cluster.yaml beside it, and lists what has no place in a spec"),
+        new(
+            "slipway import talconfig.yaml",
+            "write cluster.yaml next to talconfig.yaml, and list the settings that could not be converted"
+        ),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -69,8 +78,8 @@ internal sealed class ImportCommand : SlipwayCommand
                 "--file",
                 "an import reads no spec, and always writes cluster.yaml",
                 null,
-                "name the file of talhelper or topf without -f, as in 'slipway import talconfig.yaml'; for a running cluster, choose the "
-                    + "folder with --dir"
+                "name the file of talhelper or topf without -f, as in 'slipway import talconfig.yaml'; for a "
+                    + "running cluster, choose the directory with --dir"
             );
         }
 
@@ -97,12 +106,20 @@ internal sealed class ImportCommand : SlipwayCommand
         _talosconfig.ThrowIfGiven(context, "a file is imported as it is, without contacting a cluster", [_nodes, .. ChoiceOptions]);
         if (context.Get(_folder) is not null)
         {
-            throw TextFiles.Bad("--dir", "the spec names patches by their paths, so it is written beside the file", "no --dir");
+            throw TextFiles.Bad(
+                "--dir",
+                "the spec references config patches by their paths, so it is written next to the imported file",
+                "no --dir"
+            );
         }
 
         if (file == "-" || RegularFile.IsInherited(context.FullPath(file)))
         {
-            throw TextFiles.Bad(file, "the spec is written beside the file, so a pipe cannot be imported", "a file in the tool's folder");
+            throw TextFiles.Bad(
+                file,
+                "the spec is written next to the imported file, so a pipe cannot be imported",
+                "a file in the tool's directory"
+            );
         }
 
         var sops = new Sops(context.Environment.Variable);

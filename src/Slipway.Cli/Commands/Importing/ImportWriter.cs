@@ -33,7 +33,7 @@ internal static class ImportWriter
 
         var spec = Path.Combine(folder, GlobalOptions.DefaultFile);
         List<string> paths = [.. files.Keys.Append(spec).Order(StringComparer.Ordinal)];
-        var elsewhere = secrets is null ? "import a copy of the tool's files in another folder" : "choose another folder with --dir";
+        var elsewhere = secrets is null ? "import a copy of the tool's files in another directory" : "choose another directory with --dir";
         ThrowIfAnyExists(folder, paths, spec, elsewhere);
 
         var written = new List<string>();
@@ -121,8 +121,8 @@ internal static class ImportWriter
         if (ignored.Count > 0)
         {
             context.Output.Hint(
-                $"these patches may hold secrets, so patches/.gitignore keeps them out of git: {ShortList.Names(ignored, 10)}. "
-                    + "A clone needs them: encrypt those with secrets by sops, then add all with 'git add -f'"
+                $"these config patches may contain secrets, so patches/.gitignore keeps them out of git: {ShortList.Names(ignored, 10)}. A "
+                    + "clone needs them: encrypt the ones that contain secrets with sops, then add all of them with 'git add -f'"
             );
         }
     }

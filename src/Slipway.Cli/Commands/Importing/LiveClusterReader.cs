@@ -34,9 +34,9 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
         var controlPlanes = first.Where(node => node.Seen is { MachineType: not "worker", Config: not null }).ToList();
         var lead = controlPlanes is [var found, ..]
             ? found
-            : throw new SlipwayException(FailureReason.Unreachable, "no control plane showed its machine config")
+            : throw new SlipwayException(FailureReason.Unreachable, "no control plane returned its machine config")
             {
-                Expected = "a control plane that answers, and a talosconfig with the role os:admin",
+                Expected = "a reachable control plane, and a talosconfig with the role os:admin",
                 Found = string.Join(
                     "; ",
                     first.Select(node => $"{node.Address}: {node.Seen.Failure?.Message ?? "no machine config"}").Take(3)
@@ -69,7 +69,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
         var all = first.Concat(await ObserveAsync(others, cancellationToken)).ToList();
         foreach (var silent in all.Where(node => node.Seen is not { Config: not null, Talos: not null }))
         {
-            _unread.Enqueue($"{silent.Address} is left out: {silent.Seen.Failure?.Message ?? "it showed no machine config"}");
+            _unread.Enqueue($"{silent.Address} is left out: {silent.Seen.Failure?.Message ?? "it returned no machine config"}");
         }
 
         var nodes = all.Where(node => node.Seen is { Config: not null, Talos: not null })
@@ -181,7 +181,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
             when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.Kubernetes)
         {
             _unread.Enqueue(
-                $"Kubernetes does not answer, so its nodes, validators, Cilium and policies are not in the spec: {error.Message}"
+                $"Kubernetes does not respond, so its nodes, validators, Cilium and network policies are not in the spec: {error.Message}"
             );
             return ClusterObservation.Nothing;
         }

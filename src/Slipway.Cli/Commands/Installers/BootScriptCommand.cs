@@ -30,19 +30,32 @@ internal sealed class BootScriptCommand : SlipwayCommand
     private readonly Option<string?> _link = ValueOption.Parsed(
         "--interface",
         "name",
-        "NIC for the static address, as Talos names it (default: the one that the script runs over)",
+        "NIC for the static address, as Talos names it (default: the NIC that the boot script itself uses)",
         word => NameFormats.LinkName.IsValid(word) ? word : null,
         word => $"--interface: '{word}' is not a link name; expected {NameFormats.LinkName.Expected}"
     );
 
-    private readonly Option<ReleaseVersion?> _talos = VersionOption.Talos("Talos version (default: the spec's, else the newest known one)");
+    private readonly Option<ReleaseVersion?> _talos = VersionOption.Talos(
+        "Talos version (default: the spec's version, or else the newest known version)"
+    );
 
-    private readonly Option<string> _architecture = new("--arch") { Description = "the machine's CPU", DefaultValueFactory = _ => "amd64" };
+    private readonly Option<string> _architecture = new("--arch")
+    {
+        Description = "CPU architecture of the machine",
+        DefaultValueFactory = _ => "amd64",
+    };
 
-    private readonly Option<string?> _only = new("--only") { Description = "print one of the two scripts, for a file or a pipe" };
+    private readonly Option<string?> _only = new("--only")
+    {
+        Description = "print only the iPXE script or only the rescue script, for a file or a pipe",
+    };
 
     public BootScriptCommand()
-        : base("boot-script", "Print the iPXE script and the commands for a rescue system that boot a rented server into Talos")
+        : base(
+            "boot-script",
+            "Print scripts that boot a rented server into Talos: an iPXE script, and a shell script for the "
+                + "hosting provider's rescue system"
+        )
     {
         Arguments.Add(_machine);
         AddOptions(
@@ -56,9 +69,12 @@ internal sealed class BootScriptCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway boot-script 203.0.113.11/31 --gateway 203.0.113.10", "a new machine without DHCP"),
-        new("slipway boot-script worker1 --only ipxe > worker1.ipxe", "a node of the spec, with its Talos, firmware and network"),
-        new("slipway boot-script worker1 --only rescue | ssh root@203.0.113.11 sh", "from the hoster's rescue system"),
+        new("slipway boot-script 203.0.113.11/31 --gateway 203.0.113.10", "boot a new machine that has no DHCP"),
+        new(
+            "slipway boot-script worker1 --only ipxe > worker1.ipxe",
+            "boot a node of the spec with its Talos version, firmware and network settings"
+        ),
+        new("slipway boot-script worker1 --only rescue | ssh root@203.0.113.11 sh", "boot Talos from the hosting provider's rescue system"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -81,7 +97,7 @@ internal sealed class BootScriptCommand : SlipwayCommand
             {
                 "ipxe" => result.Ipxe,
                 "rescue" => result.Rescue!,
-                _ => $"# Either give the hoster this iPXE script:\n\n{result.Ipxe}\n"
+                _ => $"# Either give your hosting provider this iPXE script:\n\n{result.Ipxe}\n"
                     + (
                         result.Rescue is null
                             ? "# A rescue system cannot start Talos with Secure Boot.\n"
@@ -90,7 +106,7 @@ internal sealed class BootScriptCommand : SlipwayCommand
             });
         if (result.Registration is not null && only != "rescue")
         {
-            context.Output.Hint($"before iPXE loads this image, register it with the factory once: {result.Registration}");
+            context.Output.Hint($"before iPXE loads this image, register it with the Image Factory once: {result.Registration}");
         }
 
         return ExitCodes.Ok;

@@ -22,30 +22,30 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
 
     private readonly Option<string> _agent = new("--agent")
     {
-        Description = "node agent (static executable)",
+        Description = "the XDP filter's agent (a static executable)",
         DefaultValueFactory = _ => "artifacts/agent/xdp-agent",
         CompletionSources = { FileCompletions.Source("", ".bin") },
     };
 
     private readonly Option<string> _object = new("--object")
     {
-        Description = "compiled filter (BPF object)",
+        Description = "the compiled XDP filter (a BPF object)",
         DefaultValueFactory = _ => "artifacts/bpf/solana_xdp.bpf.o",
         CompletionSources = { FileCompletions.Source(".o") },
     };
 
     private readonly Option<string?> _notices = new("--notices")
     {
-        Description = "notices of the third-party code in the agent, to put into the image",
+        Description = "license notices for the agent's third-party code, to include in the image",
         HelpName = "file",
         CompletionSources = { FileCompletions.Source(".txt") },
     };
 
     private readonly Option<string> _target = new("--to")
     {
-        Description = "output: a .tar file, or a folder for an OCI layout",
+        Description = "output: a .tar file, or a directory for an OCI layout",
         DefaultValueFactory = _ => "slipway-xdp.tar",
-        HelpName = "folder|file.tar",
+        HelpName = "directory|file.tar",
         CompletionSources = { FileCompletions.Source(".tar") },
     };
 
@@ -59,7 +59,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
     );
 
     public ExtensionBuildCommand()
-        : base("build", "Build the system extension image (reproducible)")
+        : base("build", "Build the XDP filter's system extension image. The build is reproducible")
     {
         AddOptions(_agent, _object, _notices, _target, _tag);
     }
@@ -67,7 +67,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway extension build", "package the output of image/build.sh as slipway-xdp.tar"),
-        new("slipway extension build --to layout --tag registry.example/slipway-xdp:0.3.0", "write an OCI layout folder"),
+        new("slipway extension build --to layout --tag registry.example/slipway-xdp:0.3.0", "write an OCI layout directory"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -112,7 +112,12 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw TextFiles.Bad(name, "file not found", null, "image/build.sh in Slipway's sources builds agent, filter and image");
+            throw TextFiles.Bad(
+                name,
+                "file not found",
+                null,
+                "image/build.sh in Slipway's sources builds the agent, the XDP filter and the image"
+            );
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -125,7 +130,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
 
 internal sealed class ExtensionCheckCommand : SlipwayCommand
 {
-    private readonly FileArgument _image = new("image", "OCI layout: a folder or a .tar file", [".tar"]);
+    private readonly FileArgument _image = new("image", "OCI layout: a directory or a .tar file", [".tar"]);
 
     private readonly Option<ReleaseVersion?> _talos = VersionOption.TalosLine("Talos version to check for");
 
@@ -140,9 +145,9 @@ internal sealed class ExtensionCheckCommand : SlipwayCommand
     [
         new(
             "slipway extension check slipway-xdp.tar --talos-version v1.13.9",
-            "check paths, manifest, services and digests; exit code 3 on errors"
+            "check paths, manifest, services and digests; exits with code 3 if there are errors"
         ),
-        new("slipway extension check layout -o json", "for a pipeline"),
+        new("slipway extension check layout -o json", "print JSON for a pipeline"),
     ];
 
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -172,12 +177,12 @@ internal sealed class ExtensionCheckCommand : SlipwayCommand
 
 internal sealed class ExtensionPushCommand : SlipwayCommand
 {
-    private readonly FileArgument _image = new("image", "OCI layout: a folder or a .tar file", [".tar"]);
+    private readonly FileArgument _image = new("image", "OCI layout: a directory or a .tar file", [".tar"]);
 
     private readonly Argument<string> _reference = new("reference") { Description = "destination: registry/name:tag" };
 
     public ExtensionPushCommand()
-        : base("push", "Push an extension image to a registry; uses the login of docker or podman")
+        : base("push", "Push an extension image to a registry. Uses your Docker or Podman login")
     {
         Arguments.Add(_image);
         Arguments.Add(_reference);
@@ -185,8 +190,11 @@ internal sealed class ExtensionPushCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway extension push slipway-xdp.tar registry.example/slipway-xdp:0.3.0", "after 'docker login registry.example'"),
-        new("slipway extension push slipway-xdp.tar localhost:5000/slipway-xdp:0.3.0", "a registry on localhost is contacted without TLS"),
+        new("slipway extension push slipway-xdp.tar registry.example/slipway-xdp:0.3.0", "push after 'docker login registry.example'"),
+        new(
+            "slipway extension push slipway-xdp.tar localhost:5000/slipway-xdp:0.3.0",
+            "push to a registry on localhost, which is contacted without TLS"
+        ),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -20,60 +20,64 @@ namespace Slipway.Cli.Commands.Installers;
 
 internal sealed class ExtensionInstallerCommand : SlipwayCommand
 {
-    private readonly NodesOption _nodes = new("only these nodes (default: all validators)");
+    private readonly NodesOption _nodes = new("only these nodes (default: all validator nodes)");
 
     private readonly Option<string[]> _extensions = new("--extension")
     {
         Description =
-            "image of an extension: a local .tar or OCI layout folder, or an image reference; repeatable. Not needed for the filter "
-            + "and for official extensions",
+            "extension image to include: a local .tar file, an OCI layout directory or an image reference; repeatable. Not needed for the "
+            + "XDP filter or official extensions",
         HelpName = "path|reference",
         CompletionSources = { FileCompletions.Source(".tar") },
     };
 
     private readonly Option<string?> _push = new("--push")
     {
-        Description = "push the installers to this repository; without a value, to the one that the spec names. Needed before Talos 1.13",
+        Description =
+            "push the installers to this repository or, without a value, to the repository in the spec. Required before Talos 1.13",
         HelpName = "registry/name",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private readonly Option<string> _keys = new("--secure-boot-keys")
     {
-        Description = "folder with the keys from 'talosctl gen secureboot uki' and 'talosctl gen secureboot pcr'",
+        Description = "directory with the keys from 'talosctl gen secureboot uki' and 'talosctl gen secureboot pcr'",
         DefaultValueFactory = _ => "_out",
-        HelpName = "folder",
+        HelpName = "directory",
         CompletionSources = { FileCompletions.Folders },
     };
 
     private readonly Option<string> _target = new("--to")
     {
-        Description = "output folder",
+        Description = "output directory",
         DefaultValueFactory = _ => "installers",
-        HelpName = "folder",
+        HelpName = "directory",
         CompletionSources = { FileCompletions.Folders },
     };
 
     private readonly Option<string?> _imager = new("--imager")
     {
         Description =
-            $"Talos' imager, or docker or podman, which run its image (default: ${Imager.Variable}, then imager, docker or podman "
-            + "on the PATH)",
+            $"path of Talos' imager, or of docker or podman to run the imager's container (default: ${Imager.Variable}, then imager, "
+            + "docker or podman on the PATH)",
         HelpName = "path",
     };
 
     private readonly Option<bool> _print = new("--print") { Description = "print the commands without running them" };
 
     public ExtensionInstallerCommand()
-        : base("installer", "Build Talos installers with the filter for the validators, and name them in the spec")
+        : base("installer", "Build Talos installers that include the XDP filter. Adds them to the spec for the validator nodes")
     {
         AddOptions(_nodes, _push, _extensions, _keys, _target, _imager, _print);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway extension installer -f cluster.yaml", "one .tar for each group of nodes with the same settings; then 'slipway up'"),
-        new(Delivery.PushExample, "after 'docker login registry.example'; the nodes pull it from there"),
+        new(
+            "slipway extension installer -f cluster.yaml",
+            "build one .tar file for each group of nodes with the same settings; then run 'slipway up'"
+        ),
+        new(Delivery.PushExample, "after 'docker login registry.example', push the installers for the nodes to pull"),
         new("slipway extension installer -f cluster.yaml --print", "print the commands, to run them on a machine that has the imager"),
         new("slipway extension installer --extension ghcr.io/siderolabs/nvme-cli:v2.11", "choose the image of an extension yourself"),
     ];
@@ -90,14 +94,17 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         CheckKeys(context, requests, keys);
         if (File.Exists(target))
         {
-            throw TextFiles.Bad("--to", $"{target} is a file", "a folder");
+            throw TextFiles.Bad("--to", $"{target} is a file", "a directory");
         }
 
         var imager = Imager.Find(context, context.Get(_imager), context.Get(_print));
         var pulled = requests.SelectMany(request => request.Extensions).Where(source => !source.IsLocal).Select(source => source.Place);
         if (imager?.IsEngine != false && pulled.FirstOrDefault(IsUnofficial) is { } own)
         {
-            context.Output.Warn($"the imager's container has no login and its own localhost; if it cannot pull {own}, give it as a file");
+            context.Output.Warn(
+                "the imager's container cannot use your registry login or reach your localhost; if it cannot pull "
+                    + $"{own}, pass the extension as a file"
+            );
         }
 
         if (context.Get(_print) || imager is null)
@@ -149,7 +156,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         {
             throw TextFiles.Bad(
                 input.File,
-                "no node in the spec is a validator, so no node needs the filter",
+                "no node in the spec is a validator, so no node needs the XDP filter",
                 "a worker with a validator's profile",
                 $"give a worker 'profile: {ValidatorNodes.SuggestProfile(spec)}', or name a node with --node"
             );
@@ -193,7 +200,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
                     file,
                     $"{ShortList.Names(unsigned, 3)}: the installer {same.Key} is for Secure Boot, and the new one would not be signed",
                     "talos.secureBoot: true",
-                    "set secureBoot under 'talos' of the cluster or of the node: with Secure Boot, an unsigned installer boots no system"
+                    "set secureBoot under 'talos' of the cluster or of the node: with Secure Boot, a system from "
+                        + "an unsigned installer does not boot"
                 );
             }
 
@@ -212,8 +220,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
             if (unlisted.Count > 0)
             {
                 context.Output.Warn(
-                    $"{ShortList.Names(unlisted, 3)}: the spec does not tell all that is in {same.Key}; list its extensions and kernel "
-                        + "arguments under the node's 'talos', or 'slipway up' will refuse the new installer"
+                    $"{ShortList.Names(unlisted, 3)}: the spec does not describe all contents of {same.Key}; list its extensions and "
+                        + "kernel arguments under the node's 'talos', or 'slipway up' will refuse the new installer"
                 );
             }
         }
@@ -234,7 +242,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         {
             throw TextFiles.Bad(
                 file,
-                $"{ShortList.Names(old.Nodes, 3)}: Talos {old.Image.Talos} takes installers only from a registry",
+                $"{ShortList.Names(old.Nodes, 3)}: Talos {old.Image.Talos} accepts installers only from a registry",
                 "--push with a repository that the nodes can pull from",
                 Delivery.PushExample
             );
@@ -268,15 +276,15 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         if (missing.Count == 0)
         {
             context.Output.Warn(
-                $"the keys in {keys} sign the boot loader too: a machine whose firmware does not trust them will not boot after "
-                    + "'slipway up', not even its former system. Disks that are sealed to the TPM need the PCR key that sealed them"
+                $"the keys in {keys} sign the boot loader too: a machine whose firmware does not trust them will not boot after 'slipway "
+                    + "up', not even into its previous system. Disks that are sealed to the TPM need the PCR key that sealed them"
             );
             return;
         }
 
-        var problem = $"Secure Boot needs {string.Join(", ", missing)} in this folder";
+        var problem = $"Secure Boot needs {string.Join(", ", missing)} in this directory";
         const string hint =
-            "name the folder of the keys that the machines trust with --secure-boot-keys; new ones, from 'talosctl gen secureboot uki' "
+            "set --secure-boot-keys to the directory with the keys that the machines trust; new keys, from 'talosctl gen secureboot uki' "
             + "and 'talosctl gen secureboot pcr', must first be enrolled in each machine's firmware";
         if (!context.Get(_print))
         {
@@ -364,8 +372,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
             else if (one.Sent && request.Image is { SecureBoot: true, IsOwn: false })
             {
                 context.Output.Warn(
-                    $"blank machines first boot {one.Reference}, which the image factory signs; if they trust only your keys, "
-                        + "use --push, and --node for the nodes that are not validators"
+                    $"machines in maintenance mode first install {one.Reference}, which the Image Factory signs; if they trust only your "
+                        + "keys, use --push, and --node for the nodes that are not validators"
                 );
             }
             else if (one.Sent)

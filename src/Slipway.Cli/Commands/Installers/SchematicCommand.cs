@@ -14,7 +14,10 @@ internal sealed class SchematicCommand : SlipwayCommand
     private readonly NodesOption _nodes = new();
 
     public SchematicCommand()
-        : base("schematic", "Print the image factory schematic, its id and the installer image of each group of nodes") =>
+        : base(
+            "schematic",
+            "Print the Image Factory schematic and installer image of each node. Nodes with the same installer are grouped"
+        ) =>
         Options.Add(_nodes);
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -22,9 +25,9 @@ internal sealed class SchematicCommand : SlipwayCommand
         new("slipway schematic -f cluster.yaml", "show the installer of each node, and its contents"),
         new(
             "slipway schematic -f cluster.yaml --node worker1 | curl --data-binary @- https://factory.talos.dev/schematics",
-            "register the schematic with the image factory (needed once)"
+            "register the schematic with the Image Factory (needed once)"
         ),
-        new("slipway schematic -f cluster.yaml -o json", "for a pipeline"),
+        new("slipway schematic -f cluster.yaml -o json", "print JSON for a pipeline"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

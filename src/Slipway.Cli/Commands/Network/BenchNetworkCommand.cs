@@ -17,12 +17,17 @@ namespace Slipway.Cli.Commands.Network;
 internal sealed class BenchNetworkCommand : SlipwayCommand
 {
     private readonly Option<string?> _from = new("--from") { Description = "node that sends (default: another worker)", HelpName = "node" };
-    private readonly Option<string?> _to = new("--to") { Description = "node that answers (default: a validator's)", HelpName = "node" };
+    private readonly Option<string?> _to = new("--to")
+    {
+        Description = "node that receives (default: a validator node)",
+        HelpName = "node",
+    };
 
     public BenchNetworkCommand()
         : base(
             "network",
-            "Measure packet rate, latency and throughput between two nodes; puts full load on their network for about 10 seconds"
+            "Measure packet rate, latency and throughput between two nodes. Saturates their network for about 10 seconds. Exits with code "
+                + "4 if a target is missed, or 5 if a value could not be measured"
         )
     {
         AddOptions(_from, _to);
@@ -32,9 +37,9 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
     [
         new(
             "slipway bench network -f cluster.yaml",
-            "takes about a minute; exit code 4 when a target is missed, 5 when a value is unknown"
+            "run the benchmark, which takes about a minute"
         ),
-        new("slipway bench network --from worker1 --to worker2 -o json", "between two nodes, for a script"),
+        new("slipway bench network --from worker1 --to worker2 -o json", "choose the two nodes, and print JSON"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -60,7 +65,7 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
         IReadOnlyList<NetworkBenchReport> runs = [.. earlier, report];
         PrivateFiles.Write(history.Page, BenchPage.Render(session.Spec.Name, runs));
         context.Output.Write("NetworkBench", report, console => BenchView.Write(console, runs));
-        context.Output.Note($"all runs as a page: {history.Page}");
+        context.Output.Note($"HTML report of all runs: {history.Page}");
         return report.Figures.Any(figure => figure.Met == false) ? ExitCodes.Preflight
             : report.Figures.Any(figure => figure.Value is null) ? ExitCodes.Unreachable
             : ExitCodes.Ok;

@@ -21,15 +21,15 @@ internal sealed class CiliumValuesCommand : SlipwayCommand
     private readonly Option<bool> _reveal = RevealOption.Create();
 
     public CiliumValuesCommand()
-        : base("values", "Print the values of Cilium's chart, each with its reason; contacts no cluster")
+        : base("values", "Print Cilium's Helm values, each with its reason. Does not contact the cluster")
     {
         Options.Add(_reveal);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway cilium values -f cluster.yaml", "YAML for 'helm --values', with a comment above each value"),
-        new("slipway cilium values -f cluster.yaml -o json", "path, value and reason of each, for a script"),
+        new("slipway cilium values -f cluster.yaml", "print YAML for 'helm --values', with a comment above each value"),
+        new("slipway cilium values -f cluster.yaml -o json", "print the path, value and reason of each setting as JSON"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -51,7 +51,7 @@ internal sealed class CiliumRenderCommand : SlipwayCommand
 {
     private readonly Option<string?> _chart = new("--chart")
     {
-        Description = "chart of Cilium as .tgz or folder, instead of the spec's; with it, no network is needed",
+        Description = "local Cilium chart (a .tgz file or a directory) to use instead of the spec's chart; needs no network access",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source(".tgz") },
     };
@@ -59,15 +59,15 @@ internal sealed class CiliumRenderCommand : SlipwayCommand
     private readonly Option<bool> _reveal = RevealOption.Create();
 
     public CiliumRenderCommand()
-        : base("render", "Print the Kubernetes objects of Cilium's chart; contacts no cluster")
+        : base("render", "Print the Kubernetes manifests that Cilium's chart renders. Does not contact the cluster")
     {
         AddOptions(_chart, _reveal);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway cilium render -f cluster.yaml --chart cilium-1.16.19.tgz", "without a network"),
-        new("slipway cilium render -f cluster.yaml | grep -A200 'name: cilium-config'", "the configuration that agents read"),
+        new("slipway cilium render -f cluster.yaml --chart cilium-1.16.19.tgz", "render without network access"),
+        new("slipway cilium render -f cluster.yaml | grep -A200 'name: cilium-config'", "show the configuration of the Cilium agents"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -102,10 +102,18 @@ internal sealed class CiliumRenderCommand : SlipwayCommand
 
 /// <summary>Compares the live release with the spec.</summary>
 internal sealed class CiliumDiffCommand()
-    : SlipwayCommand("diff", "Compare the live Cilium release with the spec, and its objects with helm's record; changes nothing")
+    : SlipwayCommand(
+        "diff",
+        "Compare the installed Cilium release with the spec. Also finds objects that were edited outside Helm. Changes nothing"
+    )
 {
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway cilium diff -f cluster.yaml", "exit code 0 when equal, 2 when different or not installed, 5 when unknown")];
+    [
+        new(
+            "slipway cilium diff -f cluster.yaml",
+            "exits with code 0 if nothing differs, 2 if Cilium differs or is not installed, or 5 if it could not be compared"
+        ),
+    ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
@@ -147,7 +155,10 @@ internal sealed class CiliumDiffCommand()
             }
             else if (live.Status != "deployed")
             {
-                console.EndLine(0, $"The release is {live.Status}; 'slipway up' repairs it, unless another helm may still run.");
+                console.EndLine(
+                    0,
+                    $"The release is {live.Status}; 'slipway up' repairs it, unless another Helm operation may still be running."
+                );
             }
             else if (drift.Gap is not null)
             {
@@ -176,7 +187,7 @@ internal sealed class CiliumDiffCommand()
 /// <summary>Values in the spec may hold passwords and keys: they are masked unless asked for.</summary>
 internal static class RevealOption
 {
-    public static Option<bool> Create() => new("--show-secrets") { Description = "include your own values as they are, not masked" };
+    public static Option<bool> Create() => new("--show-secrets") { Description = "show your own Helm values instead of masking them" };
 
     /// <summary>Prints YAML that is itself the result, or the payload as a document.</summary>
     public static void Print<T>(CommandContext context, bool reveal, string kind, T payload, Func<string> yaml)

@@ -13,7 +13,7 @@ internal sealed class FlowsCommand : SlipwayCommand
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(2);
 
-    private readonly NodesOption _nodes = new("only packets that these nodes saw (default: all)");
+    private readonly NodesOption _nodes = new("show only packets that these nodes saw (default: all)");
 
     private readonly Option<TimeSpan?> _since = DurationOption.Named(
         "--since",
@@ -22,20 +22,26 @@ internal sealed class FlowsCommand : SlipwayCommand
         TimeSpan.FromDays(7)
     );
 
-    private readonly Option<bool> _follow = new("--follow") { Description = "print each refused packet as it comes, until Ctrl-C" };
+    private readonly Option<bool> _follow = new("--follow")
+    {
+        Description = "print dropped and audited packets as they occur, until Ctrl-C",
+    };
 
     public FlowsCommand()
-        : base("flows", "Show which packets Cilium dropped, or would drop if policies were enforced: from, to, port and reason")
+        : base(
+            "flows",
+            "Show the packets that Cilium dropped, or would drop outside audit mode. Lists the source, destination, port and reason"
+        )
     {
         AddOptions(_nodes, _since, _follow);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway flows -f cluster.yaml", "the last 10 minutes"),
-        new("slipway flows --since 24h", "read this, and the span that it covers, before you run 'slipway policy enforce'"),
-        new("slipway flows --node worker1 --follow", "while you try a connection"),
-        new("slipway flows --since 1h -o json", "for a script"),
+        new("slipway flows -f cluster.yaml", "show the last 10 minutes"),
+        new("slipway flows --since 24h", "review the flows, and the period that they cover, before you run 'slipway policy enforce'"),
+        new("slipway flows --node worker1 --follow", "watch one node while you test a connection"),
+        new("slipway flows --since 1h -o json", "print JSON for a script"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -115,7 +121,7 @@ internal sealed class FlowsCommand : SlipwayCommand
 
         if (notes.Count > MaxNotes)
         {
-            context.Output.Warn($"and {notes.Count - MaxNotes} more; -o json without --follow has all");
+            context.Output.Warn($"and {notes.Count - MaxNotes} more; -o json without --follow shows all");
         }
     }
 

@@ -20,18 +20,18 @@ internal sealed class HubbleUiCommand : SlipwayCommand
 
     private readonly Option<int> _port = new("--port")
     {
-        Description = "port on 127.0.0.1",
+        Description = "local port to listen on",
         DefaultValueFactory = _ => 12000,
         HelpName = "number",
     };
 
     public HubbleUiCommand()
-        : base("ui", "Open Hubble's UI on 127.0.0.1 until Ctrl-C; needs kubectl") => Options.Add(_port.UpTo(65535));
+        : base("ui", "Forward the Hubble UI to 127.0.0.1 until Ctrl-C. Requires kubectl") => Options.Add(_port.UpTo(65535));
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway hubble ui", "then open http://127.0.0.1:12000 in a browser"),
-        new("ssh -L 12000:127.0.0.1:12000 HOST slipway hubble ui", "when slipway runs on another machine"),
+        new("slipway hubble ui", "start forwarding, then open http://127.0.0.1:12000 in a browser"),
+        new("ssh -L 12000:127.0.0.1:12000 HOST slipway hubble ui", "forward through SSH if slipway runs on another machine"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

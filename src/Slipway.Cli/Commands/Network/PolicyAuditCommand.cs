@@ -13,15 +13,23 @@ internal sealed class PolicyAuditCommand : SlipwayCommand
 {
     private readonly Option<bool> _allowOpenRpc = new("--allow-open-rpc")
     {
-        Description = "also switch nodes without Talos' firewall whose validator's RPC would then be open to everybody",
+        Description = "also switch nodes that have no Talos firewall, although anyone can then reach their validator's RPC",
     };
 
     public PolicyAuditCommand()
-        : base("audit", "Stop enforcing network policies on all nodes at once: Cilium only reports what it would drop") =>
+        : base(
+            "audit",
+            "Switch all nodes to audit mode immediately. Cilium then stops enforcing network policies, and only reports what it would drop"
+        ) =>
         AddOptions(_allowOpenRpc);
 
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway policy audit -f cluster.yaml", "policies cut a validator off; then set policies.audit: true and run 'slipway up'")];
+    [
+        new(
+            "slipway policy audit -f cluster.yaml",
+            "use when network policies block a validator; then set policies.audit: true and run 'slipway up'"
+        ),
+    ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
@@ -49,15 +57,15 @@ internal sealed class PolicyAuditCommand : SlipwayCommand
         if (string.Join(", ", open) is { Length: > 0 } names)
         {
             context.Output.Warn(
-                $"{(isWhole ? "the spec has no Talos firewall" : "the spec has errors, so Talos' firewall is unknown")} on {names}: "
-                    + "an RPC that listens on all addresses there may now be open to everybody"
+                $"{(isWhole ? "the spec has no Talos firewall" : "the spec has errors, so Talos' firewall is unknown")} on {names}: an RPC "
+                    + "that listens on all addresses there may now be open to anyone"
             );
         }
 
         context.Output.Hint(
             "this lasts until a node's Cilium agent restarts; to keep it, set policies.audit: true in the spec, "
-                + "with policies.hostFirewall: true to guard a validator's RPC, and run 'slipway up'; "
-                + "to enforce again, run 'slipway policy enforce'"
+                + "with policies.hostFirewall: true to protect a validator's RPC, and run 'slipway up'; to enforce "
+                + "again, run 'slipway policy enforce'"
         );
         return stopped.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
     }

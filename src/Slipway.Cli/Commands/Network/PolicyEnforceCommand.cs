@@ -11,12 +11,16 @@ internal sealed class PolicyEnforceCommand : OperationCommand
     private readonly WindowFlag _windows = new();
 
     public PolicyEnforceCommand()
-        : base("enforce", "Enforce network policies: test them on each node, set policies.audit: false in the spec, and apply it") =>
+        : base(
+            "enforce",
+            "Leave audit mode and enforce the network policies. Tests them on each node, sets policies.audit: "
+                + "false in the spec, and applies that change"
+        ) =>
         AddOptions([.. _restartWindow.All, _windows.Option]);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway policy enforce", "leave audit mode; check first with 'slipway flows --since 24h' what would be dropped"),
+        new("slipway policy enforce", "enforce the network policies; first run 'slipway flows --since 24h' to see what would be dropped"),
         new("slipway policy enforce --dry-run", "show the plan, including any validator restarts"),
     ];
 

@@ -8,12 +8,12 @@ namespace Slipway.Cli.Commands.Network;
 
 /// <summary>Prints the policies that 'slipway up' would apply.</summary>
 internal sealed class PolicyRenderCommand()
-    : SlipwayCommand("render", "Print the network policies, each with its reason; contacts no cluster")
+    : SlipwayCommand("render", "Print the network policies, each with its reason. Does not contact the cluster")
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway policy render -f cluster.yaml", "YAML as kubectl takes it"),
-        new("slipway policy render -f cluster.yaml -o json", "for a script"),
+        new("slipway policy render -f cluster.yaml", "print the manifests as YAML"),
+        new("slipway policy render -f cluster.yaml -o json", "print JSON for a script"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -24,7 +24,7 @@ internal sealed class PolicyRenderCommand()
         var policies = PolicySet.For(spec).Select(policy => new Policy(Reason(policy), policy.Content)).ToList();
         if (policies.Count == 0)
         {
-            context.Output.Hint("there are none: policies.enabled is false");
+            context.Output.Hint("there are no network policies: policies.enabled is false");
         }
 
         context.Output.Text("Policies", new Rendering(spec.Policies.Audit, policies), () =>

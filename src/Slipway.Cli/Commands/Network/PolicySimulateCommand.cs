@@ -21,49 +21,58 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 {
     private readonly Option<string[]> _from = new("--from")
     {
-        Description = $"only connections from this end; repeatable: {EndArgument.Forms}",
-        HelpName = "end",
+        Description = $"show only connections from this source, which is {EndArgument.Forms}; repeatable",
+        HelpName = "source",
     };
 
     private readonly Option<string[]> _to = new("--to")
     {
-        Description = "only connections to this end; repeatable, as for --from",
-        HelpName = "end",
+        Description = "show only connections to this destination, in the same forms as --from; repeatable",
+        HelpName = "destination",
     };
 
     private readonly Option<string[]> _ports = new("--port")
     {
-        Description = "only to this port, such as 8899 or 8001/udp; repeatable",
+        Description = "show only this destination port, such as 8899 or 8001/udp; repeatable",
         HelpName = "port",
     };
 
     private readonly Option<string[]> _add = new("--add")
     {
-        Description = "include the Cilium policies in this file (YAML or JSON); repeatable",
+        Description = "include the Cilium network policies in this file (YAML or JSON); repeatable",
         HelpName = "file",
         CompletionSources = { FileCompletions.Source(".yaml", ".yml", ".json") },
     };
 
     private readonly Option<bool> _live = new("--live")
     {
-        Description = "include the policies in the cluster that Slipway did not create, and its Services, hostPorts and node labels",
+        Description = "include the cluster's Services, hostPorts and node labels, and the network policies that Slipway did not create",
     };
 
     public PolicySimulateCommand()
-        : base("simulate", "Show who could reach which port under enforced policies and Talos' firewall; changes nothing")
+        : base("simulate", "Show which connections the enforced network policies and Talos' firewall would allow. Changes nothing")
     {
         AddOptions(_from, _to, _ports, _add, _live);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway policy simulate -f cluster.yaml", "everybody to every kind of node, and to the pods that policies protect"),
-        new("slipway policy simulate -f cluster.yaml --to worker1 --port 8899", "who reaches the RPC of worker1, and by which policy"),
+        new(
+            "slipway policy simulate -f cluster.yaml",
+            "simulate all sources against each kind of node, and against the pods that network policies protect"
+        ),
+        new(
+            "slipway policy simulate -f cluster.yaml --to worker1 --port 8899",
+            "show who can reach the RPC of worker1, and which network policy allows it"
+        ),
         new(
             "slipway policy simulate -f cluster.yaml --add mine.yaml",
-            "with a policy of your own; exit code 7 if it cuts off control traffic"
+            "include your own network policy; exits with code 7 if it blocks control plane traffic"
         ),
-        new("slipway policy simulate -f cluster.yaml --from jupiter --to api.mainnet-beta.solana.com --port 443", "one connection"),
+        new(
+            "slipway policy simulate -f cluster.yaml --from jupiter --to api.mainnet-beta.solana.com --port 443",
+            "simulate one connection"
+        ),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -145,7 +154,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         var spec = loaded.Spec;
         var forwarded = new ForwardedPorts(spec, new(CiliumValues.For(spec)), live: null, name => name);
         context.Output.Hint(
-            "labels that nodes have in Kubernetes alone are unknown here, and so are Services and hostPorts, which bypass host "
+            "this simulation does not know node labels that exist only in Kubernetes, or Services and hostPorts, which bypass host "
                 + "policies and Talos' firewall; --live includes them"
         );
         return new Inputs(spec, Nodes: spec, loaded.Files, forwarded);
@@ -188,15 +197,15 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
     {
         if (!firewalls.IsWhole)
         {
-            context.Output.Warn("Talos' firewall is unknown where a patch or base config has errors; 'slipway validate' names them");
+            context.Output.Warn("Talos' firewall is unknown where a config patch or base config has errors; 'slipway validate' names them");
         }
         else if (!spec.ControlPlanes.Select(ClusterEnds.Node).All(firewalls.MayGuard))
         {
-            context.Output.Hint("Cilium's policies leave control planes open; policies.hostFirewall: true closes them to strangers");
+            context.Output.Hint("Cilium's policies leave control planes open; policies.hostFirewall: true closes them to other sources");
         }
         else if (spec.Policies.Audit)
         {
-            context.Output.Hint("Talos' firewall has no audit mode: it drops connections already");
+            context.Output.Hint("Talos' firewall has no audit mode: it already drops connections");
         }
     }
 
@@ -297,7 +306,10 @@ internal static class EndArgument
         if (IPAddress.TryParse(text, out var address))
         {
             return spec.Network.PodCidrs.Any(range => IPNetwork.Parse(range).Contains(address))
-                ? throw Bad($"{text} is the address of a pod, and policies go by labels", "the pod as NAMESPACE/KEY=VALUE")
+                ? throw Bad(
+                    $"{text} is the address of a pod, and network policies select pods by their labels",
+                    "the pod as NAMESPACE/KEY=VALUE"
+                )
                 : NetworkEnd.Outside(address);
         }
 
@@ -316,7 +328,7 @@ internal static class EndArgument
             var pairs = labels.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(label => label.Split('=', 2)).ToList();
             return pairs.TrueForAll(pair => pair.Length == 2) && pairs.DistinctBy(pair => pair[0]).Count() == pairs.Count
                 ? NetworkEnd.Pod(ns, pairs.ToDictionary(pair => pair[0], pair => pair[1]))
-                : throw Bad($"'{labels}' are no labels", "KEY=VALUE,KEY=VALUE");
+                : throw Bad($"'{labels}' is not a list of labels", "KEY=VALUE,KEY=VALUE");
         }
 
         return text.Contains('.', StringComparison.Ordinal) ? NetworkEnd.Outside(text) : throw Bad($"nothing is named '{text}'", Forms);

@@ -19,13 +19,13 @@ internal sealed class DiscoverCommand : SlipwayCommand
     };
 
     public DiscoverCommand()
-        : base("discover", "Find machines in maintenance mode and list their hardware and fingerprints; changes nothing") =>
+        : base("discover", "Find machines in maintenance mode on a network. Lists their hardware and fingerprints, and changes nothing") =>
         Arguments.Add(_network);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway discover 10.0.0.0/24", "machines that wait for a config; those of cluster.yaml are named"),
-        new("slipway discover 10.0.0.11-40 -o json", "with all disks and NICs, for scripts"),
+        new("slipway discover 10.0.0.0/24", "scan a network; machines that are in cluster.yaml are shown with their node names"),
+        new("slipway discover 10.0.0.11-40 -o json", "print all disks and NICs as JSON"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

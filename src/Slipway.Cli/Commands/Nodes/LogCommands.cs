@@ -16,7 +16,7 @@ internal abstract class FollowCommand : SlipwayCommand
     protected FollowCommand(string name, string description, string what)
         : base(name, description)
     {
-        Tail.Description = $"the last {what} of each node, at most";
+        Tail.Description = $"maximum number of recent {what} to show for each node";
         Tail.Validators.Add(result =>
         {
             if (result.Tokens is [var given] && (!int.TryParse(given.Value, out var number) || number is < 0 or > Max))
@@ -29,7 +29,7 @@ internal abstract class FollowCommand : SlipwayCommand
     protected Option<int> Tail { get; } = new("--tail") { HelpName = "number", DefaultValueFactory = _ => Default };
 
     protected Option<bool> Follow { get; } =
-        new("--follow") { Description = "go on with new lines, until Ctrl-C; also -f, unless a file follows it" };
+        new("--follow") { Description = "keep streaming until Ctrl-C; -f means the same, unless a file name follows it" };
 
     /// <summary>
     /// Reads <c>-f</c> after the command's name as <c>--follow</c>, as talosctl and kubectl do. Before a file it stays <c>--file</c>.
@@ -57,7 +57,7 @@ internal abstract class LogCommand : FollowCommand
 {
     private readonly NodeChoice _nodes;
 
-    private readonly TalosconfigOptions _talosconfig = new("read from nodes without a spec");
+    private readonly TalosconfigOptions _talosconfig = new("use this talosconfig instead of a spec");
 
     protected LogCommand(string name, string description, string what)
         : base(name, description, what)
@@ -99,29 +99,29 @@ internal abstract class LogCommand : FollowCommand
 
 internal sealed class LogsCommand : LogCommand
 {
-    private readonly Argument<string> _service = new("service") { Description = "a service of Talos, such as kubelet, etcd or apid" };
+    private readonly Argument<string> _service = new("service") { Description = "a Talos service, such as kubelet, etcd or apid" };
 
     public LogsCommand()
-        : base("logs", "Show the log of a Talos service on several nodes at once; 'slipway service' lists them", "lines") =>
+        : base("logs", "Show the logs of a Talos service on one or more nodes. 'slipway service' lists the services", "lines") =>
         Arguments.Insert(0, _service);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway logs kubelet worker1 worker2", "the last 100 lines of each"),
-        new("slipway logs -f etcd cp1 cp2 cp3", "goes on when a node has rebooted"),
-        new("slipway logs ext-slipway-xdp -o json", "one JSON object a line, with the node's name"),
+        new("slipway logs kubelet worker1 worker2", "show the last 100 lines from each node"),
+        new("slipway logs -f etcd cp1 cp2 cp3", "stream the logs, and reconnect after a node reboots"),
+        new("slipway logs ext-slipway-xdp -o json", "print one JSON object per line, with the node's name"),
     ];
 
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
         PrintLogAsync(context, context.Get(_service), cancellationToken);
 }
 
-internal sealed class DmesgCommand() : LogCommand("dmesg", "Show the kernel's log of several nodes at once", "lines")
+internal sealed class DmesgCommand() : LogCommand("dmesg", "Show the kernel log of one or more nodes", "lines")
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway dmesg worker1 --tail 500", "the last 500 lines since its boot"),
-        new("slipway dmesg --follow --tail 0", "new messages of all nodes"),
+        new("slipway dmesg worker1 --tail 500", "show the last 500 lines since the node booted"),
+        new("slipway dmesg --follow --tail 0", "stream new messages from all nodes"),
     ];
 
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
@@ -129,13 +129,20 @@ internal sealed class DmesgCommand() : LogCommand("dmesg", "Show the kernel's lo
 }
 
 internal sealed class EventsCommand()
-    : LogCommand("events", "Show what Talos did on several nodes since their boot: stages, sequences, services and errors", "events")
+    : LogCommand(
+        "events",
+        "Show the Talos events of one or more nodes: boot stages, sequences, service changes and errors since the last boot",
+        "events"
+    )
 {
     /// <summary>A node sends its past at once, and does not say where that ends.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(1);
 
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway events worker1", "the last 100 events"), new("slipway events --follow --tail 0", "while another command changes nodes")];
+    [
+        new("slipway events worker1", "show the last 100 events"),
+        new("slipway events --follow --tail 0", "stream new events while another command changes the nodes"),
+    ];
 
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
         PrintAsync(

@@ -24,18 +24,22 @@ internal sealed class NodeAddCommand : SlipwayCommand
 
     private readonly Option<string?> _name = new("--name")
     {
-        Description = "name of the node (default: the next free one)",
+        Description = "name of the node (default: the next unused name)",
         HelpName = "worker3",
     };
 
     private readonly Option<bool> _controlPlane = new("--control-plane") { Description = "add control planes instead of workers" };
 
-    private readonly Option<string?> _profile = new("--profile") { Description = "profile of the nodes", HelpName = "name" };
+    private readonly Option<string?> _profile = new("--profile")
+    {
+        Description = "profile from the spec to assign to the nodes",
+        HelpName = "name",
+    };
 
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "print the new lines and leave the file as it is" };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "print the new entries without changing the spec" };
 
     public NodeAddCommand()
-        : base("add", "Write machines in maintenance mode into the spec; the rest of the file stays as it is")
+        : base("add", "Add machines in maintenance mode to the spec. The rest of the file is not changed")
     {
         Arguments.Add(_nodes);
         AddOptions(_name, _controlPlane, _profile, _dryRun);
@@ -44,7 +48,7 @@ internal sealed class NodeAddCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway node add 10.0.0.22 --profile agave", "add a worker to cluster.yaml; 'slipway up' then installs it"),
-        new("slipway node add 10.0.0.14-15 --control-plane --dry-run", "print the lines for two more control planes"),
+        new("slipway node add 10.0.0.14-15 --control-plane --dry-run", "print the entries for two more control planes"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -104,7 +108,7 @@ internal sealed class NodeAddCommand : SlipwayCommand
             .GroupBy(machine => machine.Seen.Fingerprint, machine => machine.Seen.Name);
         if (byKey.FirstOrDefault(same => same.Count() > 1) is { } addresses)
         {
-            throw TextFiles.Bad("address", $"one machine answers at {string.Join(" and ", addresses)}", "one address of each machine");
+            throw TextFiles.Bad("address", $"one machine responds at {string.Join(" and ", addresses)}", "one address of each machine");
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class NodeChoice
 
     private readonly Argument _nodes;
 
-    private readonly NodesOption _option = new("the same as the argument");
+    private readonly NodesOption _option = new("alternative to the <node> argument");
 
     private readonly Option<bool> _all = new("--all") { Description = "all nodes of the spec" };
 
@@ -95,7 +95,7 @@ internal sealed class NodeChoice
     {
         if (hasNames && hasAll)
         {
-            throw TextFiles.Bad("node", "name nodes or say --all, not both", $"{Named}, or --all");
+            throw TextFiles.Bad("node", "specify nodes or --all, not both", $"{Named}, or --all");
         }
 
         if (!hasNames && !hasAll)

@@ -11,24 +11,25 @@ internal sealed class NodeRemoveCommand : LeavingCommand
 
     private readonly Option<bool> _dead = new("--dead")
     {
-        Description = "the machines are gone for good: only remove what is left of them in etcd and Kubernetes",
+        Description = "the machines are permanently lost: only remove their etcd members and Kubernetes objects",
     };
 
     public NodeRemoveCommand()
         : base(
             "remove",
-            "Take nodes out of the cluster: drain, leave etcd, wipe the machine, delete validator and node, update spec and policies"
+            "Remove nodes from the cluster. Drains each node, removes it from etcd, wipes its machine, and deletes its validator and its "
+                + "Node object. Then updates the spec and the network policies"
         )
     {
-        _nodes = NodeChoice.Some(this, "nodes to remove, one after the other");
+        _nodes = NodeChoice.Some(this, "nodes to remove, one at a time");
         AddOptions(_dead, SwitchedOff);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway node remove worker2 --dry-run", "show what would happen, and which disks would be wiped or kept"),
-        new("slipway node remove worker2", "the machine is blank afterwards, in maintenance mode"),
-        new("slipway node remove worker2 --dead", "the machine burnt down"),
+        new("slipway node remove worker2", "remove a worker; its machine returns to maintenance mode"),
+        new("slipway node remove worker2 --dead", "remove a worker whose machine is permanently lost"),
         new("slipway node remove cp4 cp5", "shrink from five control planes to three"),
     ];
 

@@ -13,24 +13,24 @@ internal sealed class NodeReplaceCommand : LeavingCommand
 
     private readonly Option<string?> _with = new("--with")
     {
-        Description = "address of the other machine, which is in maintenance mode (default: the address of the dead one)",
+        Description = "address of the replacement machine, which must be in maintenance mode (default: the node's current address)",
         HelpName = "10.0.0.14",
     };
 
     private readonly TrustedFingerprints _trusted = new();
 
     public NodeReplaceCommand()
-        : base("replace", "Let another machine take the place of a dead one, control planes included")
+        : base("replace", "Replace a node's failed machine with a new one. Works for workers and control planes")
     {
-        _node = NodeChoice.One(this, "the dead node, whose name and role the other machine takes");
+        _node = NodeChoice.One(this, "the failed node; the replacement machine gets its name and role");
         AddOptions(_with, SwitchedOff, _trusted.Option);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway node replace cp2 --with 10.0.0.14", "cp2 is dead; the blank machine at 10.0.0.14 becomes cp2"),
-        new("slipway node replace worker2", "a new machine has the dead one's address"),
-        new("slipway node replace worker2 --with 10.0.0.25", "worker2 itself runs at 10.0.0.25 now; only its address changes"),
+        new("slipway node replace cp2 --with 10.0.0.14", "replace the failed cp2 with the machine in maintenance mode at 10.0.0.14"),
+        new("slipway node replace worker2", "replace worker2 with a new machine that has the same address"),
+        new("slipway node replace worker2 --with 10.0.0.25", "if worker2's own machine has moved to 10.0.0.25, only update its address"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -8,12 +8,16 @@ internal sealed class NodeResetCommand : LeavingCommand
     private readonly NodeChoice _node;
 
     public NodeResetCommand()
-        : base("reset", "Drain a node and wipe its config and data; it stays in the spec, and 'slipway up' installs it again") =>
-        _node = NodeChoice.One(this, "the node");
+        : base(
+            "reset",
+            "Drain a node and reset it to maintenance mode. Wipes its machine config and data. The node stays in "
+                + "the spec, and 'slipway up' reinstalls it"
+        ) =>
+        _node = NodeChoice.One(this, "the node to reset");
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway node reset worker2", "for work on the machine: it waits in maintenance mode until the next 'slipway up'"),
+        new("slipway node reset worker2", "reset a node for hardware work; it stays in maintenance mode until the next 'slipway up'"),
         new("slipway node reset worker2 --dry-run", "show which disks would be wiped or kept"),
     ];
 

@@ -10,13 +10,17 @@ internal sealed class NodesCommand : SlipwayCommand
     private readonly NodeChoice _nodes;
 
     public NodesCommand()
-        : base("nodes", "Show each node in one line: versions, state, etcd, CPUs, packet filter and boot image") =>
+        : base(
+            "nodes",
+            "List the nodes. Shows their versions, state, etcd membership, CPUs, XDP filter and boot image. Exits "
+                + "with code 5 if a node is unreachable"
+        ) =>
         _nodes = NodeChoice.Reading(this);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway nodes", "exits with 5 when a node does not answer"),
-        new("slipway nodes -o json | jq -r '.nodes[] | select(.ready | not).name'", "nodes that are not ready"),
+        new("slipway nodes", "list all nodes"),
+        new("slipway nodes -o json | jq -r '.nodes[] | select(.ready | not).name'", "list the nodes that are not ready"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

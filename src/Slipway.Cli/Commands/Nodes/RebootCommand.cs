@@ -15,7 +15,8 @@ internal sealed class RebootCommand : OperationCommand
     public RebootCommand()
         : base(
             "reboot",
-            "Drain and reboot nodes, and wait until they are ready again: control planes and validators one at a time, etcd's quorum kept"
+            "Drain and reboot nodes, and wait until they are ready. Control planes and validator nodes reboot one "
+                + "at a time, and etcd keeps its quorum"
         )
     {
         _nodes = NodeChoice.Disturbing(this);
@@ -24,8 +25,8 @@ internal sealed class RebootCommand : OperationCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway reboot worker1 worker2", "one after the other, if both are validators"),
-        new("slipway reboot --all --yes", "every node of the cluster, in an order that keeps it up"),
+        new("slipway reboot worker1 worker2", "reboot two workers, one at a time if both run validators"),
+        new("slipway reboot --all --yes", "reboot all nodes, in an order that keeps the cluster available"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -16,20 +16,23 @@ internal sealed class ReprovisionCommand : LeavingCommand
     public ReprovisionCommand()
         : base(
             "reprovision",
-            "Wipe a node and install it anew, as the spec says; data on its other disks is kept, and no other node changes"
+            "Wipe a node's system disk and reinstall it from the spec. Data on its other disks is kept, and no other node is changed"
         )
     {
-        _node = NodeChoice.One(this, "the node");
+        _node = NodeChoice.One(this, "the node to reinstall");
         AddOptions(_trusted.Option, _untested);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway reprovision worker2 --dry-run", "show which disks would be wiped or kept, by serial number"),
-        new("slipway reprovision worker2", "ledger, accounts and snapshots on other disks than Talos' own are kept"),
+        new(
+            "slipway reprovision worker2",
+            "reinstall a worker; its ledger, accounts and snapshots are kept unless they are on the system disk"
+        ),
         new(
             "slipway reprovision cp2 --trust-fingerprint cp2=8Hwfuh3T0qSr5kWBEcjzEYDsvrRoFSQTSCjSCoJgw2A=",
-            "a wiped control plane gets the cluster's keys after you have compared its new fingerprint with its console"
+            "reinstall a wiped control plane; it gets the cluster's keys, so first compare its new fingerprint with its console"
         ),
     ];
 

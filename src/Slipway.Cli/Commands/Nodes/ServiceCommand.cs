@@ -17,16 +17,16 @@ internal sealed class ServiceCommand : SlipwayCommand
 {
     private readonly NodeChoice _nodes;
 
-    private readonly Option<string?> _restart = Named("--restart", "restart this service, on one node after the other");
+    private readonly Option<string?> _restart = Named("--restart", "restart this service, on one node at a time");
 
     private readonly Option<string?> _start = Named("--start", "start this service");
 
     private readonly Option<string?> _stop = Named("--stop", "stop this service");
 
-    private readonly TalosconfigOptions _talosconfig = new("show the services of nodes without a spec");
+    private readonly TalosconfigOptions _talosconfig = new("list services with this talosconfig instead of a spec");
 
     public ServiceCommand()
-        : base("service", "Show the services of Talos on several nodes, or restart one")
+        : base("service", "List, restart, start or stop Talos services on one or more nodes")
     {
         _nodes = NodeChoice.Either(this).AfterService();
         AddOptions([_restart, _start, _stop, .. _talosconfig.All]);
@@ -34,9 +34,9 @@ internal sealed class ServiceCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway service", "services that are not well come first"),
-        new("slipway service kubelet -n worker1", "one service; restart, start or stop may follow it"),
-        new("slipway service worker1 worker2 --restart kubelet", "stops at the first node that refuses"),
+        new("slipway service", "list the services of all nodes, with unhealthy services first"),
+        new("slipway service kubelet -n worker1", "show one service; as in talosctl, you can add restart, start or stop after its name"),
+        new("slipway service worker1 worker2 --restart kubelet", "restart the kubelet on two nodes, and stop at the first failure"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -57,7 +57,7 @@ internal sealed class ServiceCommand : SlipwayCommand
 
         if (orders.Count > 1)
         {
-            throw TextFiles.Bad("service", "more than one order", "one of --restart, --start and --stop");
+            throw TextFiles.Bad("service", "more than one action", "one of --restart, --start and --stop");
         }
 
         if (orders is not [var (command, service)])
@@ -72,7 +72,7 @@ internal sealed class ServiceCommand : SlipwayCommand
             );
         }
 
-        _talosconfig.ThrowIfGiven(context, "services are changed only with a spec, whose journal records it");
+        _talosconfig.ThrowIfGiven(context, "changing a service requires a spec, because the change is recorded in the cluster's journal");
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         if (ServiceWords.Read(arguments, session.Spec.Nodes).Service is { } named && named != service)
         {

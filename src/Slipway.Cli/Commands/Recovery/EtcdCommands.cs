@@ -11,12 +11,16 @@ using Spectre.Console;
 namespace Slipway.Cli.Commands.Recovery;
 
 internal sealed class EtcdStatusCommand()
-    : SlipwayCommand("status", "Show etcd on every control plane: leader, size of the data, and how many members may fail")
+    : SlipwayCommand(
+        "status",
+        "Show the etcd members, the leader, the database size and how many members can fail. Exits with code 4 if etcd has no quorum or is "
+            + "split, or 5 if a control plane is unreachable"
+    )
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway etcd status", "exits with 4 when etcd has no quorum or is split, and with 5 when a control plane does not answer"),
-        new("slipway etcd status -o json", "for a script"),
+        new("slipway etcd status", "show etcd on all control planes"),
+        new("slipway etcd status -o json", "print JSON for a script"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -86,18 +90,18 @@ internal sealed class EtcdStatusCommand()
 
 internal sealed class EtcdSnapshotCommand : SlipwayCommand
 {
-    private readonly Argument<string> _path = new("file") { Description = "file to write; it gets mode 0600" };
+    private readonly Argument<string> _path = new("file") { Description = "output file, which is created with mode 0600" };
 
     private readonly Option<string?> _node = new("--node", "-n")
     {
-        Description = "take it from this control plane (default: one that has the newest data)",
+        Description = "take the snapshot from this control plane (default: one that has the newest data)",
         HelpName = "name",
     };
 
     private readonly Option<bool> _force = new("--force") { Description = "replace an existing file" };
 
     public EtcdSnapshotCommand()
-        : base("snapshot", "Save all data of etcd, and so every object and secret of Kubernetes, to a file")
+        : base("snapshot", "Save an etcd snapshot to a file. It contains every Kubernetes object, including all Secrets")
     {
         Arguments.Add(_path);
         AddOptions(_node, _force);
@@ -105,8 +109,8 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway etcd snapshot etcd-$(date +%F).db", "the checksum is tested before the file gets its name"),
-        new("slipway etcd snapshot etcd.db --node cp2 --force", "from this member, over the last one"),
+        new("slipway etcd snapshot etcd-$(date +%F).db", "save a dated snapshot; the file appears only after its checksum is verified"),
+        new("slipway etcd snapshot etcd.db --node cp2 --force", "take the snapshot from cp2, and overwrite the previous file"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -114,7 +118,7 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         var path = context.FullPath(context.Get(_path)!);
         if (Path.GetDirectoryName(path) is { } folder && !Directory.Exists(folder))
         {
-            throw TextFiles.Bad(context.Get(_path)!, $"the folder {folder} does not exist", "a file in a folder that exists");
+            throw TextFiles.Bad(context.Get(_path)!, $"the directory {folder} does not exist", "a file in an existing directory");
         }
 
         await using var session = await ClusterSession.OpenForRescueAsync(context, [], cancellationToken);
@@ -143,13 +147,13 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         var saved = await MemberData.SaveAsync(machine, member, health.AwaitsQuorum, path, context.Get(_force), cancellationToken);
         if (!member.IsUp)
         {
-            context.Output.Warn($"etcd on {node.Name} is not seen to have a leader, so another member may have newer data");
+            context.Output.Warn($"etcd on {node.Name} has no known leader, so another member may have newer data");
         }
 
         context.Output.Write("EtcdSnapshot", new Result(saved.Path, saved.Bytes, saved.Sha256, node.Name), console =>
-            console.WriteLine($"{saved.Path}: {Sizes.Text(saved.Bytes)} from {node.Name}, checksum tested, mode 0600")
+            console.WriteLine($"{saved.Path}: {Sizes.Text(saved.Bytes)} from {node.Name}, checksum verified, mode 0600")
         );
-        context.Output.Note($"It holds every secret of Kubernetes. Keep {session.Spec.SecretsFile} too: a restore needs both.");
+        context.Output.Note($"The snapshot contains all Kubernetes Secrets. Keep {session.Spec.SecretsFile} too: a restore needs both.");
         GitWarning.Print(context, path);
         if (health.FindConflict(restore) is not { } conflict)
         {
@@ -194,10 +198,10 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
             return newest;
         }
 
-        var cause = named is null ? "no member of etcd answered" : $"{named.Name} shows no data of etcd";
+        var cause = named is null ? "no etcd member responded" : $"{named.Name} has no readable etcd data";
         throw new SlipwayException(FailureReason.Unreachable, $"{cause}, so no snapshot was saved")
         {
-            Expected = "a control plane that has data of etcd",
+            Expected = "a control plane that has etcd data",
             Found = string.Join("; ", health.Problems()),
             Hint = health switch
             {

@@ -21,7 +21,7 @@ internal sealed class EtcdRestoreCommand : OperationCommand
 
     private readonly Option<string[]> _dead = new("--dead")
     {
-        Description = "do without this node, whose machine is gone for good; may be given several times",
+        Description = "restore without this node, whose machine is permanently lost; repeatable",
         HelpName = "name",
     };
 
@@ -34,7 +34,7 @@ internal sealed class EtcdRestoreCommand : OperationCommand
     private readonly TrustedFingerprints _trusted = new();
 
     public EtcdRestoreCommand()
-        : base("restore", "Start etcd again when it has lost its quorum or its data for good; says first what is lost")
+        : base("restore", "Restore etcd after it has permanently lost its quorum or its data. The plan shows what will be lost")
     {
         Arguments.Add(_path);
         AddOptions(_dead, _resume, _trusted.Option, _windows.Option);
@@ -42,11 +42,17 @@ internal sealed class EtcdRestoreCommand : OperationCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway etcd restore etcd.db", "tests the file, shows the plan and asks; safe to repeat after an interruption"),
-        new("slipway etcd restore --dead cp2 --dead cp3", "two of three control planes are lost, and cp1 starts alone with its own data"),
+        new(
+            "slipway etcd restore etcd.db",
+            "verify the snapshot, show the plan and ask for approval; safe to repeat after an interruption"
+        ),
+        new(
+            "slipway etcd restore --dead cp2 --dead cp3",
+            "after losing two of three control planes, restart etcd on cp1 with its own data"
+        ),
         new(
             "slipway etcd restore etcd.db --trust-fingerprint cp1=8Hwfuh3T0qSr5kWBEcjzEYDsvrRoFSQTSCjSCoJgw2A=",
-            "the only control plane was wiped: install it, and restore"
+            "reinstall the only control plane after it was wiped, and restore the snapshot"
         ),
     ];
 
@@ -72,13 +78,15 @@ internal sealed class EtcdRestoreCommand : OperationCommand
             return ExitCodes.Ok;
         }
 
-        context.Output.Hint("restart your own pods that watch Kubernetes: they may not notice that its data went back");
+        context.Output.Hint(
+            "restart your own pods that watch Kubernetes: they may not notice that its data was restored to an earlier state"
+        );
         var dead = session.Spec.Nodes.Where(node => prepared.Dead.Contains(node.Name)).ToList();
         if (dead.Count > 0)
         {
             context.Output.Hint(
-                $"next, let another machine take the place of a dead one ('slipway node replace {dead[0].Name}'), or do without: "
-                    + $"'slipway node remove {string.Join(' ', dead.Select(node => node.Name))} --dead'"
+                $"next, replace a lost machine ('slipway node replace {dead[0].Name}'), or remove the lost nodes: 'slipway node remove "
+                    + $"{string.Join(' ', dead.Select(node => node.Name))} --dead'"
             );
         }
 

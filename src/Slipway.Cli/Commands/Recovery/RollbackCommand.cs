@@ -23,7 +23,8 @@ internal sealed class RollbackCommand : OperationCommand
 
     private readonly Option<string?> _boot = new("--boot")
     {
-        Description = "instead boot the system that this node ran before its last upgrade; repeat it to return",
+        Description =
+            "instead of undoing a run, boot this node into the Talos image from before its last upgrade; repeat the command to switch back",
         HelpName = "node",
     };
 
@@ -31,7 +32,9 @@ internal sealed class RollbackCommand : OperationCommand
 
     private readonly Option<bool> _outage = new("--allow-pod-network-outage")
     {
-        Description = "bring back another routing, NAT or IPAM of Cilium; pods lose their connections, and may have to be recreated",
+        Description =
+            "allow restoring Cilium's previous routing mode, masquerading mode or IPAM; pods lose their connections, "
+            + "and may have to be recreated",
     };
 
     private readonly DrainFlags _drain = new();
@@ -39,7 +42,8 @@ internal sealed class RollbackCommand : OperationCommand
     public RollbackCommand()
         : base(
             "rollback",
-            "Undo a run: machine configs, Cilium, policies, validators and the filter's mode become what they were before it"
+            "Undo the changes of a previous run. Restores the machine configs, Cilium, network policies, "
+                + "validators and the XDP filter's mode"
         )
     {
         Arguments.Add(_run);
@@ -48,9 +52,9 @@ internal sealed class RollbackCommand : OperationCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway rollback", "shows what would change and what cannot be undone, asks, and undoes the last run; repeat it to redo"),
-        new("slipway rollback --list", "when each run began, how it ended and what it changed"),
-        new("slipway rollback --boot worker1", "drains worker1 and boots the Talos that it ran before its upgrade"),
+        new("slipway rollback", "undo the last run, after showing the plan and what cannot be undone; repeat the command to redo the run"),
+        new("slipway rollback --list", "list each run with its start time, result and changes"),
+        new("slipway rollback --boot worker1", "drain worker1, and boot the Talos image from before its last upgrade"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -84,7 +88,9 @@ internal sealed class RollbackCommand : OperationCommand
         }
         else if (await RunAsync(context, session, RollbackOperation.Create(context.Get(_run)), cancellationToken))
         {
-            context.Output.Hint($"the spec was not changed: correct it before the next 'slipway up', which would do the same again");
+            context.Output.Hint(
+                "the spec was not changed: correct it before the next 'slipway up', which would apply the same changes again"
+            );
         }
 
         return ExitCodes.Ok;

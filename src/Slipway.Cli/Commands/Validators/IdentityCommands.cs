@@ -13,7 +13,7 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
 {
     private readonly Argument<string?> _name = new("validator")
     {
-        Description = "its name, or that of one of its nodes; not needed where only one votes",
+        Description = "name of the validator or of one of its nodes; optional if only one validator votes",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -25,16 +25,21 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
 
     private readonly Option<bool> _switchedOff = new("--switched-off")
     {
-        Description = "the holder does not answer, and you have made sure that its machine is switched off",
+        Description = "confirm that you have powered off the machine of the unreachable holder",
     };
 
     private readonly Option<bool> _skipWindow = new("--skip-restart-window")
     {
-        Description = "keep only a few seconds away from leader slots; the validator may miss blocks",
+        Description =
+            "do not wait for a long gap in the leader schedule, only for a few seconds without leader slots; the validator may miss blocks",
     };
 
     public ValidatorSwitchCommand()
-        : base("switch", "Move a validator's staked identity and its vote history to the spare, between leader slots")
+        : base(
+            "switch",
+            "Move a validator's staked identity and vote history to its spare node. The switch happens between leader slots. The node that "
+                + "has the identity is called the holder"
+        )
     {
         Arguments.Add(_name);
         AddOptions(_to, _switchedOff, _skipWindow);
@@ -42,9 +47,9 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator switch", "to the spare; also finishes a switch that was interrupted"),
-        new("slipway validator switch main --to worker2 --yes", "in a script: does nothing when worker2 is the holder"),
-        new("slipway validator switch main --switched-off", "after the holder's machine has died"),
+        new("slipway validator switch", "switch to the spare, or finish an interrupted switch"),
+        new("slipway validator switch main --to worker2 --yes", "switch in a script; does nothing if worker2 is already the holder"),
+        new("slipway validator switch main --switched-off", "switch after the holder's machine has failed and is powered off"),
     ];
 
     protected override bool IsRescue => true;
@@ -57,7 +62,11 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
         var to = context.Get(_to);
         if (to is not null && !validator.Nodes.Contains(to))
         {
-            throw TextFiles.Bad(_to.Name, $"'{PlainText.Escape(to)}' is no node of {validator.Name}", string.Join(" or ", validator.Nodes));
+            throw TextFiles.Bad(
+                _to.Name,
+                $"'{PlainText.Escape(to)}' is not a node of {validator.Name}",
+                string.Join(" or ", validator.Nodes)
+            );
         }
 
         // The switch asks the machine whether it is really off, and needs its address for that.
@@ -101,16 +110,22 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
 
 internal sealed class ValidatorRemoveCommand : OperationCommand
 {
-    private readonly Argument<string> _name = new("validator") { Description = "the name that it had, or that of one of its nodes" };
+    private readonly Argument<string> _name = new("validator")
+    {
+        Description = "name that the validator had in the spec, or the name of one of its nodes",
+    };
 
     public ValidatorRemoveCommand()
-        : base("remove", "Retire a validator that you have taken out of the spec: it lets go of its identity, and its pods are deleted") =>
+        : base(
+            "remove",
+            "Delete a validator that you have removed from the spec. The validator releases its identity, and its pods are deleted"
+        ) =>
         Arguments.Add(_name);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator remove main --dry-run", "what would be deleted"),
-        new("slipway validator remove main", "before its identity runs elsewhere"),
+        new("slipway validator remove main --dry-run", "show what would be deleted"),
+        new("slipway validator remove main", "delete the validator before you use its identity elsewhere"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

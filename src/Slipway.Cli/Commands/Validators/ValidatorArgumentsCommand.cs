@@ -13,17 +13,20 @@ internal sealed class ValidatorArgumentsCommand : SlipwayCommand
 {
     private readonly Argument<string[]> _names = new("name")
     {
-        Description = "validators or their nodes; the default is all",
+        Description = "validators or their nodes (default: all)",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     public ValidatorArgumentsCommand()
-        : base("arguments", "Print the final command line of a validator's node; contacts no cluster") => Arguments.Add(_names);
+        : base(
+            "arguments",
+            "Print the complete command line that starts a validator on each of its nodes. Does not contact the cluster"
+        ) => Arguments.Add(_names);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator arguments worker2", "Slipway's options and yours, with the variables filled in"),
-        new("slipway validator arguments main -o json", "both nodes of a validator, for a script"),
+        new("slipway validator arguments worker2", "show Slipway's arguments and yours, with the variables expanded"),
+        new("slipway validator arguments main -o json", "print JSON for both nodes of a validator"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
@@ -58,7 +61,7 @@ internal sealed class ValidatorArgumentsCommand : SlipwayCommand
             )),
         ];
         context.Output.Text("ValidatorArguments", new CommandLines(lines), () => string.Join('\n', lines.Select(Format)));
-        context.Output.Note($"a pod fills in @NAME@ and $(NAME) when it starts");
+        context.Output.Note($"the pod expands @NAME@ and $(NAME) when it starts");
         return ExitCodes.Ok;
     }
 

@@ -17,12 +17,13 @@ internal sealed class ValidatorStatusCommand : SlipwayCommand
     public ValidatorStatusCommand()
         : base(
             "status",
-            "Show pod, health, identity, role, free disk space and next leader slot of validators. Exits with 1 when one is stopped, "
-                + "behind or delinquent, an identity runs twice or a pair has no holder, else with 5 when one does not answer"
+            "Show each validator's pod, health, identity, role, free disk space and next leader slot. Exits with code 1 if a validator is "
+                + "stopped, behind or delinquent, if two nodes use the same identity, or if neither node of a pair holds its identity. "
+                + "Otherwise exits with code 5 if a validator does not respond"
         ) => _nodes = NodeChoice.Reading(this).OrValidators();
 
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway validator status", "all validators"), new("slipway validator status worker1 -o json", "for a script")];
+    [new("slipway validator status", "show all validators"), new("slipway validator status worker1 -o json", "print JSON for a script")];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
@@ -49,7 +50,10 @@ internal sealed class ValidatorRestartCommand : OperationCommand
     private readonly WindowFlag _windows = new();
 
     public ValidatorRestartCommand()
-        : base("restart", "Restart validators one at a time, each in a gap of its leader schedule, and wait until it has caught up")
+        : base(
+            "restart",
+            "Restart validators one at a time. Waits for a gap in each validator's leader schedule, and afterwards until it has caught up"
+        )
     {
         _nodes = NodeChoice.Disturbing(this).OrValidators();
         AddOptions([.. _restartWindow.All, _windows.Option]);
@@ -57,8 +61,8 @@ internal sealed class ValidatorRestartCommand : OperationCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator restart worker1", "after you applied a manifest with a new image"),
-        new("slipway validator restart --all --min-idle-time 20m --yes", "for validators that take long to start"),
+        new("slipway validator restart worker1", "restart after you have applied a manifest with a new image"),
+        new("slipway validator restart --all --min-idle-time 20m --yes", "wait for a longer gap, for validators that start slowly"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -12,10 +12,10 @@ internal sealed class ValidatorLogsCommand : FollowCommand
 {
     private readonly NodeChoice _nodes;
 
-    private readonly Option<bool> _previous = new("--previous") { Description = "the log from before the client's last crash" };
+    private readonly Option<bool> _previous = new("--previous") { Description = "show the log from before the client's last crash" };
 
     public ValidatorLogsCommand()
-        : base("logs", "Show the log of validators, or of the program that works on a stopped one's disks", "lines")
+        : base("logs", "Show validator logs. For a stopped validator, shows the log of the program that runs on its disks", "lines")
     {
         _nodes = NodeChoice.Reading(this).OrValidators();
         AddOptions(Tail, Follow, _previous);
@@ -23,8 +23,8 @@ internal sealed class ValidatorLogsCommand : FollowCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator logs main --follow", "all its nodes; goes on after a restart"),
-        new("slipway validator logs worker1 --previous", "why it crashed"),
+        new("slipway validator logs main --follow", "stream the logs of all of the validator's nodes, and reconnect after a restart"),
+        new("slipway validator logs worker1 --previous", "find out why the validator crashed"),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -19,21 +19,21 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
 
     private readonly Option<string> _image = new("--image")
     {
-        Description = "image with agave-validator, bash, grep and sleep; its tag is your version of Agave",
+        Description = "container image with agave-validator, bash, grep and sleep; its tag must be the Agave version",
         HelpName = "image",
         Required = true,
     };
 
     private readonly Option<string> _namespace = new("--namespace")
     {
-        Description = "namespace of the validator; it allows privileged pods, so keep others out of it",
+        Description = "namespace of the validator; it allows privileged pods, so do not use it for other workloads",
         HelpName = "name",
         DefaultValueFactory = _ => "validators",
     };
 
     private readonly Option<string> _memory = new("--memory")
     {
-        Description = "memory of the validator; leave some for the system. The default is for a machine with 256 GB",
+        Description = "memory limit of the validator; leave some memory for the system. The default suits a machine with 256 GB",
         HelpName = "size",
         DefaultValueFactory = _ => ValidatorMemory.Default,
     };
@@ -52,12 +52,14 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
 
     private readonly Argument<string[]> _arguments = new("arguments")
     {
-        Description = "further arguments of agave-validator, after '--': entrypoints, vote account, genesis hash; they replace Slipway's",
+        Description =
+            "additional arguments for agave-validator, after '--', such as entrypoints, vote account and genesis "
+            + "hash; they override Slipway's arguments",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     public ValidatorManifestCommand()
-        : base("manifest", "Print the Kubernetes objects that run a validator on a node; contacts no cluster")
+        : base("manifest", "Print the Kubernetes manifests that run a validator on a node. Does not contact the cluster")
     {
         AddOptions(_node, _image, _namespace, _memory, _env, _envSecrets);
         Arguments.Add(_arguments);
@@ -68,12 +70,12 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
         new(
             "slipway validator manifest -f cluster.yaml --node worker1 --image registry.example/agave:v4.5.0 -- --entrypoint "
                 + "entrypoint.testnet.solana.com:8001",
-            "a node of the test cluster that does not vote"
+            "print the manifests for a non-voting testnet node"
         ),
         new(
             "slipway validator manifest --node worker1 --image registry.example/agave:v4.5.0 --memory 480Gi"
                 + " | kubectl --kubeconfig .slipway/solana/kubeconfig diff -f -",
-            "what an edited spec would change"
+            "show what an edited spec would change"
         ),
     ];
 
@@ -101,18 +103,18 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
         var inComment = new CommandPrinter { Kubeconfig = "KUBECONFIG" }.Complete(command);
         string[] comments =
         [
-            "Allows the host's network and io_uring. Whoever may create pods here is root on the nodes.",
-            $"Starts when the Secret {keys} is there. Make it from the validator's identity; no other key belongs on the node:\n"
-                + $"#   {inComment}\n"
-                + $"# A change restarts nothing. This waits for a time without leader slots: slipway validator restart {node.Name}",
+            "Allows the host's network and io_uring. Anyone who can create pods in this namespace is root on the nodes.",
+            $"Starts once the Secret {keys} exists. Create it from the validator's identity; no other key belongs "
+                + $"on the node:\n#   {inComment}\n# A change does not restart the pod. To restart it between leader "
+                + $"slots, run: slipway validator restart {node.Name}",
         ];
         context.Output.Text("ValidatorManifest", new Rendering(node.Name, keys, objects), () => ManifestText.Write(comments.Zip(objects)));
         if (context.Parsed.GetResult(_memory) is null or { Implicit: true })
         {
             // This command asks no machine.
             context.Output.Hint(
-                $"the validator's memory is limited to {request.Memory}, which suits a machine with 256 GB; on another, set --memory to "
-                    + "nine tenths of what it has"
+                $"the validator's memory is limited to {request.Memory}, which suits a machine with 256 GB; on any other machine, set "
+                    + "--memory to 90 % of its memory"
             );
         }
 

@@ -35,11 +35,17 @@ internal sealed class ValidatorStopCommand : WorkCommand
 
     private readonly Option<bool> _skipWindow = new("--skip-restart-window")
     {
-        Description = "hand over only a few seconds away from leader slots; the validator may miss blocks",
+        Description =
+            "move the identity without waiting for a long gap in the leader schedule, only for a few seconds without leader slots; the "
+            + "validator may miss blocks",
     };
 
     public ValidatorStopCommand()
-        : base("stop", "Stop a validator, or one of its nodes, until 'validator start'. A holder first hands over to a spare that runs on")
+        : base(
+            "stop",
+            "Stop a validator, or one of its nodes, until 'slipway validator start'. If the spare keeps running, "
+                + "the staked identity moves to it first"
+        )
     {
         _nodes = NodeChoice.Disturbing(this).OrValidators();
         AddOptions(_skipWindow, _windows.Option);
@@ -47,8 +53,8 @@ internal sealed class ValidatorStopCommand : WorkCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator stop worker1", "the other node votes meanwhile"),
-        new("slipway validator stop main", "all its nodes: votes end"),
+        new("slipway validator stop worker1", "stop one node; the other node votes in the meantime"),
+        new("slipway validator stop main", "stop all of the validator's nodes; it stops voting"),
     ];
 
     protected override Operation Prepare(CommandContext context, ClusterSession session)
@@ -66,7 +72,7 @@ internal sealed class ValidatorStartCommand : WorkCommand
 
     private readonly Option<bool> _skipCatchUp = new("--skip-catch-up")
     {
-        Description = "do not wait until it has caught up, unless it must then get the staked identity back",
+        Description = "do not wait until the validator has caught up, unless it must catch up to get the staked identity back",
     };
 
     public ValidatorStartCommand()
@@ -77,7 +83,10 @@ internal sealed class ValidatorStartCommand : WorkCommand
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
-    [new("slipway validator start worker1", "one node"), new("slipway validator start main", "all its nodes; the holder votes again")];
+    [
+        new("slipway validator start worker1", "start one node"),
+        new("slipway validator start main", "start all of the validator's nodes; it resumes voting"),
+    ];
 
     protected override Operation Prepare(CommandContext context, ClusterSession session)
     {
@@ -93,13 +102,13 @@ internal sealed class ValidatorEmptyCommand : WorkCommand
     private readonly NodeChoice _nodes;
 
     public ValidatorEmptyCommand()
-        : base("empty", "Delete the ledger, accounts and snapshots of a stopped validator. Its keys and its vote history stay") =>
+        : base("empty", "Delete the ledger, accounts and snapshots of a stopped validator. Its keys and vote history are kept") =>
         _nodes = NodeChoice.Some(this, "names or addresses of nodes").OrValidators();
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator empty worker1 --dry-run", "show the folders"),
-        new("slipway validator empty main", "all its nodes, before they join another Solana cluster"),
+        new("slipway validator empty worker1 --dry-run", "show the directories that would be emptied"),
+        new("slipway validator empty main", "empty all of the validator's nodes before they join another Solana cluster"),
     ];
 
     protected override Operation Prepare(CommandContext context, ClusterSession session) =>
@@ -108,16 +117,20 @@ internal sealed class ValidatorEmptyCommand : WorkCommand
 
 internal sealed class ValidatorRunCommand : WorkCommand
 {
-    private readonly Argument<string> _node = new("node") { Description = "a node, or a validator that has only one" };
+    private readonly Argument<string> _node = new("node") { Description = "a node, or a validator that has only one node" };
 
     private readonly Argument<string[]> _command = new("program")
     {
-        Description = "after --: a program of the validator's image and its arguments, which no shell reads",
+        Description = "after '--': a program in the validator's image, and its arguments; they are not passed through a shell",
         Arity = ArgumentArity.OneOrMore,
     };
 
     public ValidatorRunCommand()
-        : base("run", "Run a program on the disks of a stopped validator, without its keys. Exits with 1 when the program fails")
+        : base(
+            "run",
+            "Run a program on the disks of a stopped validator. The program has no access to the validator's "
+                + "keys. Exits with code 1 if the program fails"
+        )
     {
         Arguments.Add(_node);
         Arguments.Add(_command);
@@ -125,8 +138,8 @@ internal sealed class ValidatorRunCommand : WorkCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator run worker1 -- agave-ledger-tool -l /data/ledger bounds", "the slots in its ledger"),
-        new("slipway validator run worker1 --yes -- ls -l /data/ledger", "Slipway's own flags come before --"),
+        new("slipway validator run worker1 -- agave-ledger-tool -l /data/ledger bounds", "show the range of slots in the ledger"),
+        new("slipway validator run worker1 --yes -- ls -l /data/ledger", "put Slipway's own options before '--'"),
     ];
 
     protected override bool PassesOutputOn => true;

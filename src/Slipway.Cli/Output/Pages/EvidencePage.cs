@@ -78,8 +78,8 @@ internal static class EvidencePage
                 <footer>
                 <p>Commands that begin with cilium, hubble, iptables or tc run in a node's Cilium agent. To repeat one:
                 <code>kubectl -n kube-system exec POD -c cilium-agent -- COMMAND</code></p>
-                <p>Unknown means that it could not be seen, not that it is well.</p>
-                <p>Configured means that a setting was seen, and its effect was not tried.</p>
+                <p>Unknown means that Slipway could not check the criterion. It does not mean that the criterion is met.</p>
+                <p>Configured means that Slipway found the setting, but did not test its effect.</p>
                 </footer>
                 </main>
                 </body>
@@ -113,7 +113,7 @@ internal static class EvidencePage
         var items = report.Success.Select(line =>
             $"<li><a href=\"#{Text(line.DecidedBy[0])}\">{Text(line.Asked)}</a>: {EvidenceView.Describe(line, report).Words}</li>"
         );
-        return $"""<div class="todo none"><h2>Criteria of success</h2><ul>{string.Concat(items)}</ul></div>""";
+        return $"""<div class="todo none"><h2>Success criteria</h2><ul>{string.Concat(items)}</ul></div>""";
     }
 
     private static void Append(StringBuilder page, EvidenceLine line, bool simulated)

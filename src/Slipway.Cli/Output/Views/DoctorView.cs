@@ -87,7 +87,7 @@ internal static class DoctorView
             .Where(answers => answers.Different.Count > FineAnswers)
             .ToDictionary(
                 answers => answers.Key,
-                answers => $"{answers.Different[0]}; {answers.Different.Count - 1} other answers are fine too"
+                answers => $"{answers.Different[0]}; {answers.Different.Count - 1} other values also pass"
             );
         var groups =
             from node in nodes

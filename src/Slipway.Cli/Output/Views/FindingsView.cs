@@ -32,7 +32,7 @@ internal static class FindingsView
     {
         if (edits.Count > 0)
         {
-            WriteAll(console, "edited", ["Cilium's objects were changed outside helm:"]);
+            WriteAll(console, "edited", ["Cilium's objects were changed outside Helm:"]);
             ChangesView.Write(console, edits, indent: "  ");
             console.Markup("  ");
             console.EndLine(2, ReleaseDrift.Remedy);

@@ -20,14 +20,17 @@ internal static class FlowsView
         Write(console, summary.Dropped, "dropped");
         if (summary.WouldDrop.Count + summary.Dropped.Count == 0 && nodes > 0)
         {
-            console.Paragraph("", $"No refused packet was found in the last {FlowCoverage.Describe(covered)} on {CountNodes(nodes)}.");
+            console.Paragraph(
+                "",
+                $"No dropped or audited packets were found in the last {FlowCoverage.Describe(covered)} on {CountNodes(nodes)}."
+            );
         }
 
         if (summary.Probes > 0)
         {
             console.Paragraph(
                 "",
-                $"not shown: {summary.Probes} packets of probes, by which 'slipway verify' tries what policies refuse",
+                $"not shown: {summary.Probes} packets from the probes with which 'slipway verify' tests network policies",
                 "grey"
             );
         }
@@ -96,7 +99,7 @@ internal static class FlowsView
 
         if (rows.Count > MaxRows)
         {
-            console.Line($"  and {rows.Count - MaxRows} more; -o json has all");
+            console.Line($"  and {rows.Count - MaxRows} more; -o json shows all");
         }
 
         console.WriteLine();

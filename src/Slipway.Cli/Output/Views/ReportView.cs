@@ -74,6 +74,6 @@ public static class ReportView
         }
 
         console.WriteLine($"  next         kubectl --kubeconfig {ShellText.Quote(report.Kubeconfig)} get nodes");
-        console.WriteLine($"               {CommandPrinter.Line(console, "slipway verify")}    (tries connections and policies)");
+        console.WriteLine($"               {CommandPrinter.Line(console, "slipway verify")}    (tests connections and network policies)");
     }
 }

@@ -76,11 +76,11 @@ internal static class StatusView
         [
             .. daemon.Unknown is { } unknown ? [$"unknown: {unknown}"] : (string[])[],
             .. daemon.Pause is { } pause ? [$"paused: {pause}"] : (string[])[],
-            .. daemon.Approvals.Select(command => $"an install waits: {CommandPrinter.Line(console, command)}"),
+            .. daemon.Approvals.Select(command => $"a reinstall needs approval: {CommandPrinter.Line(console, command)}"),
             .. daemon.Holds.Select(hold => $"held: {hold}"),
             .. daemon.Stopped.Select(failure => $"stopped: {failure.Target}: {failure.Summary}: {failure.Message}"),
         ];
-        foreach (var (index, line) in lines.DefaultIfEmpty("no pause, no hold by an operator, nothing given up").Index())
+        foreach (var (index, line) in lines.DefaultIfEmpty("not paused, held or stopped").Index())
         {
             console.DataLine($"  {(index == 0 ? "repairs" : ""), -11} [{(lines.Length == 0 ? "default" : "yellow")}]{line}[/]");
         }

@@ -89,7 +89,7 @@ internal static class ValidatorsView
             _ when report.Starting => "starting",
             _ when report.StoppedOnPurpose => "stopped on purpose",
             _ when report.ClusterHalted => "cluster halted",
-            _ when report.Stuck => "stands still",
+            _ when report.Stuck => "stalled",
             ValidatorState.Absent => "not deployed",
             ValidatorState.Stopped => "stopped",
             ValidatorState.Behind => "behind",

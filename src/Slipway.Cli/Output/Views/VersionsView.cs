@@ -13,7 +13,7 @@ internal static class VersionsView
         console.Table(
             report.Products,
             new("PRODUCT", row => row.Product),
-            new("RUNS", row => row.Runs.Count == 0 ? null : string.Join('\n', row.Runs)),
+            new("RUNNING", row => row.Runs.Count == 0 ? null : string.Join('\n', row.Runs)),
             new("SPEC", row => row.Spec.Count == 0 ? null : string.Join('\n', row.Spec)),
             new("NEWEST PATCH", row => row.NewestPatch),
             new("KNOWN", row => row.Known),
@@ -39,7 +39,7 @@ internal static class VersionsView
         console.Table(
             known.Releases,
             new("PRODUCT", release => release.Product),
-            new("LINE", release => release.Line),
+            new("VERSION", release => release.Line),
             new("NEWEST PATCH", release => release.Newest),
             new("FIXES UNTIL", release => release.EndOfLife),
             new("KUBERNETES", release => release.Kubernetes),

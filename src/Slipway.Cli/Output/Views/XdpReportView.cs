@@ -54,7 +54,7 @@ internal static class XdpReportView
         {
             var state = guard switch
             {
-                { SparesPeers: true } => "armed against strangers",
+                { SparesPeers: true } => "armed against unknown senders",
                 { Armed: true } => "armed",
                 _ => "not armed",
             };
@@ -63,7 +63,9 @@ internal static class XdpReportView
     }
 
     private static string DescribeStake(double seconds) =>
-        seconds > 0 ? $"fresh, and with this node, for {Duration(seconds)}" : "no fresh stake table that includes this node";
+        seconds > 0
+            ? $"the stake table was fresh and included this node for {Duration(seconds)}"
+            : "no fresh stake table that includes this node";
 
     private static string DescribeFloodDrops(FilterMode? mode, IReadOnlyList<DropRow> drops)
     {
@@ -146,7 +148,7 @@ internal static class XdpReportView
         var (decision, color) = report.Decision switch
         {
             ArmingDecision.Safe => ("safe to arm", Color.Green),
-            ArmingDecision.Unknown => ("too little seen to decide", Color.Yellow),
+            ArmingDecision.Unknown => ("not enough data to decide", Color.Yellow),
             _ => ("do not arm yet", Color.Red),
         };
         console.Paragraph("", $"{report.Node}: {decision}", color.ToMarkup());
@@ -166,8 +168,8 @@ internal static class XdpReportView
     private static string Explain(Reason reason) =>
         reason switch
         {
-            Reason.SourceLimit or Reason.QuarantineSource => "over the limit of one sender",
-            Reason.ClassLimit or Reason.QuarantineClass => "over the limit of all such senders",
+            Reason.SourceLimit or Reason.QuarantineSource => "over the per-sender rate limit",
+            Reason.ClassLimit or Reason.QuarantineClass => "over the shared rate limit",
             Reason.Banned => "in policies.denyCIDRs",
             _ => $"invalid: {Choice.Format(reason)}",
         };

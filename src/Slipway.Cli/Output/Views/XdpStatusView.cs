@@ -49,20 +49,23 @@ internal static class XdpStatusView
         {
             console.Paragraph(
                 "",
-                $"{node}: flood from {XdpReportView.FormatGroup(flood.Group)} senders "
-                    + $"to {Choice.Format(flood.Role)} ports; their pool {verb} at {flood.PoolPercent} % of its limit"
+                $"{node}: flood from {XdpReportView.FormatGroup(flood.Group)} senders to {Choice.Format(flood.Role)} ports; their pool "
+                    + $"{verb} at {flood.PoolPercent} % of its rate limit"
             );
         }
 
         // Agents before 0.6.0 list no floods.
         if (report.Status is { Floods.Count: 0, PoolPercent: { } percent })
         {
-            console.Paragraph("", $"{node}: after losses, the pools of peers have {percent} % of their limits");
+            console.Paragraph(
+                "",
+                $"{node}: after packet loss, the pools of staked and known senders are at {percent} % of their rate limits"
+            );
         }
 
         if (report.Status is { Counters.Count: > 0, Observation: null, Problems.Count: 0 })
         {
-            console.EndLine(0, $"{node}: an older agent, with other limits than 'slipway xdp limits' prints");
+            console.EndLine(0, $"{node}: runs an older agent, whose rate limits differ from those that 'slipway xdp limits' prints");
         }
 
         if (report.Status?.Stake?.Warning() is { } warning)

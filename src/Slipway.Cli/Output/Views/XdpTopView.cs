@@ -17,7 +17,7 @@ internal static class XdpTopView
                 new("WOULD DROP/S", row => Number(row.WouldDrop)) { FigureWidth = 12 },
                 new("IN", row => Bits(row.RxBits)) { FigureWidth = 10, IsDetail = true },
                 new("OUT", row => Bits(row.TxBits)) { FigureWidth = 10, IsDetail = true },
-                new("MOSTLY FOR", row => row.Problem is null ? row.TopReason : null) { IsDetail = true },
+                new("TOP REASON", row => row.Problem is null ? row.TopReason : null) { IsDetail = true },
                 new("PROBLEM", row => row.Problem?.ReplaceLineEndings(" "), _ => Color.Yellow) { IsDetail = true },
             ],
             heading

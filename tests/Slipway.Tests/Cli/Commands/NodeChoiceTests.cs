@@ -51,7 +51,7 @@ public sealed class NodeChoiceTests : IDisposable
     [InlineData("logs kubelet --context other", "no talosconfig was found")]
     [InlineData("doctor -f cluster.yaml --context other", "cannot be combined with --file")]
     [InlineData("doctor --context other network", "an option of 'doctor'")]
-    [InlineData("service val-1 --restart kubelet --context other", "only with a spec")]
+    [InlineData("service val-1 --restart kubelet --context other", "requires a spec")]
     [InlineData("import talconfig.yaml --context other", "without contacting a cluster")]
     [InlineData("reboot val-1 --context other", "--context")]
     [InlineData("status --context other", "--context")]

@@ -44,12 +44,12 @@ public sealed class ServeCommandTests
     }
 
     [Theory]
-    [InlineData("--fence-command", "plain", "may execute")]
-    [InlineData("--fence-command", ".", "may execute")]
+    [InlineData("--fence-command", "plain", "can execute")]
+    [InlineData("--fence-command", ".", "can execute")]
     [InlineData("--fence-command", "/bin/true -P TOKEN", "without arguments")]
     [InlineData("--fence-command", "executable", "#!/bin/sh")]
-    [InlineData("--webhook-file", "plain", "does not hold the URL")]
-    [InlineData("--webhook-file", "https://hooks.example/TOKEN", "names no file")]
+    [InlineData("--webhook-file", "plain", "does not contain a webhook URL")]
+    [InlineData("--webhook-file", "https://hooks.example/TOKEN", "is not a file name")]
     public async Task A_fence_or_webhook_that_cannot_work_is_refused_at_the_start_and_not_quoted(string option, string value, string says)
     {
         using var folder = new CommandFolder();

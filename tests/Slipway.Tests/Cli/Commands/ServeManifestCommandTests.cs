@@ -211,7 +211,7 @@ public sealed class ServeManifestCommandTests
 
         var run = await folder.Run([.. s_manifest, "-o", "yaml"]);
 
-        Assert.Contains("without -o the objects are printed as kubectl takes them", run.Error, StringComparison.Ordinal);
+        Assert.Contains("omit -o to print manifests for kubectl", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -114,7 +114,7 @@ public sealed class SopsTests : IDisposable
         var withoutProgram = await RunAsync(command);
 
         Assert.Equal((ExitCodes.BadInput, ExitCodes.BadInput), (withoutKey.ExitCode, withoutProgram.ExitCode));
-        Assert.Contains("no key that fits", withoutKey.Error, StringComparison.Ordinal);
+        Assert.Contains("no matching key", withoutKey.Error, StringComparison.Ordinal);
         Assert.Contains("install sops", withoutProgram.Error, StringComparison.Ordinal);
     }
 
@@ -260,7 +260,7 @@ public sealed class SopsTests : IDisposable
     [InlineData("echo '# password: former' >> login.yaml", "warning: SOPS has left a secret in a comment")]
     [InlineData(": | sops encrypt --input-type binary --filename-override a.yaml /dev/stdin > login.yaml", "error: .*is empty")]
     [InlineData("sed -i '/^sops:/,$d' login.yaml", "error: .*has no section 'sops'")]
-    [InlineData("git add .; sops decrypt -i login.yaml", "warning: .*'git add' would take it; hint: run: sops encrypt")]
+    [InlineData("git add .; sops decrypt -i login.yaml", "warning: .*'git add' would stage it; hint: run: sops encrypt")]
     [InlineData("sops decrypt -i login.yaml; git add .; sops encrypt -i login.yaml", "warning: git tracks .*hint: run 'git add")]
     [Trait("Needs", "git")]
     public async Task A_patch_that_is_not_as_encrypted_as_it_seems_is_named(string mishap, string expected)

@@ -35,7 +35,11 @@ public sealed class XdpLimitsCommandTests
         Assert.Matches(@"\nvote +40000\s", run.Out);
         Assert.Contains("MAX_CONNECTION_BURST", run.Out, StringComparison.Ordinal);
         Assert.Contains("198.18.7.0/24, 198.18.9.0/24", run.Out, StringComparison.Ordinal);
-        Assert.Contains("less than honest senders may send: serve-repair.unknown.source (9708/s)\n", run.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "less than legitimate senders may send: serve-repair.unknown.source (9708/s)\n",
+            run.Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

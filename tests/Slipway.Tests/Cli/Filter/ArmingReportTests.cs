@@ -31,7 +31,7 @@ public sealed class ArmingReportTests
         Assert.Equal(
             """
             w1: mode observe, observed for 26 h since 2026-11-23 00:00:00Z
-              stake   fresh, and with this node, for 25 h
+              stake   the stake table was fresh and included this node for 25 h
               losses  12 UDP receive errors
 
               PACKETS TO             STAKED           KNOWN         UNKNOWN           OTHER
@@ -40,16 +40,16 @@ public sealed class ArmingReportTests
               serve-repair                -               -          38,562               -
 
               TO            FROM          WOULD DROP  WHY
-              serve-repair  unknown           30,659  over the limit of one sender
+              serve-repair  unknown           30,659  over the per-sender rate limit
 
               TO            FROM     OF SAMPLES  TOP SENDER
               serve-repair  unknown      96.0 %  198.51.100.14
 
             w1: do not arm yet
-              against 30,659 of 38,562 serve-repair packets of unknown senders, such as
-                      198.51.100.14, were over the limit of one sender, as those of a feed
-                      or a new node would be
-                fix   add a sender that you want to xdp.known and any other to
+              against 30,659 of 38,562 serve-repair packets from unknown senders, such as
+                      198.51.100.14, exceeded the per-sender rate limit; they may come from
+                      a legitimate feed or a new node
+                fix   add legitimate senders to xdp.known and all others to
                       policies.denyCIDRs, or raise
                       xdp.limits.roles.serve-repair.unknown.source
 
@@ -158,13 +158,13 @@ public sealed class ArmingReportTests
             (well with { Status = null, Tables = null, Problems = ["no answer"] }, "no answer"),
             (well with { Problems = ["the last status of the agent is 90 s old"] }, "90 s old"),
             (well with { Tables = null }, "tables.json cannot be read"),
-            (With(status with { Mode = FilterMode.Off }), "the filter is off"),
+            (With(status with { Mode = FilterMode.Off }), "the XDP filter is off"),
             (With(status with { Observation = null }), "too old"),
             (With(status with { Interfaces = [status.Interfaces[0] with { Attach = "none" }] }), "not attached"),
             (With(status with { Stake = null }), "no stake source"),
             (With(status with { Stake = status.Stake! with { Stale = "the list is old" } }), "the list is old"),
             (With(status with { Observation = seen with { SecondsWithStake = 600 } }), "observed for only 10 min"),
-            (With(status with { Observation = seen with { Counters = [] } }), "no packet of a staked sender"),
+            (With(status with { Observation = seen with { Counters = [] } }), "no packet from a staked sender"),
         ];
         Assert.All(gaps, gap =>
         {

@@ -10,8 +10,8 @@ namespace Slipway.Tests.Cli.Filter;
 public sealed class XdpStatusViewTests
 {
     [Theory]
-    [InlineData(FilterMode.Guard, "their pool is at 40 % of its limit")]
-    [InlineData(FilterMode.Observe, "their pool would be at 40 % of its limit")]
+    [InlineData(FilterMode.Guard, "their pool is at 40 % of its rate limit")]
+    [InlineData(FilterMode.Observe, "their pool would be at 40 % of its rate limit")]
     public void A_flood_is_reported_once_with_its_pool(FilterMode mode, string expected)
     {
         var flood = new FloodStatus
@@ -24,7 +24,7 @@ public sealed class XdpStatusViewTests
         var text = Print(Samples.Full with { Mode = mode, Floods = [flood], PoolPercent = 40 });
 
         Assert.Contains($"flood from staked senders to tvu ports; {expected}", text, StringComparison.Ordinal);
-        Assert.DoesNotContain("the pools of peers have", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("the pools of staked and known senders", text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class XdpStatusViewTests
     {
         var text = Print(Samples.Full with { Floods = [], PoolPercent = 40 });
 
-        Assert.Contains("the pools of peers have 40 % of their limits", text, StringComparison.Ordinal);
+        Assert.Contains("the pools of staked and known senders are at 40 % of their rate limits", text, StringComparison.Ordinal);
     }
 
     private static string Print(AgentStatus status)

@@ -28,7 +28,7 @@ public sealed class DoctorViewTests
             """
             w1, w2, w3, w4, w5 and 98 more
               ok   link.mtu: 9000
-              ok   link.errors: 0 in 1 packets; 102 other answers are fine too
+              ok   link.errors: 0 in 1 packets; 102 other values also pass
 
             w1, w2, w3, w4, w5 and 97 more
               ok   link.speed: 25000 Mbit/s
