@@ -38,7 +38,7 @@ public sealed class WipedNodeTests
             await AwaitLineAsync(daemon, log, "slipway approve w2 --fingerprint");
             var waiting = await lab.SlipwayAsync("approve");
             var status = await lab.SlipwayAsync("status");
-            Assert.Contains("an install waits: slipway approve w2", status.Out, StringComparison.Ordinal);
+            Assert.Contains("a reinstall needs approval: slipway approve w2", status.Out, StringComparison.Ordinal);
             var record = await kubectl.KubectlAsync("-n", "kube-system", "get", "configmap/slipway-daemon", "-o", "yaml");
             var wrong = await lab.SlipwayAsync("approve", "w2", "--fingerprint", stale);
             AssertRefused(wrong, "has another fingerprint");
@@ -46,7 +46,7 @@ public sealed class WipedNodeTests
             Assert.Contains($"serial {lab.Host.Nodes[2].DataDiskSerials[0]}: kept", waiting.Out, StringComparison.Ordinal);
             AssertRefused(
                 await lab.SlipwayAsync("approve", "w2", "--fingerprint", console, "--plan", "0123456789ab"),
-                "another plan waits"
+                "a different plan is waiting"
             );
             Assert.Empty(Changed(lab, before));
 

@@ -28,7 +28,7 @@ public sealed class OpenRpcTests
 
         var allowed = await RunAsync(0, "policy", "audit", "--yes", "--allow-open-rpc");
         Assert.Contains("dropping nothing: cp1, w1", allowed, StringComparison.Ordinal);
-        Assert.Contains("may now be open to everybody", allowed, StringComparison.Ordinal);
+        Assert.Contains("may now be open to anyone", allowed, StringComparison.Ordinal);
 
         // Behind Talos' firewall nothing holds the switch back.
         await ChangeAsync("audit: false, gossip: 8000-8030, hostFirewall: false", "audit: true, gossip: 8000-8030, hostFirewall: true");

@@ -114,8 +114,8 @@ public sealed class GuardTrialTests
     }
 
     [Theory]
-    [InlineData("observe", "val-1", "val-1 has no filter in mode guard")]
-    [InlineData("guard", "cp1", "cp1 has no filter in mode guard")]
+    [InlineData("observe", "val-1", "val-1 has no XDP filter in mode guard")]
+    [InlineData("guard", "cp1", "cp1 has no XDP filter in mode guard")]
     [InlineData("guard", "192.0.2.1", "the spec has no node")]
     [InlineData("guard", "val-1 --passive", "needs probe pods")]
     public async Task Only_a_guarded_node_of_the_spec_is_provoked(string mode, string words, string error)

@@ -35,7 +35,7 @@ public sealed class ConfigTraps
         {
             var error = Patched.Error(first.Text, "[{op: add, path: /machine/certSANs/-, value: x}]");
             Assert.Contains(
-                "JSON patches are not supported for machine configs of several documents",
+                "JSON patches are not supported for multi-document machine configs",
                 error.Message,
                 StringComparison.Ordinal
             );

@@ -35,7 +35,7 @@ public sealed class PairRolloutTests
 
     [Theory]
     [InlineData("identity.json", true, "and the staked identity is")]
-    [InlineData("identity.json", false, "is no keypair")]
+    [InlineData("identity.json", false, "is not a keypair")]
     [InlineData("other.json", true, "has no key identity.json, only other.json")]
     public async Task Next_pod_must_find_the_staked_key_in_its_Secret(string file, bool isKeypair, string refusal)
     {

@@ -134,7 +134,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
 
         var report = (await AskAsync("w1"))[0];
 
-        Assert.Equal(("stands still", isHealthy, true), (ValidatorsView.Health(report), report.Healthy, report.IsFailing));
+        Assert.Equal(("stalled", isHealthy, true), (ValidatorsView.Health(report), report.Healthy, report.IsFailing));
         Assert.Contains("to vote on w2, run 'slipway validator switch main --to w2'", ValidatorsView.Notes(report));
     }
 

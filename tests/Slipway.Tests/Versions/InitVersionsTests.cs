@@ -32,14 +32,14 @@ public sealed class InitVersionsTests
         var (named, _) = await InitAsync("--registry", registry.Address.Authority, "--talos-version", $"{s_talos}");
 
         Assert.Equal((Later(s_talos, 2), Later(s_kubernetes, 1), Later(s_cilium, 3)), (spec.Talos, spec.Kubernetes, spec.Cilium.Version));
-        Assert.DoesNotContain("newer patches", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("newer patch releases", said, StringComparison.Ordinal);
         Assert.Equal((s_talos, spec.Kubernetes), (named.Talos, named.Kubernetes));
     }
 
     [Theory]
     [InlineData(HttpStatusCode.TooManyRequests, "", "returned status 429")]
     [InlineData(HttpStatusCode.OK, "", "claims to have every tag")]
-    [InlineData(HttpStatusCode.OK, "--offline", "no registry was asked")]
+    [InlineData(HttpStatusCode.OK, "--offline", "no registry was queried")]
     public async Task Without_an_answer_it_takes_the_table_and_says_how_old_that_is(HttpStatusCode status, string flag, string reason)
     {
         await using var registry = Serve(_ => status);
@@ -47,7 +47,7 @@ public sealed class InitVersionsTests
         var (spec, said) = await InitAsync(["--registry", registry.Address.Authority, .. flag.Length > 0 ? [flag] : Array.Empty<string>()]);
 
         Assert.Equal((s_talos, s_kubernetes, s_cilium), (spec.Talos, spec.Kubernetes, spec.Cilium.Version));
-        Assert.Matches($@"there may be newer patches.*\(40 days old\), and .*{reason}", said);
+        Assert.Matches($@"there may be newer patch releases.*\(40 days old\), and .*{reason}", said);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class InitVersionsTests
     [Theory]
     [InlineData("v1.15.0", "", "config schema of Talos 1.14")]
     [InlineData("v1.15.0", "--cilium-version 1.16", "Cilium 1.16 may not start on Linux 7.3")]
-    [InlineData("v1.14.0", "--cilium-version 1.16", "1.32 is the nearest")]
+    [InlineData("v1.14.0", "--cilium-version 1.16", "1.32 is the closest")]
     [InlineData("v1.12.3", "--talos-version v1.12.3", "Cilium v1.17.")]
     public async Task The_drafted_versions_are_accepted_by_up_and_not_reported_to_fail(string booted, string flags, string message)
     {

@@ -23,7 +23,7 @@ public sealed class CommandGuardTests
     [InlineData("reboot w1 --all", "not both")]
     [InlineData("reboot w1 w9", "the spec has no node 'w9'")]
     [InlineData("service --stop kubelet", "no node is named")]
-    [InlineData("service w1 --stop kubelet --restart etcd", "more than one order")]
+    [InlineData("service w1 --stop kubelet --restart etcd", "more than one action")]
     [InlineData("service etcd -n cp1 --stop kubelet", "both etcd and kubelet are named")]
     [InlineData("node remove", "no node is named")]
     [InlineData("node reset cp1,w1", "exactly one node")]
@@ -34,7 +34,7 @@ public sealed class CommandGuardTests
     [InlineData("validator stop", "no node is named")]
     [InlineData("validator empty", "no node is named")]
     [InlineData("validator run w1 ls", "one node must come before '--'")]
-    [InlineData("validator switch --to cp1", "'cp1' is no node of main")]
+    [InlineData("validator switch --to cp1", "'cp1' is not a node of main")]
     [InlineData("validator switch other", "other")]
     [InlineData("validator remove main", "main is still in the spec")]
     public async Task An_unclear_target_is_refused_before_a_run_starts(string line, string refusal)

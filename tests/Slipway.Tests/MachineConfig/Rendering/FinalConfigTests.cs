@@ -220,7 +220,7 @@ public sealed class FinalConfigTests
         "{apiVersion: v1alpha1, kind: LinkConfig, name: eth1, addresses: [{address: 198.51.100.7/24}]}",
         "validator-1 may become unreachable"
     )]
-    [InlineData("1.11.5", "machine: {network: {interfaces: [{interface: eth0, addresses: [10.0.0.99/24]}]}}", "would not answer at")]
+    [InlineData("1.11.5", "machine: {network: {interfaces: [{interface: eth0, addresses: [10.0.0.99/24]}]}}", "would be unreachable at")]
     [InlineData("1.13.9", "machine: {kubelet: {clusterDNS: [10.43.0.10]}}", "pods would use 10.43.0.10 for DNS")]
     public void What_may_be_right_is_a_warning(string talos, string patch, string expected)
     {
