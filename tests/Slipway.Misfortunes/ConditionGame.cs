@@ -225,7 +225,7 @@ internal sealed partial class ConditionGame
                 return;
             }
 
-            Expect(commands < MostCommands, "law 7: the hints do not end");
+            Expect(commands < MostCommands, "invariant 7: the hints do not end");
             outcome = await RunHintAsync(outcome);
         }
     }
@@ -234,7 +234,7 @@ internal sealed partial class ConditionGame
     private async Task<Outcome> RunHintAsync(Outcome advice)
     {
         var hint = Command().Match(advice.Output, Math.Max(0, advice.Output.LastIndexOf("error: ", StringComparison.Ordinal)));
-        Expect(hint.Success, "law 7: no command is named");
+        Expect(hint.Success, "invariant 7: no command is named");
         var line = hint.Groups[1].Value.Replace("ADDRESS", _machine.Address, StringComparison.Ordinal);
         var words = line.Replace("FINGERPRINT", _machine.Fingerprint, StringComparison.Ordinal).Split(' ');
         if (words is ["node", "replace", ..] && Entry.Ledger is not null)

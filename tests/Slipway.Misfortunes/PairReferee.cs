@@ -20,7 +20,7 @@ internal sealed class PairReferee(Story story)
         story.Detail($"its pod is deleted: {client.Machine}");
         if (client is { KeepsUp: true, Trouble: Trouble.None } && obstacle is not null)
         {
-            story.Fault($"law 6: the validator of {client.Machine} is stopped for a pod that cannot start: {obstacle}");
+            story.Fault($"invariant 6: the validator of {client.Machine} is stopped for a pod that cannot start: {obstacle}");
         }
     }
 
@@ -29,7 +29,7 @@ internal sealed class PairReferee(Story story)
     {
         if (successor?.KeepsUp != true)
         {
-            story.Fault($"law 6: {holder.Machine} lets go of the identity, and the other node has not caught up");
+            story.Fault($"invariant 6: {holder.Machine} lets go of the identity, and the other node has not caught up");
         }
 
         if (Chain.LeadsWithin(slot, 2 * PanicSlots))
@@ -55,11 +55,11 @@ internal sealed class PairReferee(Story story)
     {
         if (voter is null)
         {
-            story.Fault($"law 7: no holder works after '{operation}'");
+            story.Fault($"invariant 7: no holder works after '{operation}'");
         }
         else if (took > s_rescue)
         {
-            story.Fault($"law 7: '{operation}' takes {took.TotalSeconds:0} s");
+            story.Fault($"invariant 7: '{operation}' takes {took.TotalSeconds:0} s");
         }
         else
         {
