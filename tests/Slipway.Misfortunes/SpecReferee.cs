@@ -3,8 +3,8 @@ using Slipway.Misfortunes.Simulation;
 namespace Slipway.Misfortunes;
 
 /// <summary>
-/// The law "the daemon restores freely, and changes only whole". A config that a machine was sent before is a repair, and any other is a
-/// change. That repairs do happen is for <see cref="DaemonGame"/> to check.
+/// Checks invariant 4: the daemon repairs drift freely, and applies a new spec whole or not at all. A config that a machine was sent before
+/// is a repair, and any other is a change. <see cref="DaemonGame"/> checks that repairs do happen.
 /// </summary>
 internal sealed class SpecReferee(Site site, Story story)
 {

@@ -22,7 +22,7 @@ internal sealed record AgentConfig
         ModeInForce == Mode
             ? null
             : $"mode is observe, not {EnumNames.Format(Mode)}: the configuration names no stake source, and the whole cluster would be "
-                + "limited as strangers; name stake.rpc or stake.file (in cluster.yaml: xdp.stake)";
+                + "limited as unknown senders; name stake.rpc or stake.file (in cluster.yaml: xdp.stake)";
 
     /// <summary>Empty: every interface of hardware, each with <see cref="SlotPolicy.Own"/>.</summary>
     public IReadOnlyList<InterfaceConfig> Interfaces { get; init; } = [];

@@ -69,7 +69,7 @@ internal static class AgentMetrics
         if (status.Guard is { } guard)
         {
             text.Single("slipway_xdp_guard_armed", "gauge", "1 while the guard drops.", guard.Armed ? 1 : 0);
-            text.Single("slipway_xdp_guard_spares_peers", "gauge", "1 while it drops only strangers.", guard.SparesPeers ? 1 : 0);
+            text.Single("slipway_xdp_guard_spares_peers", "gauge", "1 while the guard drops only packets of unknown senders.", guard.SparesPeers ? 1 : 0);
             text.Single("slipway_xdp_guard_ready", "gauge", "1 while the guard can arm.", status.Stake is { Stale: null } ? 1 : 0);
             text.Single("slipway_xdp_guard_arms_total", "counter", "How often the guard armed.", guard.Arms);
             text.Single("slipway_xdp_guard_stand_downs_total", "counter", "How often the guard stood down.", guard.StandDowns);
@@ -177,7 +177,7 @@ internal static class AgentMetrics
             text.Single(
                 "slipway_xdp_bucket_pressure_ratio",
                 "gauge",
-                "Part of the strangers' buckets that were charged within the last second; near 1 the limit of the class decides.",
+                "Fraction of the unknown senders' token buckets used in the last second. Near 1, only their shared rate limit applies.",
                 pressure
             );
         }

@@ -72,7 +72,7 @@ public sealed record AgentStatus
         Guard switch
         {
             null => null,
-            { SparesPeers: true } => $"armed against strangers since {Guard.ChangedAt:u}: {Guard.Cause}",
+            { SparesPeers: true } => $"armed against unknown senders since {Guard.ChangedAt:u}: {Guard.Cause}",
             { Armed: true } => $"armed since {Guard.ChangedAt:u}: {Guard.Cause}",
             _ when Stake?.Stale is { } stale => $"cannot arm, and only observes: {stale}",
             { Arms: 0 } => "ready; it has not armed yet",

@@ -35,9 +35,9 @@ public sealed record StakeStatus
         (HasNode, LastError) switch
         {
             (true, null) => null,
-            (true, _) => $"the stake source does not answer: {LastError}",
-            _ => $"strangers have no default limits: "
-                + $"{(AgeSeconds is null ? "the stake source has not answered yet" : "this node is not in the stake table")}"
+            (true, _) => $"the stake source does not respond: {LastError}",
+            _ => "unknown senders have no default rate limits: "
+                + $"{(AgeSeconds is null ? "the stake source has not responded yet" : "this node is not in the stake table")}"
                 + (LastError is null ? "" : $" ({LastError})"),
         };
 }

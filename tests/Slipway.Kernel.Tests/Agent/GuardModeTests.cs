@@ -120,7 +120,7 @@ public sealed class GuardModeTests : IDisposable
         peer.Send(200);
 
         Assert.Equal(200, peer.Receive(200));
-        Assert.StartsWith("armed against strangers", armed.DescribeGuard(), StringComparison.Ordinal);
+        Assert.StartsWith("armed against unknown senders", armed.DescribeGuard(), StringComparison.Ordinal);
         _home.Until(status => status.Counters.Any(cell => cell is { Group: PeerGroup.Known, Verdict: Verdict.WouldDrop }));
 
         Configure("enforce", $""" "known": {Limit} """);

@@ -45,7 +45,7 @@ internal sealed class VerifyCommand : SlipwayCommand
     private readonly Option<string?> _provoke = new("--provoke-guard")
     {
         Description =
-            "also test the XDP filter on this node: arm it for about 25 s, and send up to 100,000 packets/s from a pod to exceed the rate "
+            "also test the XDP filter on this node: arm it for about 15 s, and send up to 100,000 packets/s from a pod to exceed the rate "
             + "limits for unknown senders",
         HelpName = "node",
     };

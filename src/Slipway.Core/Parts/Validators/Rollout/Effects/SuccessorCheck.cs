@@ -3,8 +3,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// A restart, a reboot and a new StatefulSet pass this check. The next pod must never be a second holder (law 5). If a validator runs,
-/// the next pod must also be able to start (law 6); a validator that is down has nothing to lose, so its rescue is not held up.
+/// A restart, a reboot and a new StatefulSet pass this check. The next pod must never be a second holder (invariant 5). If a validator
+/// runs, the next pod must also be able to start (invariant 6). A validator that is down has nothing to lose, so its rescue goes ahead.
 /// </summary>
 internal sealed class SuccessorCheck(
     ClusterSpec spec,
