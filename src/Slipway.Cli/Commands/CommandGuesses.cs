@@ -36,15 +36,15 @@ internal static class CommandGuesses
         (["daemon"], "did you mean 'slipway serve'?"),
         // Nodes
         (["node list", "node ls", "node get", "node status", "get nodes", "get node", "list nodes"], "did you mean 'slipway nodes'?"),
-        (["node reprovision", "node reinstall", "reinstall"], "did you mean 'slipway reprovision NODE'?"),
+        (["node reprovision", "node reinstall", "reinstall"], "did you mean 'slipway reprovision NODE'? It wipes and reinstalls the node"),
         (["node reboot", "node restart"], "did you mean 'slipway reboot NODE'?"),
         (
             ["node drain", "node cordon", "drain", "cordon"],
-            "did you mean 'slipway reboot NODE' or 'slipway node remove NODE'? Both drain the node first. "
+            "did you mean 'slipway reboot NODE'? It drains the node first. "
                 + "To only drain or cordon a node, use kubectl, after 'slipway validator stop NODE' if the node runs a validator"
         ),
-        (["node delete", "node destroy", "node rm", "delete node"], "did you mean 'slipway node remove NODE'?"),
-        (["reset", "node wipe"], "did you mean 'slipway node reset NODE'?"),
+        (["node delete", "node destroy", "node rm", "delete node"], "did you mean 'slipway node remove NODE'? It also wipes the machine"),
+        (["reset", "reset node", "node wipe"], "did you mean 'slipway node reset NODE'? It wipes the machine"),
         (["node logs"], "did you mean 'slipway logs SERVICE NODE'?"),
         // Cilium and network policies
         (["cilium status"], "did you mean 'slipway status'? 'slipway doctor network' checks Cilium in detail"),
@@ -79,7 +79,7 @@ internal static class CommandGuesses
         (["restore"], "did you mean 'slipway etcd restore FILE'? To undo a run, use 'slipway rollback'"),
         (["etcd members"], "did you mean 'slipway etcd status'?"),
         // Other talosctl commands
-        (["gen"], "did you mean 'slipway secrets generate', or 'slipway config render --node NODE'?"),
+        (["gen", "gen config", "gen secrets"], "did you mean 'slipway secrets generate', or 'slipway config render --node NODE'?"),
         (
             ["machineconfig", "patch", "edit"],
             "'slipway config patch FILE -p PATCH' patches a file; for a node, add the config patch to the spec and run 'slipway up'"
@@ -101,7 +101,11 @@ internal static class CommandGuesses
         // The parser skips unknown words, so it reads 'get nodes' as the command 'nodes'. Only the tokens have the order that was typed.
         var tokens = parsed.Tokens.Where(token => token.Type == TokenType.Command || unknown.Contains(token.Value)).ToList();
         var words = tokens.ConvertAll(token => token.Value);
-        var hint = FindHint(words.Take(2)) ?? FindHint(words.Take(1));
+        var hint = FindHint(words.Take(2));
+
+        // If the second word is a command, it names the object. 'reset validator' must not lead to the command that resets a node.
+        var namesObject = tokens is [_, { Type: TokenType.Command }, ..];
+        hint ??= namesObject ? FindHint([words[1], words[0]]) : FindHint(words.Take(1));
         if (hint is null)
         {
             return null;

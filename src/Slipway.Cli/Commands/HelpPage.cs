@@ -31,7 +31,7 @@ internal sealed partial class HelpPage(int width) : SynchronousCommandLineAction
         yield return ["Usage:", .. Usage(command, string.Join(' ', path.Skip(1).Select(step => step.Name).Prepend("slipway")))];
         if (command is RootCommand)
         {
-            var nameWidth = commands.Max(below => below.Name.Length);
+            var nameWidth = HelpGroups.All.SelectMany(group => group.Commands).Max(name => name.Length);
             foreach (var (title, names) in HelpGroups.All)
             {
                 yield return List(title, names.Select(name => (name, Summarize(FindCommand(command, name)))), nameWidth);

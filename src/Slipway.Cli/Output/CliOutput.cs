@@ -228,7 +228,7 @@ public sealed class CliOutput : IDisposable
 
     public void Dispose()
     {
-        Warnings.PrintFindings();
+        Warnings.PrintRemaining();
         _out.Flush();
         _error.Flush();
     }

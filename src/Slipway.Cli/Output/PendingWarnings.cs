@@ -41,16 +41,17 @@ internal sealed class PendingWarnings(CliOutput output)
     /// <returns>The plan to print.</returns>
     public Plan HoldRefusals(Plan plan, SlipwayException? refusal)
     {
-        var error = Describe(refusal?.Message, refusal?.Hint);
-        _refusals = [.. plan.Warnings.Where(warning => RepeatsRefusal(error, warning))];
-        return plan with { Warnings = [.. plan.Warnings.Where(warning => !_refusals.Contains(warning))] };
+        var error = GetPrintedText(refusal?.Message, refusal?.Hint);
+        var held = plan.Warnings.Where(warning => RepeatsRefusal(error, warning)).ToList();
+        _refusals = [.. _refusals.Union(held)];
+        return plan with { Warnings = [.. plan.Warnings.Where(warning => !held.Contains(warning))] };
     }
 
     /// <summary>Prints the findings, except those that <paramref name="refusal"/> repeats. Those stay pending.</summary>
     /// <param name="refusal">The error that the command is expected to end with; null if there is none.</param>
     public void PrintFindings(SlipwayException? refusal = null)
     {
-        var error = Describe(refusal?.Message, refusal?.Hint);
+        var error = GetPrintedText(refusal?.Message, refusal?.Hint);
         var due = _findings.FindAll(finding => !RepeatsFinding(error, finding));
         var remark = _remark;
         _findings = _findings.FindAll(finding => RepeatsFinding(error, finding));
@@ -65,7 +66,8 @@ internal sealed class PendingWarnings(CliOutput output)
     /// <summary>Prints all pending warnings that the error of a failed command does not repeat, and drops the others.</summary>
     public void PrintBeforeError(string message, string? hint, IReadOnlyList<Diagnostic> errors)
     {
-        var error = Describe(message, hint);
+        var error = GetPrintedText(message, hint);
+        var mentioned = _findings.FindAll(finding => finding.Line > 0 && RepeatsFinding(error, finding));
         var dropped = _findings.RemoveAll(finding => RepeatsFinding(error, finding) || errors.Any(other => IsSameFault(other, finding)));
         if (dropped > 0)
         {
@@ -74,12 +76,26 @@ internal sealed class PendingWarnings(CliOutput output)
 
         PrintFindings();
 
+        // The error describes these faults, but does not say where they are.
+        foreach (var finding in mentioned)
+        {
+            output.Message($"{finding.File}:{finding.Line}:{finding.Column}: {finding.Path}: see the error below");
+        }
+
         // A run can fail for another reason before it reaches the check that would refuse it.
         foreach (var refusal in _refusals.Where(warning => !RepeatsRefusal(error, warning)))
         {
             output.Warn(refusal);
         }
 
+        _refusals = [];
+    }
+
+    /// <summary>Prints everything that is still pending, because the command ends without an error that could repeat it.</summary>
+    public void PrintRemaining()
+    {
+        PrintFindings();
+        _refusals.ForEach(output.Warn);
         _refusals = [];
     }
 
@@ -92,7 +108,7 @@ internal sealed class PendingWarnings(CliOutput output)
     }
 
     /// <summary>Returns the text of an error as far as it is printed: a very long one is cut.</summary>
-    private static string Describe(string? message, string? hint) => ConsoleLines.Flatten(message ?? "") + ConsoleLines.Flatten(hint ?? "");
+    private static string GetPrintedText(string? message, string? hint) => ConsoleLines.Flatten(message ?? "") + "\n" + ConsoleLines.Flatten(hint ?? "");
 
     /// <summary>Every clause must be repeated, because an error has room for only some of the hints.</summary>
     private static bool RepeatsRefusal(string error, string warning) =>
@@ -110,6 +126,7 @@ internal sealed class PendingWarnings(CliOutput output)
             return false;
         }
 
+        // An error about a whole file has no key, so only its text can show that it means the same fault.
         return error.Path.Length > 0
             ? error.Path == finding.Path && error.Message == finding.Message
             : RepeatsFinding(error.ToString(), finding);

@@ -82,6 +82,13 @@ public sealed partial class CommandGuessesTests
     public void A_guess_counts_only_in_the_place_of_a_command(string line) =>
         Assert.Null(CommandGuesses.Find(CommandReference.BuildTree().Parse(line)));
 
+    [Theory]
+    [InlineData("reinstall cilium")]
+    [InlineData("reset validator main")]
+    [InlineData("delete validator main")]
+    public void A_verb_for_another_object_does_not_lead_to_wiping_a_node(string line) =>
+        Assert.Null(CommandGuesses.Find(CommandReference.BuildTree().Parse(line)));
+
     [Fact]
     public void Every_hint_suggests_commands_that_parse()
     {

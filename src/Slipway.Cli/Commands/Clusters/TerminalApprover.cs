@@ -50,7 +50,7 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
         }
     }
 
-    /// <summary>All warnings follow the changes, because a long plan would scroll them off the screen before the prompt.</summary>
+    /// <summary>Warnings about the spec and the plan follow the changes, because a long plan would scroll them off the screen.</summary>
     private void Print(Proposal proposal)
     {
         var output = context.Output;

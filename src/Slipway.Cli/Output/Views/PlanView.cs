@@ -91,13 +91,17 @@ internal static class PlanView
             return action;
         }
 
-        var isAmongLosses = text.IsOverwritten && action.DestroysData;
+        var hasInstallLoss = action.Loss is not null || action.Disks?.Any(disk => disk is { GetsTalos: true, Lost: not null }) == true;
+        var isAmongLosses = text.IsOverwritten && hasInstallLoss;
         return action with
         {
             Summary = action.Summary.Replace(text.InSummary, "", StringComparison.Ordinal),
             Consequences = [.. action.Consequences.Where(consequence => !isAmongLosses || consequence != text.Consequence)],
-            Disks = action.Disks?.Where(disk => disk.Lost is null && (!disk.GetsTalos || disk.Volume is not null)).ToList(),
+            Disks = action.Disks?.Where(IsNotNamedElsewhere).ToList(),
         };
+
+        // The losses name every disk that loses data, and the consequences name the install disk.
+        static bool IsNotNamedElsewhere(PlannedDisk disk) => disk.Lost is null && (!disk.GetsTalos || disk.Volume is not null);
     }
 
     /// <summary>Comes last, so that it is on the screen when the question is asked.</summary>
@@ -230,7 +234,7 @@ internal static class PlanView
                     .Changes.Select(change => $"{change.Kind} {change.Document} {change.Path} {change.IsMoved} {change.Note}")
                     .Concat(action.Consequences)
                     // Each disk is shown under its own node.
-                    .Concat((action.Disks ?? []).Select(disk => $"{disk}"))
+                    .Concat((action.Disks ?? []).Select(disk => $"{disk} {disk.Wwid}"))
                     .Prepend($"{action.Kind} {action.Cost} {action.Summary}")
             )
         );

@@ -75,6 +75,7 @@ public sealed class PendingWarningsTests
         var text = await RunAsync([finding], CreateRefusedProposal(Predicted), s_refused);
 
         Assert.DoesNotContain("warning", text, StringComparison.Ordinal);
+        Assert.Contains("cluster.yaml:7:3: network.podCIDRs: see the error below\n", text, StringComparison.Ordinal);
         Assert.EndsWith($"error: {s_refused.Message}\nhint: {s_refused.Hint}\n", text, StringComparison.Ordinal);
     }
 
@@ -96,6 +97,14 @@ public sealed class PendingWarningsTests
         var text = await RunAsync([], CreateRefusedProposal(Predicted), unreachable);
 
         Assert.EndsWith($"warning: {Predicted}\nerror: w2 is down\n", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_predicted_refusal_is_printed_also_if_the_run_succeeds()
+    {
+        var text = await RunAsync([], CreateRefusedProposal(Predicted), error: null);
+
+        Assert.EndsWith($"warning: {Predicted}\n", text, StringComparison.Ordinal);
     }
 
     private static Diagnostic CreateFinding(string path, string message) =>
