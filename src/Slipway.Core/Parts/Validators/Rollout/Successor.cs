@@ -4,8 +4,8 @@ using static Slipway.Core.Validators.PodResources;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// A successor is the next pod of a validator, with all that decides whether it can start. Law 6 rests on it: nothing that votes is stopped
-/// while <see cref="FindObstacle"/> finds something.
+/// A successor is the next pod of a validator, with all that decides whether it can start. It enforces invariant 6: a voting validator
+/// is not stopped while <see cref="FindObstacle"/> finds something.
 /// </summary>
 /// <param name="Set">The StatefulSet that will make the pod.</param>
 internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
