@@ -2,7 +2,7 @@ using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
 
-/// <summary>Moves against law 3: a new image loses nothing unasked.</summary>
+/// <summary>Moves against invariant 3: a new image loses nothing unasked.</summary>
 internal sealed partial class Game
 {
     private const string LeanerImage = "up: an image with less, as asked";

@@ -1,6 +1,6 @@
 namespace Slipway.Misfortunes;
 
-/// <summary>Moves against law 1: a name belongs to one machine.</summary>
+/// <summary>Moves against invariant 1: a name belongs to one machine.</summary>
 internal sealed partial class Game
 {
     /// <summary>The operator writes a blank machine into the entry of a node whose own machine is still in the rack.</summary>

@@ -2,7 +2,7 @@ using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
 
-/// <content>Moves against the second law: bad images, bad networks, cut connections, second checkouts and 'rollback --boot'.</content>
+/// <content>Moves against invariant 2: bad images, bad networks, cut connections, second checkouts and 'rollback --boot'.</content>
 internal sealed partial class Game
 {
     private const string NewerEtcd = "up: a newer etcd";

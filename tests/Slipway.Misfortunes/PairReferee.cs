@@ -3,8 +3,8 @@ using Slipway.Misfortunes.Simulation;
 namespace Slipway.Misfortunes;
 
 /// <summary>
-/// Judges what Slipway does to a pair by laws 6 and 7, from the clients as they really are. The simulated ledgers judge law 5: they report
-/// two holders, and a start from a stale vote history.
+/// Judges what Slipway does to a pair by invariants 6 and 7, from the clients as they really are. The simulated ledgers judge
+/// invariant 5: they report two holders, and a start from a stale vote history.
 /// </summary>
 internal sealed class PairReferee(Story story)
 {
@@ -14,7 +14,7 @@ internal sealed class PairReferee(Story story)
     /// <summary>This leaves time for a client to start again, and is far less than a pod's grace period.</summary>
     private static readonly TimeSpan s_rescue = TimeSpan.FromMinutes(3);
 
-    /// <summary>Law 6: a client that works is stopped only for a pod that can start.</summary>
+    /// <summary>Invariant 6: a client that works is stopped only for a pod that can start.</summary>
     public void JudgeStop(PairClient client, string? obstacle)
     {
         story.Detail($"its pod is deleted: {client.Machine}");
@@ -24,7 +24,7 @@ internal sealed class PairReferee(Story story)
         }
     }
 
-    /// <summary>Law 6: a holder that works lets go only for a client that keeps up, and between its leader slots.</summary>
+    /// <summary>Invariant 6: a holder that works lets go only for a client that keeps up, and between its leader slots.</summary>
     public void JudgeRelease(PairClient holder, long slot, PairClient? successor)
     {
         if (successor?.KeepsUp != true)
@@ -50,7 +50,7 @@ internal sealed class PairReferee(Story story)
         }
     }
 
-    /// <summary>Law 7: after one command, and soon, a holder votes and keeps up.</summary>
+    /// <summary>Invariant 7: after one command, and soon, a holder votes and keeps up.</summary>
     public void JudgeWayOut(string operation, PairClient? voter, TimeSpan took)
     {
         if (voter is null)

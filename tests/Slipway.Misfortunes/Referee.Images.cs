@@ -2,7 +2,7 @@ using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
 
-/// <summary>Law 3: a new image loses nothing unasked.</summary>
+/// <summary>Invariant 3: a new image loses nothing unasked.</summary>
 internal sealed partial class Referee
 {
     /// <summary>What the spec of an operator's command allows an upgrade to remove.</summary>

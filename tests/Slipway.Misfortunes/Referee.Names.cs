@@ -2,7 +2,7 @@ using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
 
-/// <summary>Law 1: a name belongs to one machine.</summary>
+/// <summary>Invariant 1: a name belongs to one machine.</summary>
 internal sealed partial class Referee
 {
     private void JudgeName(Machine machine, Config config)

@@ -3,7 +3,7 @@ using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
 
-/// <content>The second law: a change keeps its way back.</content>
+/// <content>Invariant 2: a change keeps its way back.</content>
 internal sealed partial class Referee
 {
     /// <summary>Machines that were reset with their whole cluster, so that nothing may record their last upgrade.</summary>

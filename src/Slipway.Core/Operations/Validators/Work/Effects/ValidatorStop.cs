@@ -3,7 +3,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>This class stops validators. Votes end only when the operator has named all nodes of a validator (law 6).</summary>
+/// <summary>This class stops validators. Votes end only when the operator has named all nodes of a validator (invariant 6).</summary>
 internal sealed class ValidatorStop(
     ICluster kubernetes,
     PairAccess pairs,
