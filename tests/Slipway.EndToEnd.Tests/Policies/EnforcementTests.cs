@@ -53,6 +53,7 @@ public sealed class EnforcementTests
         var enforced = await EnforceAsync(lab, 0, "--yes");
 
         Assert.Contains("w1: reachable with enforced policies", enforced, StringComparison.Ordinal);
+        Assert.Contains("The network policies are enforced.", enforced, StringComparison.Ordinal);
         Assert.Equal(original.Replace("{gossip", "{audit: false, gossip", StringComparison.Ordinal), await ReadSpecAsync(lab));
         Assert.Equal("proven", await JudgeNamesAsync(lab));
 
@@ -86,7 +87,9 @@ public sealed class EnforcementTests
 
         // The emergency switch is also undone on cp1, which no host policy selects.
         Assert.Equal(0, (await lab.SlipwayAsync("policy", "audit", "--yes")).ExitCode);
-        Assert.Contains("test enforced policies on w1", await EnforceAsync(lab, 0, "--dry-run"), StringComparison.Ordinal);
+        var dryRun = await EnforceAsync(lab, 0, "--dry-run");
+        Assert.Contains("test enforced policies on w1", dryRun, StringComparison.Ordinal);
+        Assert.DoesNotContain("The network policies are enforced.", dryRun, StringComparison.Ordinal);
         await LeaveTrialRunningAsync(lab, "w1");
         Assert.Contains("restart the agents on w1, cp1", await EnforceAsync(lab, 0, "--yes"), StringComparison.Ordinal);
         Assert.Contains("No changes", await EnforceAsync(lab, 0, "--dry-run"), StringComparison.Ordinal);

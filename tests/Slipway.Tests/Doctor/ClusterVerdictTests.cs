@@ -120,6 +120,24 @@ public sealed class ClusterVerdictTests
     }
 
     [Fact]
+    public void A_wiped_node_comes_before_a_spare_that_is_catching_up()
+    {
+        var behind = Member("w2", ValidatorState.Behind) with { Role = ValidatorRoles.Spare, SlotsBehind = 500 };
+
+        var findings = Status([s_holder, behind], wiped: "w3").Findings;
+
+        Assert.Equal([FindingKind.NodeAway, FindingKind.NoSpare], findings.Select(finding => finding.Kind));
+    }
+
+    [Fact]
+    public void A_crashed_spare_comes_before_a_wiped_node()
+    {
+        var findings = Status([s_holder, Member("w2", ValidatorState.Stopped)], wiped: "w3").Findings;
+
+        Assert.Equal([FindingKind.NoSpare, FindingKind.NodeAway], findings.Select(finding => finding.Kind));
+    }
+
+    [Fact]
     public void Of_two_nodes_that_are_away_the_one_that_can_return_at_once_comes_first() =>
         Assert.Equal("run 'slipway reprovision w2'", Status([Lost("w1"), Lost("w2")], dead: "w1", wiped: "w2").Findings[0].Fix);
 

@@ -84,6 +84,18 @@ public sealed class KernelChecksTests
         Assert.DoesNotContain("reboot", line.Fix, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("55", CheckOutcome.Pass)]
+    [InlineData("00", CheckOutcome.Warn)]
+    public void Without_a_spec_the_drivers_XPS_mask_on_a_validator_is_no_fault(string mask, CheckOutcome outcome)
+    {
+        var subject = (Subjects.Worker(profile: null) with { Spec = null })
+            .Intending("machine: {nodeLabels: {slipway/role: validator}, sysfs: {class.net.eth0.queues.tx-0.xps_cpus: '3'}}")
+            .WithFile("/sys/class/net/eth0/queues/tx-0/xps_cpus", FileContent.FromText(mask));
+
+        Assert.Equal(outcome, subject.Line("kernel.sysfs", "class.net.eth0.queues.tx-0.xps_cpus").Outcome);
+    }
+
     [Fact]
     public void A_feature_that_the_kernel_does_not_have_is_as_good_as_one_that_is_switched_off()
     {

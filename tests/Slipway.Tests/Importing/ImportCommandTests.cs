@@ -348,6 +348,17 @@ public sealed class ImportCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task An_error_in_the_imported_spec_is_not_labeled_as_a_warning()
+    {
+        var old = Head.Replace("v1.13.9", "v1.5.4", StringComparison.Ordinal);
+
+        var said = await ImportAsync(ExitCodes.Failure, $"{old}nodes: [{{{Node}}}]");
+
+        Assert.Matches(@"(?m)^cluster\.yaml\S* error: talos\.version", said);
+        Assert.DoesNotMatch("warning: .*error: ", said);
+    }
+
+    [Fact]
     public async Task A_key_that_the_file_lacks_is_a_placeholder() =>
         await ImportAsync(ExitCodes.Ok, Head.Replace("kubernetesVersion: v1.33.5\n", "", StringComparison.Ordinal) + OneNode);
 

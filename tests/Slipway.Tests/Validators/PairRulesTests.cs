@@ -61,6 +61,17 @@ public sealed class PairRulesTests
         Assert.Equal("w2", Assert.Single(ValidatorPlanner.Restart(s_desired, Observe(pair))).Target);
     }
 
+    [Fact]
+    public void The_plan_says_that_a_node_of_a_pair_restarts_as_the_spare()
+    {
+        var pair = Pair(Holder("w1"), Spare("w2", PairNode.IgnoresRecord));
+
+        var consequences = Assert.Single(ValidatorPlanner.Restart(s_desired, Observe(pair))).Consequences;
+
+        Assert.Contains(consequences, text => text.Contains("while it is the spare", StringComparison.Ordinal));
+        Assert.DoesNotContain(consequences, text => text.Contains("leader slots", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(PairNode.Healthy, true)]
     [InlineData(PairNode.IgnoresRecord, false)]
