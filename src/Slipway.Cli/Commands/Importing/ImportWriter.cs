@@ -1,5 +1,6 @@
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
+using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Importing;
@@ -72,11 +73,12 @@ internal static class ImportWriter
             [.. imported.LeftOut.Union(refused)]
         );
         context.Output.Write("Import", result, paths);
-        foreach (var note in result.Notes)
+        foreach (var note in result.Notes.Except(refused))
         {
             context.Output.Warn(note);
         }
 
+        DiagnosticsView.Write(context.Output, errors.DistinctBy(error => $"{error}").ToList());
         AdviseOnSecrets(context, folder, ignored, hasSecretsFile: secrets is not null);
         if (result.LeftOut.Count > 0)
         {

@@ -32,7 +32,12 @@ internal sealed class PolicyEnforceCommand : OperationCommand
         await using var session = ClusterSession.Open(context, input with { Text = edit?.After ?? input.Text });
         var drain = session.Options.Drain with { RestartWindow = _restartWindow.Read(context) };
         session.Options = _windows.Into(session.Options with { Drain = drain }, context);
-        await RunAsync(context, session, EnforceOperation.Create(source, edit), cancellationToken);
+        var hasRun = await RunAsync(context, session, EnforceOperation.Create(source, edit), cancellationToken);
+        if (hasRun)
+        {
+            context.Output.Message("The network policies are enforced. If they block traffic that you need, run 'slipway policy audit'.");
+        }
+
         return ExitCodes.Ok;
     }
 }

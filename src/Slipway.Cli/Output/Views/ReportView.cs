@@ -64,11 +64,22 @@ public static class ReportView
             return;
         }
 
-        console.WriteLine($"  talosconfig  {report.Talosconfig}");
-        console.WriteLine($"  kubeconfig   {report.Kubeconfig}");
-        if (!isVerified && report.Phases.Any(phase => phase.Phase is RestorePlanner.Phase or DeparturePlanner.ResetId))
+        // A fresh clone has no client configs, and not every run writes them.
+        if (File.Exists(report.Talosconfig))
         {
-            // Nodes may still be missing, including the one at the endpoint that kubectl needs.
+            console.WriteLine($"  talosconfig  {report.Talosconfig}");
+        }
+
+        var hasKubeconfig = File.Exists(report.Kubeconfig);
+        if (hasKubeconfig)
+        {
+            console.WriteLine($"  kubeconfig   {report.Kubeconfig}");
+        }
+
+        // After these runs, nodes may still be missing, including the one at the endpoint that kubectl needs.
+        var mayLackNodes = !isVerified && report.Phases.Any(phase => phase.Phase is RestorePlanner.Phase or DeparturePlanner.ResetId);
+        if (mayLackNodes || !hasKubeconfig)
+        {
             console.WriteLine($"  next         {CommandPrinter.Line(console, "slipway status")}");
             return;
         }

@@ -314,7 +314,7 @@ internal static class KernelChecks
     /// spread the CPUs over the queues as well, which is all that a profile wants; only a mask from a patch is missed.
     /// </summary>
     private static Verdict JudgeDriversMask(NodeSubject subject, KernelSetting setting, string found) =>
-        Mask(found).Length > 0 && NodeLayout.Create(subject.Node).Sysfs.GetValueOrDefault(setting.Key) == setting.Value
+        Mask(found).Length > 0 && IsSetByProfile(subject, setting)
             ? Pass(setting.Value, $"{found} (the driver's own mask)", setting.Key)
             : Warn(
                 setting.Value,
@@ -322,6 +322,10 @@ internal static class KernelChecks
                 "the driver resets this mask when its queues change, also at boot; sending still works",
                 setting.Key
             );
+
+    /// <summary>Without a spec the profile is unknown, so the setting of a validator node is assumed to come from its profile.</summary>
+    private static bool IsSetByProfile(NodeSubject subject, KernelSetting setting) =>
+        subject.Spec is null ? subject.IsValidator : NodeLayout.Create(subject.Node).Sysfs.GetValueOrDefault(setting.Key) == setting.Value;
 
     /// <summary>Compares values regardless of white space, because the kernel separates numbers with tabs.</summary>
     private static bool HasSameWords(string expected, string found) =>

@@ -4,7 +4,7 @@ namespace Slipway.Core.Validators;
 internal static class GateTexts
 {
     public const string Trial =
-        "the last old pod stays until the new holder has made a block or voted (30 s by default); if that fails, the identity goes back";
+        "the previous holder restarts after the new one has made a block or voted (30 s by default); otherwise the identity moves back";
 
     private const string SkipWindow = "--skip-restart-window";
 

@@ -41,11 +41,7 @@ internal static class ValidatorPlanner
                 $"restart {set.Validator.Name} with its new settings, unless a reboot has done so"
             ) with
             {
-                Consequences =
-                [
-                    "it waits until it can stop without missing leader slots, and the run until it has caught up",
-                    .. set.Validator.Nodes.Count > 1 ? [GateTexts.Trial] : (string[])[],
-                ],
+                Consequences = DescribeRestart(set.Validator),
             },
         ];
 
@@ -98,6 +94,11 @@ internal static class ValidatorPlanner
     /// <summary>True for a pod of 'validator manifest' that can run on as it is.</summary>
     public static bool IsTakenOver(WantedSet set) =>
         set.Live is { Pod: { } pod } live && live.Set.Pair is null && pod.Image == set.Wanted.Template.Image;
+
+    private static string[] DescribeRestart(ValidatorSpec validator) =>
+        validator.Nodes.Count > 1
+            ? ["this node restarts while it is the spare, so the holder keeps voting; the run waits for it to catch up", GateTexts.Trial]
+            : ["the validator stops in a gap between its leader slots, and the run waits for it to catch up"];
 
     private static bool IsBeforeKubernetes(DesiredState desired, ObservedState observed) =>
         UnknownParts.Gaps(desired, observed).Kubernetes is null ? !observed.Cluster.ApiReady : UnknownParts.IsApiToCome(desired, observed);
