@@ -28,6 +28,7 @@ internal sealed class AgentView
         Address = pod.Text("status", "hostIP") ?? "";
         SecondsUp = (long)Math.Max((Now - StartOf(pod)).TotalSeconds, 0);
         _config = store.Find(BuiltInResources.ConfigMaps, "kube-system", "cilium-config")?.Json["data"] as JsonObject ?? [];
+        StartedInAudit = Config("policy-audit-mode") == "true";
         Nodes = [.. store.List(BuiltInResources.Nodes).Items.OrderBy(node => node.Name, StringComparer.Ordinal)];
         var own = Nodes.FirstOrDefault(node => node.Name == Node)?.Json;
         var policies = ((string[])["ciliumclusterwidenetworkpolicies.cilium.io", "ciliumnetworkpolicies.cilium.io"])
@@ -97,7 +98,10 @@ internal sealed class AgentView
 
     public bool IsCompiling { get; init; }
 
-    public bool IsAudit => !IsTried && (IsOpened || Has(Misconfiguration.PoliciesInAudit) || Config("policy-audit-mode") == "true");
+    /// <summary>The mode that the agent read when it started. A later change of the ConfigMap does not reach it.</summary>
+    public bool StartedInAudit { get; set; }
+
+    public bool IsAudit => !IsTried && (IsOpened || Has(Misconfiguration.PoliciesInAudit) || StartedInAudit);
 
     /// <summary>Directions that are judged now, as Cilium writes them.</summary>
     public string Enforcement =>

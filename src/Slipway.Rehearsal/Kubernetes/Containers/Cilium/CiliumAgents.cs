@@ -40,6 +40,9 @@ internal sealed class CiliumAgents(
     /// <summary>An agent keeps the settings that it started with. Its first answer stands for that moment.</summary>
     private readonly ConcurrentDictionary<string, string> _settingsByStart = new();
 
+    /// <summary>The same for audit mode, which decides what the agent drops.</summary>
+    private readonly ConcurrentDictionary<string, bool> _auditByStart = new();
+
     /// <summary>Tells whether Talos on a node has CoreDNS ask the node's own resolver.</summary>
     public Func<string, bool> ForwardsDns { get; init; } = _ => false;
 
@@ -85,6 +88,7 @@ internal sealed class CiliumAgents(
             IsOpened = trials.IsOpened(pod.Text("metadata", "name") ?? ""),
             IsCompiling = trials.IsCompiling(pod.Text("metadata", "name") ?? ""),
         };
+        agent.StartedInAudit = _auditByStart.GetOrAdd(agent.Start, agent.StartedInAudit);
         Await(agent.TimeToForce);
         return agent;
     }
