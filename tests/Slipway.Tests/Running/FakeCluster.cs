@@ -331,8 +331,17 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
         }
     }
 
+    /// <summary>How often a patch of the agents' pod template has restarted them.</summary>
+    public int AgentRestarts { get; private set; }
+
     public Task<JsonObject> PatchAsync(ManifestId id, JsonObject patch, bool dryRun, CancellationToken cancellationToken)
     {
+        if (!dryRun && id is { Kind: "DaemonSet", Name: "cilium" } && patch["spec"]?["template"] is not null)
+        {
+            AgentRestarts++;
+            return Task.FromResult(patch);
+        }
+
         var patched = MergePatch.Apply(_objects[id].DeepClone(), patch)!.AsObject();
         return Task.FromResult(dryRun ? patched : _objects[id] = patched);
     }
