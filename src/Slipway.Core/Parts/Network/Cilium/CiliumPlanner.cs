@@ -227,7 +227,11 @@ public static class CiliumPlanner
     {
         // Measured: gaps of 4 to 19 s in four restarts. The agent's proxy answers for pods that have rules on names.
         var order = desired.CiliumValues["updateStrategy"]?["rollingUpdate"]?["maxUnavailable"]?.ToString() == "1" ? ", one at a time" : "";
-        if (desired.Spec.Cilium.Defaults == CiliumDefaults.Chart && !new ValueReader(desired.CiliumValues).Flag("rollOutCiliumPods"))
+        if (
+            desired.Spec.Cilium.Defaults == CiliumDefaults.Chart
+            && !RollsOutAgents(desired.CiliumValues)
+            && !NeedsAgentRestart(before, desired.CiliumValues)
+        )
         {
             yield return $"without rollOutCiliumPods, agents may keep their old settings until they restart: {RestartAgents}";
         }
@@ -253,6 +257,12 @@ public static class CiliumPlanner
             yield return "policies.audit: false -> true: everything that policies closed opens again, on all nodes at once";
         }
     }
+
+    /// <summary>True if the audit mode changes and the chart does not restart the agents, which read it only when they start.</summary>
+    internal static bool NeedsAgentRestart(JsonObject before, JsonObject after) =>
+        IsAudit(before) != IsAudit(after) && !RollsOutAgents(after);
+
+    private static bool RollsOutAgents(JsonObject values) => new ValueReader(values).Flag("rollOutCiliumPods");
 
     /// <summary>Whether policies begin to drop packets with these values.</summary>
     internal static bool EndsAudit(JsonObject before, JsonObject after) => IsAudit(before) && !IsAudit(after);
