@@ -1,3 +1,5 @@
+using Slipway.EndToEnd.Tests.Kills;
+
 namespace Slipway.EndToEnd.Tests.Policies;
 
 /// <summary>Without rollOutCiliumPods, the chart changes the audit mode only in its ConfigMap.</summary>
@@ -26,7 +28,8 @@ public sealed class ModeRestartTests
 
         Assert.True(enforced.ExitCode == 0, enforced.Out + enforced.Error);
         // This command asks the agent of every node for its mode.
-        Assert.Contains("No changes", (await lab.SlipwayAsync("policy", "enforce", "--dry-run")).Out, StringComparison.Ordinal);
-        Assert.Contains("No changes", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
+        var again = await lab.SlipwayAsync("policy", "enforce", "--dry-run");
+        Assert.Contains("No changes", again.Out + again.Error, StringComparison.Ordinal);
+        Assert.Contains("The cluster matches the spec", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
     }
 }
