@@ -96,6 +96,13 @@ public sealed record NodeSubject
     internal Verdict Unread(string path, Verdict absent) =>
         File(path).IsAbsent ? absent : Verdict.Unknown($"{path}: {File(path).Problem}", absent.Subject);
 
+    /// <summary>Returns the command that starts or restarts a service. Slipway's own command requires a spec.</summary>
+    internal string SuggestServiceCommand(string service, string action) =>
+        Spec is null ? $"talosctl -n {Node.Address} service {service} {action}" : $"slipway service {Node.Name} --{action} {service}";
+
+    /// <summary>Returns the command that reboots the node. Slipway's own command requires a spec.</summary>
+    internal string SuggestReboot() => Spec is null ? $"talosctl -n {Node.Address} reboot" : $"slipway reboot {Node.Name}";
+
     /// <summary>The link that has an interface's addresses. The name of a VLAN depends on the form of the config.</summary>
     private LinkObservation? Find(InterfaceSpec? wanted) =>
         Seen.Links.FirstOrDefault(link =>

@@ -42,7 +42,7 @@ internal static class DriverChecks
                 yield return Warn(
                     "the rings of the config",
                     found,
-                    $"run 'slipway reboot {subject.Node.Name}' afterwards",
+                    $"run '{subject.SuggestReboot()}' afterwards",
                     $"{name} rings"
                 );
             }

@@ -64,7 +64,7 @@ internal static class FilterChecks
             service switch
             {
                 null => "the service is part of the extension",
-                { State: "Finished" } => $"run 'slipway service {subject.Node.Name} --start {FilterExtension.Service}'",
+                { State: "Finished" } => $"run '{subject.SuggestServiceCommand(FilterExtension.Service, "start")}'",
                 _ => $"check 'talosctl -n {subject.Node.Address} logs {FilterExtension.Service}'",
             },
             FilterExtension.Service

@@ -165,8 +165,7 @@ internal static class KubernetesChecks
                 ReadPolicy(text) == wanted,
                 wanted,
                 ReadPolicy(text) ?? "no policy: the file is damaged",
-                $"run 'slipway service {subject.Node.Name} --restart kubelet'; if that does not help, "
-                    + $"'slipway reboot {subject.Node.Name}'"
+                $"run '{subject.SuggestServiceCommand("kubelet", "restart")}'; if that does not help, '{subject.SuggestReboot()}'"
             )
             : subject.Unread(CpuManagerState, Fail(wanted, "no state file from kubelet", "check 'talosctl logs kubelet'"));
     }

@@ -95,8 +95,9 @@ internal static class TalosChecks
             "running, ready",
             got,
             seen.Unmet is [{ Name: "nodeReady" }]
-                ? $"check 'kubectl get node {subject.Node.Name}'; if there is none, 'slipway up' or "
-                    + $"'slipway service {subject.Node.Name} --restart kubelet' registers it again"
+                ? $"check 'kubectl get node {subject.Node.Name}'; if there is none, "
+                    + (subject.Spec is null ? "" : "'slipway up' or ")
+                    + $"'{subject.SuggestServiceCommand("kubelet", "restart")}' registers it again"
                 : $"check 'talosctl -n {subject.Node.Address} dmesg' and the services below"
         );
     }
