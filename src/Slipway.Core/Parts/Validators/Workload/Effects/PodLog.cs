@@ -37,8 +37,11 @@ internal sealed class PodLog(ICluster kubernetes, LogQuery query)
     {
         var known = _lastTime;
         var part = known is null ? query : query with { Tail = null };
-        await foreach (var line in ((IPodLogs)kubernetes).StreamLogAsync(pod, container, part, cancellationToken))
+        var log = ((IPodLogs)kubernetes).StreamLogAsync(pod, container, part, cancellationToken);
+        await using var lines = log.GetAsyncEnumerator(cancellationToken);
+        while (await MoveNextAsync(lines, pod, container))
         {
+            var line = lines.Current;
             if (line.Split(' ', 2) is not [[>= '0' and <= '9', ..] time, var text])
             {
                 // Kubelet writes its own errors into the stream, without a time.
@@ -53,6 +56,24 @@ internal sealed class PodLog(ICluster kubernetes, LogQuery query)
 
                 yield return text;
             }
+        }
+    }
+
+    /// <summary>Reads the next line, and explains a missing previous log, which the kubelet reports only as a bad request.</summary>
+    private static async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<string> lines, ManifestId pod, string container)
+    {
+        try
+        {
+            return await lines.MoveNextAsync();
+        }
+        catch (SlipwayException error) when (error.Message.Contains("previous terminated container", StringComparison.Ordinal))
+        {
+            throw new SlipwayException(
+                error.Reason,
+                $"container {container} in pod {pod.Name} has no previous log, which exists only after a restart within the same pod; "
+                    + "omit --previous to read the current log",
+                error
+            );
         }
     }
 }
