@@ -69,7 +69,8 @@ public static class EtcdSurvey
             {
                 // A missing database proves nothing here, because its volume may not be mounted yet.
                 var hasData = await HasDatabaseAsync(fleet.Node(node), cancellationToken) == true;
-                return hasData ? answer with { HasData = true } : answer;
+                var problem = $"etcd did not respond in time ('slipway logs etcd -n {node.Name}' shows its log)";
+                return hasData ? answer with { HasData = true, Problem = problem } : answer;
             }
 
             if (error.Reason == FailureReason.NotYet)
