@@ -26,9 +26,20 @@ public static class SpecInstallers
         Find(path, image) is { } known ? InstallerTag.Find(known.Name)?.Filter ?? known.FilterVersion : null;
 
     internal static IEnumerable<NodeImage> ReadAll(string path) =>
-        File.Exists(path) && SpecReader.Read(path, File.ReadAllText(path)).Spec is { } spec
-            ? spec.Nodes.Select(node => NodeImage.Select(spec, node))
-            : [];
+        ReadSpec(path) is { } spec ? spec.Nodes.Select(node => NodeImage.Select(spec, node)) : [];
+
+    /// <summary>Returns null if the file is invalid or cannot be read. File.Exists is true even for a dangling symbolic link.</summary>
+    private static ClusterSpec? ReadSpec(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? SpecReader.Read(path, File.ReadAllText(path)).Spec : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     private static IReadOnlyList<string> ListArguments(NodeImage image) =>
         image.Platform == TalosPlatforms.Metal ? image.KernelArguments : [$"talos.platform={image.Platform}", .. image.KernelArguments];
