@@ -278,8 +278,9 @@ internal static class KernelChecks
     {
         if (subject.File(setting.Path).Text is { } text)
         {
-            const string fix = "another program changed it after boot: find the pod or extension, or reboot the node to restore it";
-            return PassIf(HasSameWords(setting.Value, text), setting.Value, text, fix, setting.Key);
+            return HasSameWords(setting.Value, text)
+                ? Pass(setting.Value, text, setting.Key)
+                : Fail(setting.Value, text, SuggestSysctlFix(subject, setting), setting.Key);
         }
 
         // A feature that was not built is as good as one that is off.
@@ -288,6 +289,18 @@ internal static class KernelChecks
                 ? Pass("0", "not in this kernel, which has the same effect", setting.Key)
                 : Fail(setting.Value, "no such key in this kernel", "check the spelling, and whether the module is loaded", setting.Key);
         return subject.Unread(setting.Path, absent);
+    }
+
+    /// <summary>A reboot restores the value in the node's own machine config, which may not be the one that the spec gives.</summary>
+    private static string SuggestSysctlFix(NodeSubject subject, KernelSetting wanted)
+    {
+        var configured = subject.Spec is not null && subject.Seen.Config is { } config ? NodeIntentReader.Read(config.Reveal()) : null;
+        if (configured?.Sysctls.Any(setting => setting.Path == wanted.Path && HasSameWords(wanted.Value, setting.Value)) == false)
+        {
+            return "the node's machine config does not have the expected value: run 'slipway up' to apply it";
+        }
+
+        return "another program changed it after boot: find the pod or extension, or reboot the node to restore it";
     }
 
     private static Verdict JudgeSysfs(NodeSubject subject, KernelSetting setting)
