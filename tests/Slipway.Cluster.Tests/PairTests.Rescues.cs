@@ -52,7 +52,7 @@ public sealed partial class PairTests
         await RestartWithScriptsAsync(Spare, format: 5);
         var pod = await UidAsync(Spare);
         var holder = await StrikeHolderAsync($"{Freeze}; rm blockstore; {Kill}");
-        await AwaitStatusAsync("stalled");
+        await AwaitStatusAsync(" stalled");
 
         await SwitchAsync(holder);
 
