@@ -60,7 +60,7 @@ internal static class CommandGuesses
         (["policy enable", "enforce"], "did you mean 'slipway policy enforce'?"),
         (["policy disable"], "did you mean 'slipway policy audit'?"),
         // The XDP filter
-        (["filter"], "did you mean 'slipway xdp status'? 'slipway xdp --help' lists all commands for the XDP filter"),
+        (["filter", "filter status"], "did you mean 'slipway xdp status'? 'slipway xdp --help' lists all commands for the XDP filter"),
         (
             ["xdp enable", "xdp on", "filter enable"],
             "did you mean 'slipway xdp mode observe'? If the nodes do not have the XDP filter yet, "

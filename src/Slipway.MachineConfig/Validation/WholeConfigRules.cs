@@ -222,9 +222,9 @@ internal static class WholeConfigRules
             context.Warning(
                 context.Legacy,
                 "cluster.proxy",
-                "without the document KubeProxyConfig kube-proxy is on",
+                "without the KubeProxyConfig document, kube-proxy is enabled",
                 "KubeProxyConfig with enabled: false",
-                "deleting the document does not switch it off"
+                "deleting the document does not disable kube-proxy"
             );
         }
     }

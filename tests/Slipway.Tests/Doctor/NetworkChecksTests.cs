@@ -102,7 +102,7 @@ public sealed class NetworkChecksTests
     [InlineData("ixgbe", 9000, CheckOutcome.Fail, "up to MTU 3050")]
     [InlineData("ena", 9000, CheckOutcome.Fail, "up to MTU 3498")]
     [InlineData("igc", 1500, CheckOutcome.Pass, "one piece")]
-    [InlineData("i40e", 9000, CheckOutcome.Warn, "faulty")]
+    [InlineData("i40e", 9000, CheckOutcome.Warn, "known bugs")]
     [InlineData("r8169", 1500, CheckOutcome.Warn, "has no native XDP")]
     [InlineData("tg3", 1500, CheckOutcome.Warn, "without known native XDP")]
     public void A_driver_is_judged_by_what_it_can_do_at_the_wanted_mtu(string driver, int mtu, CheckOutcome outcome, string got)

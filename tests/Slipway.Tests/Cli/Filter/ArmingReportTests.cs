@@ -102,8 +102,8 @@ public sealed class ArmingReportTests
     }
 
     [Theory]
-    [InlineData(Reason.SourceLimit, "raise xdp.limits.roles.tvu.known.source (now 1 a second)")]
-    [InlineData(Reason.ClassLimit, "raise xdp.limits.roles.tvu.known.total (now 3 a second)")]
+    [InlineData(Reason.SourceLimit, "raise xdp.limits.roles.tvu.known.source (now 1 per second)")]
+    [InlineData(Reason.ClassLimit, "raise xdp.limits.roles.tvu.known.total (now 3 per second)")]
     public void A_fix_names_the_rate_that_the_key_must_exceed(Reason reason, string fix)
     {
         var report = ArmingReport.Create(Observed([Cell(PortRole.Tvu, PeerGroup.Known, reason, 900)]), s_day);
@@ -126,7 +126,7 @@ public sealed class ArmingReportTests
         var report = ArmingReport.Create(filter with { Tables = Samples.Tables with { Limits = [limit] } }, s_day);
 
         Assert.EndsWith(
-            "raise xdp.limits.roles.tpu-quic.unknown.newcomers (now 50 a second) or .total (now 900 a second)",
+            "raise xdp.limits.roles.tpu-quic.unknown.newcomers (now 50 per second) or .total (now 900 per second)",
             Assert.Single(report.Findings).Fix,
             StringComparison.Ordinal
         );

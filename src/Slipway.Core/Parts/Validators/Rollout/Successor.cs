@@ -80,7 +80,7 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
     private Advice? CheckKey() =>
         Key is { File: var file, Staked: var staked } && !staked.Contains(Key.Found)
             ? new(
-                $"{file.Key} in {file.Id} is {Key.Found ?? "no keypair"}, and the staked identity is {staked[0]}",
+                $"{file.Key} in {file.Id} is {Key.Found ?? "not a keypair"}, and the staked identity is {staked[0]}",
                 $"first put the keypair of {staked[0]} there, or name the Secret that has it"
             )
             : null;
