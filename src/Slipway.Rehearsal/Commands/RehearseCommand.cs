@@ -34,13 +34,13 @@ internal sealed class RehearseCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway rehearse", "install 3 control planes and 2 workers, from maintenance mode to network policies"),
-        new("slipway rehearse --blank --dir lab", "practice: start blank machines, and begin with 'slipway init' in another terminal"),
+        new("slipway rehearse --blank --dir lab", "start machines in maintenance mode, then run 'slipway init' in another terminal"),
         new("slipway rehearse -f cluster.yaml", "use your own spec, patches and base configs"),
         new("slipway rehearse -f cluster.yaml --verify", "also start its validators, and check the result"),
-        new("slipway rehearse --control-planes 1 --workers 20 --talos-version v1.12.11", "another cluster size and Talos version"),
+        new("slipway rehearse --control-planes 1 --workers 20 --talos-version v1.12.11", "choose the cluster size and Talos version"),
         new(
             "slipway rehearse --talos-version v1.13.9,cp1=v1.12.11,w1=v1.14.0 --kubernetes-version v1.33.5",
-            "a cluster in the middle of an upgrade"
+            "simulate a cluster in the middle of an upgrade"
         ),
         new("slipway rehearse --chart ./cilium-1.16.19.tgz", "use Cilium's real chart"),
         new("slipway secrets generate && slipway rehearse --secrets secrets.yaml", "use the same secrets in each rehearsal"),

@@ -99,7 +99,7 @@ internal sealed class RehearseOptions
         new("--keep") { Description = "keep the cluster running until Ctrl-C, to use it with kubectl, helm and talosctl" };
 
     public Option<bool> Blank { get; } =
-        new("--blank") { Description = "only start machines in maintenance mode, and print the 'slipway init' to begin with" };
+        new("--blank") { Description = "only start machines in maintenance mode, and print a 'slipway init' command for them" };
 
     public Option<bool> Verify { get; } =
         new("--verify")
@@ -110,7 +110,7 @@ internal sealed class RehearseOptions
     public Option<string?> PowerOn { get; } =
         new(PowerSwitch.Option)
         {
-            Description = "switch on a machine of the rehearsal that runs here or in --dir",
+            Description = "power on a simulated machine of the rehearsal that is running in the current directory or in --dir",
             HelpName = "name|address",
         };
 

@@ -64,8 +64,8 @@ internal sealed class ResumeCommand : SlipwayCommand
     private readonly Option<bool> _all = new("--all")
     {
         Description =
-            "also release the holds that make the daemon wait after a rollback, an emergency switch, an unfinished run or a run with a "
-            + "different spec; the daemon may then undo those changes",
+            "also end the daemon's automatic pauses, which follow a rollback, an emergency switch, an unfinished run or a run with "
+                + "a different spec; the daemon may then undo those changes",
     };
 
     public ResumeCommand()

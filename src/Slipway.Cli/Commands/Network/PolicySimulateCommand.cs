@@ -67,7 +67,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         ),
         new(
             "slipway policy simulate -f cluster.yaml --add mine.yaml",
-            "include your own network policy; exits with code 7 if it blocks control plane traffic"
+            "include your own network policy; exits with code 7 if it blocks traffic that runs or administers the cluster"
         ),
         new(
             "slipway policy simulate -f cluster.yaml --from jupiter --to api.mainnet-beta.solana.com --port 443",

@@ -108,7 +108,7 @@ internal static class ClusterKeys
             .Required(
                 "nodes",
                 List(NodeKeys.All, least: 1, most: MaxNodes),
-                "The nodes of the cluster. A new cluster needs an odd number of control planes.",
+                "The nodes of the cluster: control planes and workers. A new cluster needs an odd number of control planes.",
                 (spec, nodes) => spec with { Nodes = nodes }
             )
             .Key(

@@ -27,17 +27,18 @@ internal static class PolicyKeys
             .Key(
                 "hostFirewall",
                 Flag,
-                "Talos' ingress firewall, which protects a node from boot and allows operators, nodes, pods and validator traffic. Set "
-                    + "true for all nodes, or false for none. If you omit the key, the firewall is on for validator workers without an "
-                    + "IPv6 address, once the network policies are enforced. It requires network.operatorCIDRs, and every node's address "
-                    + "must be an IP address rather than a DNS name.",
+                "Talos' ingress firewall, which protects a node from boot, before Cilium has loaded its network policies. Set true "
+                    + "for all nodes, even in audit mode, or false for none. If you omit the key, only validator workers without an IPv6 "
+                    + "address get the firewall, and only while the network policies are enforced. The firewall requires "
+                    + "network.operatorCIDRs, and every node's address must be an IP address rather than a DNS name. If either "
+                    + "requirement is not met, true is an error, and omitting the key leaves the firewall off with a warning.",
                 (policies, firewall) => policies with { HostFirewall = firewall }
             )
             .Key(
                 "gossip",
                 Ports("udp"),
-                "Port range for gossip and the validator's other peer-to-peer protocols, open to anyone over UDP and TCP. Agave needs at "
-                    + "least 27 ports, so Slipway refuses to start enforcing a smaller range.",
+                "Port range for gossip and the validator's other peer-to-peer protocols, open to anyone over UDP and TCP. Agave "
+                    + "needs at least 27 ports, such as 8000-8030. Slipway refuses to start enforcing network policies with fewer.",
                 policies => policies.Gossip,
                 (policies, ports) => policies with { Gossip = ports }
             )
@@ -59,9 +60,10 @@ internal static class PolicyKeys
             .Key(
                 "open",
                 Map(NameFormats.DnsLabel, OpeningKeys.All),
-                "Additional ports to open on validator nodes, as named entries. Each entry applies to the network policies and Talos' "
-                    + "firewall, and its source networks become known senders for the XDP filter. The names doublezero, exporter, geyser "
-                    + "and relayer are presets.",
+                "Additional ports to open on validator nodes, as named entries. Each entry applies to the network policies and "
+                    + "Talos' firewall. The XDP filter treats the addresses and networks in 'from' as known senders, except networks "
+                    + "larger than a /8. An entry named doublezero, exporter, geyser or relayer is a preset, which has default ports and "
+                    + "sources.",
                 (policies, open) => policies with { Open = open }
             )
             .Key(
@@ -83,7 +85,9 @@ internal static class PolicyKeys
             .Key(
                 "denyCIDRs",
                 Networks(most: 1024),
-                "Source networks whose packets are dropped by enforced network policies, and by the XDP filter whenever it drops packets.",
+                "Source networks to block. Enforced network policies drop their packets on all nodes and pods. The XDP filter drops "
+                    + "them on the ports that it protects: always in mode enforce, and only during a flood in mode guard. The addresses "
+                    + "of operators, nodes and pods are never blocked.",
                 policies => policies.DenyCidrs,
                 (policies, ranges) => policies with { DenyCidrs = ranges }
             );

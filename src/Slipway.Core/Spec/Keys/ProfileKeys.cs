@@ -137,8 +137,8 @@ internal static class CpuKeys
             .Required(
                 "workload",
                 Cpus(),
-                "CPUs that pods can use exclusively. The validator gets all but two of them, because other pods, such as Cilium's, need "
-                    + "one core. With fewer than four, it gets all but one.",
+                "CPUs that pods can use exclusively. The validator gets all but two of them, because other pods, such as Cilium's, "
+                    + "need one core (two CPUs). If the list has fewer than four CPUs, the validator gets all but one.",
                 (layout, cpus) => layout with { Workload = cpus }
             )
             .Key(
@@ -152,8 +152,9 @@ internal static class CpuKeys
             .Key(
                 "numaNode",
                 Integer(0, 63),
-                "NUMA node of the NIC, the network CPUs and the workload CPUs. If it is set, the kubelet allocates each pod's exclusive "
-                    + "CPUs from a single NUMA node (topology manager policy single-numa-node).",
+                "NUMA node that the NIC, the network CPUs and the workload CPUs belong to, which 'slipway doctor' checks. Setting "
+                    + "this key changes the kubelet's topology manager policy from best-effort to single-numa-node, so a pod's exclusive "
+                    + "CPUs must all be on one NUMA node. It does not restrict where the pod's memory is allocated.",
                 (layout, node) => layout with { NumaNode = node }
             )
             .Key(

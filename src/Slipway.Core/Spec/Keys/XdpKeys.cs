@@ -23,16 +23,16 @@ internal static class XdpKeys
             .Key(
                 "version",
                 Release,
-                "Required version of the extension slipway-xdp. Nodes that run a different version are upgraded to the installer in the "
-                    + "spec. By default, Slipway requires the version that 'slipway extension installer' built into the installer, and "
-                    + "accepts any version in other installers.",
+                "Required version of the extension slipway-xdp. 'slipway up' upgrades a node that runs a different version, using "
+                    + "the installer in the spec, which must contain this version. If you omit the key and 'slipway extension installer' "
+                    + "built the installer, the version in that installer is required. With any other installer, any version is accepted.",
                 (xdp, version) => xdp with { Version = version }
             )
             .Key(
                 "stake",
                 Stake(),
-                "Where the filter learns which addresses belong to staked validators, so that it can tell them from unknown senders. "
-                    + "Without a stake source, the modes guard and enforce only observe.",
+                "Source of the stake list, which tells the XDP filter which addresses belong to staked validators. Without a stake "
+                    + "source, the modes guard and enforce drop nothing, like the mode observe.",
                 (xdp, stake) => xdp with { Stake = stake }
             )
             .Key(
@@ -50,17 +50,17 @@ internal static class XdpKeys
             .Key(
                 "quarantine",
                 Flag,
-                "Quarantine the packets with which unknown senders exceed their rate limits, instead of dropping all of them. Quarantined "
-                    + "packets are processed at a limited rate on the profile's housekeeping CPUs. Requires version 0.3.1 or later of the "
-                    + "extension.",
+                "When unknown senders exceed their rate limits, quarantine the excess packets instead of dropping all of them. "
+                    + "Quarantined packets are processed at a limited rate on the profile's housekeeping CPUs. Requires version 0.3.1 or "
+                    + "later of the extension slipway-xdp.",
                 xdp => xdp.Quarantine,
                 (xdp, quarantine) => xdp with { Quarantine = quarantine }
             )
             .Key(
                 "marks",
                 Marks(),
-                "Mark the packets that the filter passes to the ports it protects, for your own tc programs and packet captures. If you "
-                    + "set any DSCP value, the groups without one get DSCP 0.",
+                "Mark the accepted packets on the ports that the XDP filter protects, for your own tc programs and packet captures. "
+                    + "If you set a DSCP value for one class of senders, the classes without a value get DSCP 0.",
                 (xdp, marks) => xdp with { Marks = marks }
             );
 
@@ -95,9 +95,9 @@ internal static class XdpKeys
             .Key(
                 "file",
                 FileName,
-                "JSON file that maps IP addresses to their stake in lamports, for nodes that cannot reach an RPC. The list is stored in "
-                    + "the machine config, so update the file and run 'slipway up' regularly. The mode guard only observes once the list "
-                    + "is more than 2 days old.",
+                "JSON file that maps IP addresses to their stake in lamports, for nodes that cannot reach an RPC. The list is "
+                    + "stored in the machine config, so update the file and run 'slipway up' regularly. If the list is more than 2 days "
+                    + "old, the mode guard drops nothing.",
                 (stake, file) => stake with { File = file.Path, FileLine = file.Line }
             );
 }
