@@ -153,7 +153,8 @@ internal static class ValidatorKeys
             .Key(
                 "memory",
                 Text(s_memory),
-                "Memory limit of the validator. The default is 90% of the machine's memory, minus its huge pages.",
+                "Memory limit of the validator. The default is the machine's memory, minus its huge pages and a reserve for the system "
+                    + "and other pods (10%, and at least 2 GiB).",
                 (validator, memory) => validator with { Memory = memory }
             )
             .Key(
