@@ -27,7 +27,7 @@ internal static partial class CommandReference
         [ExitCodes.TimedOut] = "The command timed out.",
         [ExitCodes.Unsafe] =
             "Slipway refused an unsafe change, or the plan was not approved. For `policy simulate`, the network "
-            + "policies would block control plane traffic.",
+            + "policies would block control traffic.",
         [ExitCodes.Interrupted] = "The command was interrupted, for example by Ctrl-C.",
     };
 

@@ -31,7 +31,7 @@ internal static class OptionValueFindings
             ),
             "--rpc-send-retry-ms" => CheckNumber(FindBatchMs() ?? 1, more: ", and at least --rpc-send-batch-ms"),
             "--rpc-niceness-adjustment" or "--snapshot-zstd-compression-level" => CheckDecimal(double.IsInteger, "a whole number"),
-            "--minimal-snapshot-download-speed" => CheckDecimal(_ => true, "a number of bytes a second"),
+            "--minimal-snapshot-download-speed" => CheckDecimal(_ => true, "a number of bytes per second"),
             "--accounts-shrink-ratio" => CheckDecimal(ratio => ratio is >= 0 and <= 1, "0 to 1"),
             var name when name.Split('-') is [.., "threads" or "workers"] => CheckNumber(1),
             var name when name.Split('-').Any(word => word is "max" or "capacity") => CheckNumber(0),
