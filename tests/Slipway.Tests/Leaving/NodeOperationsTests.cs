@@ -87,7 +87,7 @@ public sealed class NodeOperationsTests : RunTests
     {
         _machinesByAddress[Worker.Spec.Address] = _spare;
 
-        Assert.Equal(Worker.Spec, await DepartingMachines.RecogniseAsync(CreateContext(), Worker.Spec, Cancel));
+        Assert.Null(await DepartingMachines.PinToBlankMachineAsync(CreateContext(), Worker.Spec, Cancel));
     }
 
     [Fact]

@@ -22,6 +22,11 @@ public sealed record Departure(NodeSpec Node)
     /// <summary>The targets of an unfinished earlier run of this replacement. Their pending changes belong to this run.</summary>
     internal IReadOnlyList<string> ResumedTargets { get; init; } = [];
 
+    /// <summary>
+    /// The node as the spec lists it, if <see cref="Node"/> is pinned to the new fingerprint of a machine that is already blank.
+    /// </summary>
+    internal NodeSpec? StaleEntry { get; init; }
+
     /// <summary>True if the machine is wiped without evicting its pods first.</summary>
     public bool SkipsDrain { get; init; }
 

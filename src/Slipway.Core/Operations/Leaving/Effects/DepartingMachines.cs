@@ -7,27 +7,28 @@ namespace Slipway.Core.Leaving.Effects;
 internal static class DepartingMachines
 {
     /// <summary>
-    /// Pins a wiped worker to its machine's current fingerprint, so that the run reaches no other machine. The worker is recognised by its
-    /// hardware identity, or by its address alone if it has neither an identity nor a fingerprint. Any other node is returned unchanged.
+    /// Pins a wiped worker to its machine's current fingerprint, so that the run reaches no other machine. The worker is recognized by its
+    /// hardware identity, or by its address alone if it has neither an identity nor a fingerprint.
     /// </summary>
-    public static async Task<NodeSpec> RecogniseAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
+    /// <returns>The node with the new fingerprint; null if its entry in the spec applies as it is.</returns>
+    public static async Task<NodeSpec?> PinToBlankMachineAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
     {
         if (node.Role == NodeRole.ControlPlane)
         {
-            return node;
+            return null;
         }
 
         await NodeFacts.For(readOnly).ObserveAsync([node], ObservationDepth.Full, cancellationToken);
         if (readOnly.Facts.Nodes[node.Name].Machine is not { Mode: NodeMode.Maintenance } machine)
         {
-            return node;
+            return null;
         }
 
         LocalFacts.For(readOnly).Observe();
         await KubernetesFacts.For(readOnly).ObserveAsync(cancellationToken);
         if (NodeCondition.Decide(readOnly.Desired, node, readOnly.Facts.Snapshot()).State != NodeState.Wiped)
         {
-            return node;
+            return null;
         }
 
         // Only a hardware identity can overrule the spec's fingerprint. If the spec has neither, the machine that responds now is
@@ -35,13 +36,11 @@ internal static class DepartingMachines
         var hasIdentity = !node.Identity.IsEmpty || NodeCondition.FindFormerUuid(node, readOnly.Facts.Cluster) is not null;
         if (!hasIdentity && node.MaintenanceFingerprint is not null)
         {
-            return node;
+            return null;
         }
 
-        return node with
-        {
-            MaintenanceFingerprint = machine.Fingerprint,
-        };
+        var isPinnedAlready = node.MaintenanceFingerprint == machine.Fingerprint;
+        return isPinnedAlready ? null : node with { MaintenanceFingerprint = machine.Fingerprint };
     }
 
     /// <summary>Returns the node with its maintenanceAddress as address if it still runs there, and otherwise unchanged.</summary>

@@ -35,7 +35,9 @@ internal static class LeavingProposals
             return leaving.ProposeEditThenFail(failure) with { Desired = wanted, Unconfirmed = unconfirmed };
         }
 
-        return ProposeRun(before, after, leaving, plan) with
+        var planWithSpecEdit = leaving.Complete(plan.Plan);
+        var proposal = ProposeRun(before, after, leaving, planWithSpecEdit, plan.Refusal);
+        return WithReinstallPreview(proposal, after, leaving) with
         {
             Unconfirmed = unconfirmed,
         };
@@ -78,36 +80,53 @@ internal static class LeavingProposals
         };
     }
 
-    private static Proposal ProposeRun(RunContext before, RunContext after, LeavingRun leaving, LeavingPlan plan)
+    private static Proposal ProposeRun(RunContext before, RunContext after, LeavingRun leaving, Plan plan, ChangeRefusal? planRefusal)
     {
-        var planWithSpecEdit = leaving.Complete(plan.Plan);
-        var wiped = ListWipedNodes(leaving, planWithSpecEdit);
-        var withoutStaleFingerprints = WithoutFingerprints(after.Desired, wiped);
-        var refusal = DepartingMachines.FindRefusal(after, before.Desired.Spec, leaving.Departures, plan.Refusal)
-            ?? ConfigDryRun.FindUntested(planWithSpecEdit.Actions, before.Options);
-        var scopeOfRun = leaving.Limit(withoutStaleFingerprints, planWithSpecEdit);
-        var proposal = new Proposal(planWithSpecEdit, leaving.CreatePhases(withoutStaleFingerprints.Spec, before.Desired.Spec))
+        var specBefore = before.Desired.Spec;
+        var wiped = leaving.Departures.Where(departure => IsWiped(departure, plan)).Select(departure => departure.Node).ToList();
+        var desiredAfter = WithoutFingerprints(after.Desired, wiped);
+        var refusal = DepartingMachines.FindRefusal(after, specBefore, leaving.Departures, planRefusal)
+            ?? ConfigDryRun.FindUntested(plan.Actions, before.Options);
+        var limitedToPlan = leaving.Limit(desiredAfter, plan);
+        var staleEntries = leaving.Departures.Select(departure => FindStaleEntry(departure, plan)).OfType<NodeSpec>().ToList();
+        return new Proposal(plan, leaving.CreatePhases(desiredAfter.Spec, specBefore))
         {
-            Desired = scopeOfRun,
+            Desired = limitedToPlan,
             Unchanged = refusal is null ? "Nothing is left to do." : "Nothing can be done yet.",
             Refusal = refusal,
-            Begin = () => new ResetFile(before.Folder).Begin(wiped),
+            Begin = () => new ResetFile(before.Folder).Begin(staleEntries),
         };
-        if (planWithSpecEdit.IsEmpty || leaving.Departures is not [{ Returns: true } returning])
+    }
+
+    /// <summary>Adds the preflight checks of the install to the proposal of a node that rejoins.</summary>
+    private static Proposal WithReinstallPreview(Proposal proposal, RunContext after, LeavingRun leaving)
+    {
+        if (proposal.Plan.IsEmpty || leaving.Departures is not [{ Returns: true } returning])
         {
             return proposal;
         }
 
         return proposal with
         {
-            Preview = token => new ReinstallCheck(after.WithFacts(scopeOfRun)).PreviewAsync(returning.Node, planWithSpecEdit, token),
+            Preview = token => new ReinstallCheck(after.WithFacts(proposal.Desired!)).PreviewAsync(returning.Node, proposal.Plan, token),
         };
     }
 
-    private static List<NodeSpec> ListWipedNodes(LeavingRun leaving, Plan plan)
+    private static bool IsWiped(Departure departure, Plan plan) =>
+        plan.Actions.Any(action => action.Phase == DeparturePlanner.ResetId && action.Target == departure.Node.Name);
+
+    /// <summary>
+    /// Finds the node's entry in the spec if its fingerprint is stale, or will be after the wipe. The run records such a fingerprint, so
+    /// that it does not block a resumed run.
+    /// </summary>
+    private static NodeSpec? FindStaleEntry(Departure departure, Plan plan)
     {
-        var names = plan.Actions.Where(action => action.Phase == DeparturePlanner.ResetId).Select(action => action.Target).ToHashSet();
-        return [.. leaving.Departures.Select(departure => departure.Node).Where(node => names.Contains(node.Name))];
+        if (departure.StaleEntry is { } alreadyStale)
+        {
+            return alreadyStale;
+        }
+
+        return IsWiped(departure, plan) ? departure.Node : null;
     }
 
     /// <summary>A wiped machine has a new fingerprint, so the run must not expect the one in the spec.</summary>

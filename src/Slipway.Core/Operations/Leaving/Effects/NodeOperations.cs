@@ -69,25 +69,12 @@ public static class NodeOperations
     )
     {
         var inSpec = OperationInput.FindNode(readOnly, name);
-        var node = isFingerprintGiven ? inSpec : await DepartingMachines.RecogniseAsync(readOnly, inSpec, cancellationToken);
-        var wanted = readOnly.Desired.WithNode(node);
-        var leaving = new LeavingRun([Departure.ForReinstall(node)], GoesOn: true);
-        var proposal = await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff: false, cancellationToken);
-        var wasPinnedToBlankMachine = node.MaintenanceFingerprint != inSpec.MaintenanceFingerprint;
-        if (!wasPinnedToBlankMachine)
-        {
-            return proposal;
-        }
-
-        // Replacing Begin loses nothing: it only records the nodes that the run wipes, and this run has no other node.
-        return proposal with
-        {
-            Begin = () => RecordStaleFingerprint(readOnly, inSpec),
-        };
+        var pinned = isFingerprintGiven ? null : await DepartingMachines.PinToBlankMachineAsync(readOnly, inSpec, cancellationToken);
+        var departure = pinned is null ? Departure.ForReinstall(inSpec) : Departure.ForReinstall(pinned) with { StaleEntry = inSpec };
+        var wanted = readOnly.Desired.WithNode(departure.Node);
+        var leaving = new LeavingRun([departure], GoesOn: true);
+        return await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff: false, cancellationToken);
     }
-
-    /// <summary>Records that the node's fingerprint in the spec is stale, so that it does not block a resumed run.</summary>
-    private static void RecordStaleFingerprint(RunContext run, NodeSpec inSpec) => new ResetFile(run.Folder).Begin([inSpec]);
 
     private static SlipwayException InstalledMeanwhile(string name) =>
         LeavingRun.Refuse(
