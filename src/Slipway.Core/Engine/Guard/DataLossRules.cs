@@ -27,33 +27,62 @@ internal static class DataLossRules
         }
 
         var isInSpec = spec.Nodes.Any(known => known.Name == node.Name);
-        if (FindMismatch(node, seen, isInSpec) is { } mismatch)
-        {
-            return Refuse($"another machine responds at {node.Address}: its {mismatch.Mark} is {mismatch.Found}", mismatch);
-        }
-
-        var runsWithoutName = seen is { Mode: NodeMode.Configured, Hostname: null };
-
-        // A node that is not in the spec may have the identity of another entry: after a rename in the spec it is removed by its old name.
-        // That is safe if the machine reports the old name, or if it is blank and so is not wiped.
-        if ((isInSpec || runsWithoutName) && FindOwner(spec, node, seen) is { } owner)
-        {
-            return Refuse($"the machine at {node.Address} has the identity of {owner.Name}", new("identity of", node.Name, owner.Name));
-        }
-
-        if (runsWithoutName && node.Identity.IsEmpty)
-        {
-            return Refuse(
-                $"the machine at {node.Address} does not tell its name, and the spec has no identity for it",
-                new("hostname", node.Name, "nothing")
-            );
-        }
-
-        return null;
-
-        ChangeRefusal Refuse(string message, IdentityMismatch mark) =>
-            new([node.Name], message, $"{mark.Mark} {mark.Expected}", mark.Found, SuggestForOtherMachine(spec, node, seen));
+        return FindMismatchedMachine(spec, node, seen, isInSpec)
+            ?? FindIdentityOfOtherNode(spec, node, seen, isInSpec)
+            ?? FindNamelessMachine(spec, node, seen);
     }
+
+    private static ChangeRefusal? FindMismatchedMachine(ClusterSpec spec, NodeSpec node, NodeObservation seen, bool isInSpec)
+    {
+        if (FindMismatch(node, seen, isInSpec) is not { } mismatch)
+        {
+            return null;
+        }
+
+        var message = $"another machine responds at {node.Address}: its {mismatch.Mark} is {mismatch.Found}";
+        return RefuseMachine(spec, node, seen, message, mismatch);
+    }
+
+    private static ChangeRefusal? FindIdentityOfOtherNode(ClusterSpec spec, NodeSpec node, NodeObservation seen, bool isInSpec)
+    {
+        // After a rename in the spec, a node is removed by its old name while its machine has the identity of the new entry. That is safe
+        // if the machine reports the old name or is blank. A machine that runs without a name could be either node.
+        var isRemovedByOldName = !isInSpec && !RunsWithoutName(seen);
+        if (isRemovedByOldName)
+        {
+            return null;
+        }
+
+        if (FindOwner(spec, node, seen) is not { } owner)
+        {
+            return null;
+        }
+
+        var message = $"the machine at {node.Address} has the identity of {owner.Name}";
+        return RefuseMachine(spec, node, seen, message, new("identity of", node.Name, owner.Name));
+    }
+
+    private static ChangeRefusal? FindNamelessMachine(ClusterSpec spec, NodeSpec node, NodeObservation seen)
+    {
+        var isUnidentifiable = RunsWithoutName(seen) && node.Identity.IsEmpty;
+        if (!isUnidentifiable)
+        {
+            return null;
+        }
+
+        var message = $"the machine at {node.Address} does not tell its name, and the spec has no identity for it";
+        return RefuseMachine(spec, node, seen, message, new("hostname", node.Name, "nothing"));
+    }
+
+    private static bool RunsWithoutName(NodeObservation seen) => seen is { Mode: NodeMode.Configured, Hostname: null };
+
+    private static ChangeRefusal RefuseMachine(
+        ClusterSpec spec,
+        NodeSpec node,
+        NodeObservation seen,
+        string message,
+        IdentityMismatch mismatch
+    ) => new([node.Name], message, $"{mismatch.Mark} {mismatch.Expected}", mismatch.Found, SuggestForOtherMachine(spec, node, seen));
 
     private static IdentityMismatch? FindMismatch(NodeSpec node, NodeObservation seen, bool isInSpec)
     {

@@ -125,20 +125,25 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         /// </summary>
         private bool BelongsToThisRun(PlannedAction action, HashSet<string> pendingTargets)
         {
-            if (_returning.Contains(action.TargetKey) || !pendingTargets.Contains(action.TargetKey))
+            var isReturningNode = _returning.Contains(action.TargetKey);
+            var hadNoPendingChange = !pendingTargets.Contains(action.TargetKey);
+            var onlyAddsFirewallAddresses = action.Phase == PhaseIds.Firewalls;
+            return isReturningNode || hadNoPendingChange || onlyAddsFirewallAddresses || IsAccessChangeOfThisRun(action);
+        }
+
+        private bool IsAccessChangeOfThisRun(PlannedAction action)
+        {
+            if (action.Phase != PhaseIds.Access)
             {
-                return true;
+                return false;
             }
 
-            if (action.Phase == PhaseIds.Access)
-            {
-                // The talosconfig was compared with the control planes that remain, so it only appears to have been pending.
-                var isOutdatedTalosconfig = action.Target == AccessPlanner.Talosconfig && observed.Local.TalosconfigProblem is not null;
-                return isOutdatedTalosconfig || desired.Spec.Endpoint != before.Spec.Endpoint;
-            }
+            // The talosconfig was compared with the control planes that remain, so it only appears to have been pending.
+            var isOutdatedTalosconfig = action.Target == AccessPlanner.Talosconfig && observed.Local.TalosconfigProblem is not null;
 
-            // Other pending changes are left to 'slipway up', except in the firewall phase, which only adds addresses to a node's firewall.
-            return action.Phase == PhaseIds.Firewalls;
+            // If this run moves the endpoint, the operator's files must follow, or they would still lead to the node that has left.
+            var movesEndpoint = desired.Spec.Endpoint != before.Spec.Endpoint;
+            return isOutdatedTalosconfig || movesEndpoint;
         }
     }
 }

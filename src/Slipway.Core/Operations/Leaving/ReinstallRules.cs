@@ -108,23 +108,25 @@ internal static class ReinstallRules
     {
         if (predicted.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Maintenance } blank)
         {
-            return [];
+            yield break;
         }
 
         var afterWipe = NodeSubjects.Create(desired, node, blank, CheckStages.BlankMachine);
-        // The advice for the running node is preferred, because that node can still be upgraded.
         var beforeWipe = NodeSubjects.Create(desired, node, observed.Nodes[node.Name], CheckStages.LiveNode);
-        return from check in NodeChecks.At(CheckStages.BlankMachine)
-            where check.EndsRun
-            from line in check.Evaluate(afterWipe)
-            where line.Outcome == CheckOutcome.Fail
-            let stepBeforeWipe = check.Evaluate(beforeWipe).FirstOrDefault(other => other.Name == line.Name)?.Step
-            select new ChangeRefusal(
-                [node.Name],
-                $"once wiped, the machine could not be installed: {line.Name}: expected {line.Expected}, found {line.Got}",
-                line.Expected ?? "",
-                line.Got ?? "",
-                stepBeforeWipe ?? line.Step ?? ""
-            );
+        foreach (var check in NodeChecks.At(CheckStages.BlankMachine).Where(check => check.EndsRun))
+        {
+            foreach (var failure in check.Evaluate(afterWipe).Where(line => line.Outcome == CheckOutcome.Fail))
+            {
+                // The advice for the running node is preferred, because that node can still be upgraded.
+                var stepBeforeWipe = check.Evaluate(beforeWipe).FirstOrDefault(line => line.Name == failure.Name)?.Step;
+                yield return new ChangeRefusal(
+                    [node.Name],
+                    $"once wiped, the machine could not be installed: {failure.Name}: expected {failure.Expected}, found {failure.Got}",
+                    failure.Expected ?? "",
+                    failure.Got ?? "",
+                    stepBeforeWipe ?? failure.Step ?? ""
+                );
+            }
+        }
     }
 }

@@ -82,7 +82,7 @@ internal sealed class DepartureSteps(
 
         await nodes.ObserveEtcdAsync(before.ControlPlanes, cancellationToken);
         await ObserveKubernetesAsync(cancellationToken);
-        ThrowIfRefused("nothing was changed");
+        ThrowIfRefused(DataGuard.NothingChanged);
 
         if (departure.Returns && HasStepsLeft)
         {
@@ -120,29 +120,22 @@ internal sealed class DepartureSteps(
         }
     }
 
-    /// <summary>Wipes the machine and waits for maintenance mode, which proves that its config is gone.</summary>
+    /// <summary>
+    /// Wipes the machine and waits for maintenance mode, which proves that its config is gone. This step also runs without actions, such as
+    /// when the machine is already blank or another node has its address.
+    /// </summary>
     public async Task ResetAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        if (State.HasLostAddress)
-        {
-            // No wipe is planned then. If the address changed hands during the run, the node may still run elsewhere.
-            ThrowIfRefused(OutcomeAfterDrain);
-        }
-
+        ThrowIfAddressChangedHands();
         recovery.KeepUpgradeMark(_node);
         foreach (var action in actions)
         {
-            await ObserveOthersAsync(cancellationToken);
-            DataGuard.ThrowIfRefused(DepartureRefusals.FindBeforeWipe(departure, before, wanted, Observed), OutcomeAfterDrain);
-            await guard.CheckWipeAsync(_node, action, OutcomeAfterDrain, cancellationToken);
-            await effects.EffectAsync(action, () => WipeAsync(cancellationToken));
+            await CheckAndWipeAsync(action, cancellationToken);
         }
 
         if (departure.Returns && State.IsBlank)
         {
-            // With this record, a resumed run does not wipe the reinstalled machine again.
-            resets.Note(_node.Name, clock.Time.GetUtcNow());
-            local.Observe();
+            RecordWipe();
         }
     }
 
@@ -320,6 +313,33 @@ internal sealed class DepartureSteps(
             .First(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null });
         var id = ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
         return fleet.Node(currentMember).EtcdRemoveMemberAsync(id, cancellationToken);
+    }
+
+    /// <summary>
+    /// Applies the departure rules again if another node responds at the address. No wipe is planned then, so its checks do not run, but
+    /// the leaving node may still run elsewhere.
+    /// </summary>
+    private void ThrowIfAddressChangedHands()
+    {
+        if (State.HasLostAddress)
+        {
+            ThrowIfRefused(OutcomeAfterDrain);
+        }
+    }
+
+    private async Task CheckAndWipeAsync(PlannedAction action, CancellationToken cancellationToken)
+    {
+        await ObserveOthersAsync(cancellationToken);
+        DataGuard.ThrowIfRefused(DepartureRefusals.FindBeforeWipe(departure, before, wanted, Observed), OutcomeAfterDrain);
+        await guard.CheckWipeAsync(_node, action, OutcomeAfterDrain, cancellationToken);
+        await effects.EffectAsync(action, () => WipeAsync(cancellationToken));
+    }
+
+    /// <summary>With this record, a resumed run does not wipe the reinstalled machine again.</summary>
+    private void RecordWipe()
+    {
+        resets.Note(_node.Name, clock.Time.GetUtcNow());
+        local.Observe();
     }
 
     private async Task WipeAsync(CancellationToken cancellationToken)

@@ -33,7 +33,9 @@ internal static class EndpointWipeCheck
                 continue;
             }
 
-            if (!await CanFailOverAsync(node, endpoint))
+            var canFailOver = UsesKubePrism(run.Desired, observed.Nodes[node.Name], endpoint)
+                && await KnowsOtherControlPlaneAsync(run.Ports.Fleet, node, remaining, cancellationToken);
+            if (!canFailOver)
             {
                 dependents.Add(node.Name);
             }
@@ -51,19 +53,27 @@ internal static class EndpointWipeCheck
             $"nodes that depend on {leaving.Address}",
             SuggestFix(spec, departure, remaining).Append(", and repeat this command")
         );
+    }
 
-        async Task<bool> CanFailOverAsync(NodeSpec node, Uri endpoint)
-        {
-            var ciliumUsesEndpoint = run.Desired.CiliumValues["k8sServiceHost"]?.ToString() == endpoint.DnsSafeHost;
-            if (ciliumUsesEndpoint || NodeIntentReader.Read(observed.Nodes[node.Name].Config!.Reveal()).KubePrismPort is null)
-            {
-                return false;
-            }
+    /// <summary>True if the node runs KubePrism, and Cilium does not bypass it by connecting to the endpoint.</summary>
+    private static bool UsesKubePrism(DesiredState desired, NodeObservation seen, Uri endpoint)
+    {
+        var ciliumUsesEndpoint = desired.CiliumValues["k8sServiceHost"]?.ToString() == endpoint.DnsSafeHost;
+        return !ciliumUsesEndpoint && NodeIntentReader.Read(seen.Config!.Reveal()).KubePrismPort is not null;
+    }
 
-            var discovered = await run.Ports.Fleet.Node(node).DiscoveredControlPlanesAsync(cancellationToken);
-            // A control plane lists itself even if the discovery service is unreachable.
-            return discovered.Any(name => name != node.Name) && remaining.Exists(other => discovered.Contains(other.Name));
-        }
+    private static async Task<bool> KnowsOtherControlPlaneAsync(
+        ITalosFleet fleet,
+        NodeSpec node,
+        List<NodeSpec> remaining,
+        CancellationToken cancellationToken
+    )
+    {
+        var discovered = await fleet.Node(node).DiscoveredControlPlanesAsync(cancellationToken);
+
+        // A control plane lists itself even if the discovery service is unreachable.
+        var isDiscoveryWorking = discovered.Any(name => name != node.Name);
+        return isDiscoveryWorking && remaining.Exists(other => discovered.Contains(other.Name));
     }
 
     private static NextStep SuggestFix(ClusterSpec spec, Departure departure, List<NodeSpec> remaining)
