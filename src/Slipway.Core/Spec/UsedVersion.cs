@@ -20,24 +20,22 @@ internal sealed record UsedVersion(KnownProduct Product, ReleaseVersion Version,
         ];
 
     /// <summary>Advice for each version that gets no fixes any more. A simulated cluster needs none.</summary>
-    public static IEnumerable<Diagnostic> FindEnded(ClusterSpec spec, string file, DateTimeOffset now) =>
-        from used in spec.Cilium.Chart.Kind == ChartSourceKind.StandIn ? [] : List(spec)
-        let line = used.Product.Find(used.Version)
-        where line?.HasEnded(VersionTable.Known.Today(now)) == true
-        let place = spec.Places.TryGetValue(used.Key, out var own) ? own : spec.Places.GetValueOrDefault(used.Key.Split('.', '[')[0])
-        select Diagnostic.AtLine(
-            file,
-            Math.Max(place.Line, 1),
-            Math.Max(place.Column, 1),
-            $"{used.Product.Name} {line.Line} no longer gets fixes: it reached its end of life on {VersionTable.Format(line.Ends!.Value)}",
-            null,
-            "'slipway versions' shows the next step of an upgrade"
-        ) with
+    public static IEnumerable<Diagnostic> FindEnded(ClusterSpec spec, string file, DateTimeOffset now)
+    {
+        if (spec.Cilium.Chart.Kind == ChartSourceKind.StandIn)
         {
-            Severity = Severity.Warning,
-            Path = used.Key,
-            IsAdvice = true,
-        };
+            yield break;
+        }
+
+        var today = VersionTable.Known.Today(now);
+        foreach (var used in List(spec))
+        {
+            if (used.Product.Find(used.Version) is { } release && release.HasEnded(today))
+            {
+                yield return used.DescribeEnd(release, spec, file);
+            }
+        }
+    }
 
     public bool IsNewer => Product.IsNewer(Version);
 
@@ -47,4 +45,30 @@ internal sealed record UsedVersion(KnownProduct Product, ReleaseVersion Version,
         !Product.IsNext(Version) ? $"update Slipway, or correct {Key}"
         : isAllowed ? null
         : $"update Slipway, or set '{AllowKey}: true' to treat {Version.Line} as {Product.Last.Line}";
+
+    private Diagnostic DescribeEnd(KnownLine release, ClusterSpec spec, string file)
+    {
+        var place = FindPlace(spec);
+        var endOfLife = VersionTable.Format(release.Ends!.Value);
+        var diagnostic = Diagnostic.AtLine(
+            file,
+            Math.Max(place.Line, 1),
+            Math.Max(place.Column, 1),
+            $"{Product.Name} {release.Line} no longer gets fixes: it reached its end of life on {endOfLife}",
+            hint: "'slipway versions' shows the next step of an upgrade"
+        );
+        return diagnostic with { Severity = Severity.Warning, Path = Key, IsAdvice = true };
+    }
+
+    /// <summary>Finds the position of the key, or else of its top-level section. Returns zeros if the spec has neither.</summary>
+    private (int Line, int Column) FindPlace(ClusterSpec spec)
+    {
+        if (spec.Places.TryGetValue(Key, out var place))
+        {
+            return place;
+        }
+
+        var section = Key.Split('.', '[')[0];
+        return spec.Places.GetValueOrDefault(section);
+    }
 }

@@ -58,17 +58,7 @@ public static class TalosconfigRenewal
     )
     {
         var after = TalosconfigText.Parse(file, renewed);
-        var same =
-            after.Context == before.Context
-            && after.Contexts.Count == before.Contexts.Count
-            && before
-                .Contexts.Zip(after.Contexts)
-                .All(pair =>
-                    pair.First.Key == pair.Second.Key
-                    && pair.First.Value.Ca == pair.Second.Value.Ca
-                    && pair.Second.Value.Client == clients.GetValueOrDefault(pair.First.Key, pair.First.Value.Client!)
-                );
-        if (!same)
+        if (!HasOnlyNewClients(before, after, clients))
         {
             throw new BadInputException([
                 Diagnostic.ForFile(
@@ -79,5 +69,27 @@ public static class TalosconfigRenewal
                 ),
             ]);
         }
+    }
+
+    private static bool HasOnlyNewClients(TalosClientConfig before, TalosClientConfig after, IReadOnlyDictionary<string, PemPair> clients)
+    {
+        if (after.Context != before.Context || after.Contexts.Count != before.Contexts.Count)
+        {
+            return false;
+        }
+
+        foreach (var (index, (name, previous)) in before.Contexts.Index())
+        {
+            var (currentName, current) = after.Contexts[index];
+
+            // A context that is not renewed keeps its client.
+            var expectedClient = clients.TryGetValue(name, out var newClient) ? newClient : previous.Client;
+            if (currentName != name || current.Ca != previous.Ca || current.Client != expectedClient)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 }

@@ -40,35 +40,48 @@ internal static class ValidatorRoles
 
     /// <param name="others">Of these, only identity, pair, role and state count.</param>
     /// <returns>Follows "its validator" in a sentence; null when none was seen.</returns>
-    private static string? FindConflict(ValidatorReport report, List<ValidatorReport> others)
+    private static string? FindConflict(ValidatorReport report, List<ValidatorReport> others) =>
+        SharesIdentity(report, others) ?? IsOneOfTwoHolders(report) ?? FindConflictOfSpare(report, others);
+
+    private static string? SharesIdentity(ValidatorReport report, List<ValidatorReport> others)
     {
         var twins = others.Where(other => report.Identity is not null && other.Identity == report.Identity).Select(other => other.Node);
-        if (string.Join(" and ", twins) is { Length: > 0 } nodes)
-        {
-            return $"has the same identity as that of {nodes}";
-        }
+        var nodes = string.Join(" and ", twins);
+        return nodes.Length > 0 ? $"has the same identity as that of {nodes}" : null;
+    }
 
-        if (report.RecordFault is { Kind: RecordFaultKind.TwoHolders })
-        {
-            return "is one of two holders";
-        }
+    private static string? IsOneOfTwoHolders(ValidatorReport report) =>
+        report.RecordFault is { Kind: RecordFaultKind.TwoHolders } ? "is one of two holders" : null;
 
-        if (report is not { Role: Spare, Pair: { } pair, AccountIdentity: var staked })
+    private static string? FindConflictOfSpare(ValidatorReport report, List<ValidatorReport> others)
+    {
+        if (report.Role != Spare || report.Pair is null)
         {
             return null;
         }
 
-        var holders = others.Where(other => other.Pair == pair && MayHold(other, staked)).ToList();
-        if (holders.Count == 0)
+        var holders = others.FindAll(other => other.Pair == report.Pair && MayHold(other, report.AccountIdentity));
+        return holders.Count == 0 ? DescribeMissingHolder(report) : SpareSeesNoVotes(report, holders);
+    }
+
+    private static string DescribeMissingHolder(ValidatorReport spare)
+    {
+        var reason = spare.AccountIdentity is { } staked
+            ? $"no pod runs with the identity {staked}"
+            : "no identity that runs has its vote account";
+        return $"is a spare, and {spare.Pair} has no holder: {reason}";
+    }
+
+    private static string? SpareSeesNoVotes(ValidatorReport spare, List<ValidatorReport> holders)
+    {
+        // A running holder reports its own missing votes. The spare reports them only while the holder is unreachable or starting.
+        var isNoHolderRunning = holders.TrueForAll(holder => holder.Identity is null || holder.Starting);
+        if (isNoHolderRunning && spare.SlotsWithoutVote is { } slots)
         {
-            return $"is a spare, and {pair} has no holder: "
-                + (staked is null ? "no identity that runs has its vote account" : $"no pod runs with the identity {staked}");
+            return $"is a spare, and sees that {spare.Pair} has cast no vote for {slots} slots";
         }
 
-        // A holder that runs is judged by itself.
-        return report.SlotsWithoutVote is { } slots && holders.TrueForAll(holder => holder.Identity is null || holder.Starting)
-            ? $"is a spare, and sees that {pair} has cast no vote for {slots} slots"
-            : null;
+        return null;
     }
 
     /// <returns>The next step for a trouble that the other node of its pair has no part in; null when there is none.</returns>
