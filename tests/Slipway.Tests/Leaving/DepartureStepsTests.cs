@@ -56,6 +56,27 @@ public sealed class DepartureStepsTests : RunTests
     }
 
     [Fact]
+    public async Task A_member_has_not_left_while_no_control_plane_lists_the_members()
+    {
+        await UpAsync();
+        Fake.Options = Fake.Options with { EtcdTimeout = TimeSpan.FromSeconds(5) };
+
+        var error = await FailAsync(new(Leaving.Spec), DeparturePlanner.EtcdId, StopListingAfterRemoval);
+
+        Assert.Equal((FailureReason.TimedOut, DeparturePlanner.EtcdId), (error.Reason, error.Phase));
+        Assert.False(Leaving.EtcdMember);
+        Assert.Equal(0, Leaving.Resets);
+
+        void StopListingAfterRemoval()
+        {
+            foreach (var node in Fake.Nodes.Values)
+            {
+                node.OnEtcdRequest = () => node.ListsMembers = Leaving.EtcdMember;
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_node_whose_address_changed_hands_during_the_run_keeps_its_Node()
     {
         await UpAsync();
