@@ -277,7 +277,7 @@ internal sealed class DepartureSteps(
             await ObserveMembersAsync(cancellationToken);
             if (latest.Cluster.Etcd is null)
             {
-                return latest.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
+                return DescribeMissingMemberList();
             }
 
             if (State.EtcdMember is not { } member)
@@ -297,6 +297,11 @@ internal sealed class DepartureSteps(
             }
 
             await ObserveMembersAsync(cancellationToken);
+            if (latest.Cluster.Etcd is null)
+            {
+                return DescribeMissingMemberList();
+            }
+
             return State.EtcdMember is null ? null : "etcd still lists the member";
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason) || error.Reason == FailureReason.NotFound)
@@ -305,6 +310,8 @@ internal sealed class DepartureSteps(
             return error.Message;
         }
     }
+
+    private string DescribeMissingMemberList() => latest.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
 
     private Task RemoveMemberAsync(EtcdMember member, CancellationToken cancellationToken)
     {
