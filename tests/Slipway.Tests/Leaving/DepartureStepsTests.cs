@@ -77,6 +77,25 @@ public sealed class DepartureStepsTests : RunTests
     }
 
     [Fact]
+    public async Task A_removal_waits_for_a_control_plane_that_reports_its_member_ID()
+    {
+        await UpAsync();
+        Fake.Options = Fake.Options with { EtcdTimeout = TimeSpan.FromSeconds(5) };
+
+        // The quorum rule requires the other members' IDs, but it does not apply to a learner.
+        Leaving.IsLearner = true;
+        foreach (var node in Fake.Nodes.Values)
+        {
+            node.HidesMemberId = true;
+        }
+
+        var error = await FailAsync(new(Leaving.Spec), DeparturePlanner.EtcdId, () => { });
+
+        Assert.Equal((FailureReason.TimedOut, "no other control plane reports its etcd member ID"), (error.Reason, error.Found));
+        Assert.Equal(0, Leaving.Resets);
+    }
+
+    [Fact]
     public async Task A_node_whose_address_changed_hands_during_the_run_keeps_its_Node()
     {
         await UpAsync();
