@@ -291,9 +291,16 @@ internal sealed class DepartureSteps(
             {
                 await fleet.Node(_node).EtcdLeaveAsync(cancellationToken);
             }
+            else if (FindOtherCurrentMember() is { } other)
+            {
+                var id = ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+                await fleet.Node(other).EtcdRemoveMemberAsync(id, cancellationToken);
+            }
             else
             {
-                await RemoveMemberAsync(member, cancellationToken);
+                // Talos reports no member ID while its etcd is slow. The next attempt needs a new observation to find one.
+                await nodes.ObserveAsync(OtherControlPlanes, ObservationDepth.Full, cancellationToken);
+                return "no other control plane reports its etcd member ID";
             }
 
             await ObserveMembersAsync(cancellationToken);
@@ -313,14 +320,10 @@ internal sealed class DepartureSteps(
 
     private string DescribeMissingMemberList() => latest.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
 
-    private Task RemoveMemberAsync(EtcdMember member, CancellationToken cancellationToken)
-    {
-        var currentMember = OtherControlPlanes
+    private NodeSpec? FindOtherCurrentMember() =>
+        OtherControlPlanes
             .ExceptBy(latest.Cluster.StaleMembers, other => other.Name)
-            .First(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null });
-        var id = ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
-        return fleet.Node(currentMember).EtcdRemoveMemberAsync(id, cancellationToken);
-    }
+            .FirstOrDefault(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null });
 
     /// <summary>
     /// Applies the departure rules again if another node responds at the address. No wipe is planned then, so its checks do not run, but
