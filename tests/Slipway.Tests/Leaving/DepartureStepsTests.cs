@@ -96,6 +96,33 @@ public sealed class DepartureStepsTests : RunTests
     }
 
     [Fact]
+    public async Task A_refusal_after_the_drain_says_that_the_node_stays_cordoned()
+    {
+        await UpAsync();
+
+        var error = await FailAsync(new(Leaving.Spec), DeparturePlanner.ResetId, () => Leaving.StillListed = true);
+
+        Assert.Contains("cp3 cordoned", Fake.Work.Log);
+        Assert.Contains("the machine was not wiped, and stays cordoned", error.Hint);
+    }
+
+    [Fact]
+    public async Task A_refusal_without_a_drain_mentions_no_cordon()
+    {
+        await UpAsync();
+        var worker = Fake.Nodes["w1"];
+        var run = Fake.Context(new ReadOnlyJournal(""));
+        var steps = DepartureSteps.For(run, new(worker.Spec), Fake.Desired.Spec, Fake.Desired.Spec);
+        worker.Hostname = "w2";
+        await NodeFacts.For(run).ObserveAsync([worker.Spec], ObservationDepth.Full, Cancel);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => steps.ResetAsync([], Cancel));
+
+        Assert.Contains("the machine was not wiped", error.Hint);
+        Assert.DoesNotContain("cordoned", error.Hint);
+    }
+
+    [Fact]
     public async Task A_node_whose_address_changed_hands_during_the_run_keeps_its_Node()
     {
         await UpAsync();
