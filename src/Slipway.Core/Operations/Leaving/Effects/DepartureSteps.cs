@@ -35,6 +35,7 @@ internal sealed class DepartureSteps(
 )
 {
     private const string ExpectedAfterWipe = "the machine is blank, in maintenance mode";
+    private const string NotWiped = "the machine was not wiped";
 
     private readonly NodeSpec _node = departure.Node;
 
@@ -187,10 +188,19 @@ internal sealed class DepartureSteps(
     }
 
     /// <summary>Tells the operator in which state a refusal after the drain leaves the node.</summary>
-    private string OutcomeAfterDrain =>
-        departure.IsDead ? "etcd was not changed"
-        : departure.SkipsDrain ? "the machine was not wiped"
-        : "the machine was not wiped, and stays cordoned until 'slipway up' uncordons it";
+    private string OutcomeAfterDrain
+    {
+        get
+        {
+            if (departure.IsDead)
+            {
+                return "etcd was not changed";
+            }
+
+            var wasDrained = effects.Done.Any(action => action.Phase == DeparturePlanner.DrainId && action.Target == _node.Name);
+            return wasDrained ? $"{NotWiped}, and stays cordoned until 'slipway up' uncordons it" : NotWiped;
+        }
+    }
 
     private void ThrowIfRefused(string outcome) =>
         DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Observed), outcome);
@@ -259,8 +269,7 @@ internal sealed class DepartureSteps(
                 Found = reason,
                 Step = NextStep.Do(
                     new ManualStep.Wait(),
-                    "the machine was not wiped; check the other control planes with 'slipway status', then run the same "
-                        + "command to continue"
+                    $"{NotWiped}; check the other control planes with 'slipway status', then run the same command to continue"
                 ),
             },
             cancellationToken
