@@ -103,6 +103,37 @@ public sealed class TroubleTests
         Assert.DoesNotContain("   at ", await errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_lasting_failure_to_forward_the_Hubble_UI_is_reported_once()
+    {
+        await using var lab = await Lab.StartAsync(1, 1, Cancel);
+        var up = await lab.UpAsync();
+        Assert.True(up.ExitCode == 0, up.Error);
+
+        // The first call forwards the port, the next four fail, and the last one presses Ctrl-C.
+        const string Script = """
+            #!/bin/sh
+            echo >>calls
+            case $(($(wc -l <calls))) in
+              1) echo 'Forwarding from 127.0.0.1:12345 -> 8081' ;;
+              6) kill -INT $PPID; exec sleep 600 ;;
+              *) echo 'bind: address already in use' >&2; exit 1 ;;
+            esac
+
+            """;
+        var kubectl = Executables.Write(Path.Combine(lab.Folder, "kubectl"), Script);
+        var start = new SlipwayProcess.Start
+        {
+            Folder = lab.Folder,
+            Variables = new Dictionary<string, string> { ["SLIPWAY_KUBECTL"] = kubectl },
+        };
+
+        var ui = await SlipwayProcess.RunAsync(start, "hubble", "ui", "--port", "12345");
+
+        Assert.Equal(130, ui.ExitCode);
+        Assert.Single(ui.Error.Split('\n'), line => line.Contains("already in use", StringComparison.Ordinal));
+    }
+
     private static Fault Log(string name, string text) =>
         new()
         {
