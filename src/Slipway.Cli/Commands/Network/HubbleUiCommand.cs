@@ -16,6 +16,9 @@ internal sealed class HubbleUiCommand : SlipwayCommand
 {
     private const string KubectlVariable = "SLIPWAY_KUBECTL";
 
+    /// <summary>A few failures in a row are normal while the UI's pod is replaced.</summary>
+    private const int FailuresBeforeWarning = 3;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
     private readonly Option<int> _port = new("--port")
@@ -60,22 +63,48 @@ internal sealed class HubbleUiCommand : SlipwayCommand
             ])
             .WithValidation(CommandResultValidation.None);
         var announcement = new UrlAnnouncement(context, port);
+        var failuresInARow = 0;
         while (true)
         {
-            var errors = new StringBuilder();
-            var exitCode = await RunAsync(
-                command
-                    .WithStandardOutputPipe(PipeTarget.ToDelegate(line => announcement.ReadLine(line)))
-                    .WithStandardErrorPipe(PipeTarget.ToStringBuilder(errors)),
-                cancellationToken
-            );
+            var attempt = await ForwardAsync(command, announcement, cancellationToken);
             if (!announcement.IsPrinted)
             {
-                throw ExplainFailedForward(exitCode, errors.ToString());
+                throw ExplainFailedForward(attempt.ExitCode, attempt.Errors);
             }
 
-            // The pod was replaced, or the API server restarted.
+            failuresInARow = attempt.HasForwarded ? 0 : failuresInARow + 1;
+            if (failuresInARow == FailuresBeforeWarning)
+            {
+                context.Output.Warn($"kubectl port-forward keeps failing; retrying until Ctrl-C: {attempt.Errors.Trim()}");
+            }
+
+            // kubectl exits when the pod is replaced or the API server restarts.
             await Task.Delay(s_pause, session.Time, cancellationToken);
+        }
+    }
+
+    /// <summary>Runs kubectl until it exits.</summary>
+    private static async Task<Attempt> ForwardAsync(
+        CliWrap.Command command,
+        UrlAnnouncement announcement,
+        CancellationToken cancellationToken
+    )
+    {
+        var hasForwarded = false;
+        var errors = new StringBuilder();
+        var piped = command
+            .WithStandardOutputPipe(PipeTarget.ToDelegate(line => ReadLine(line)))
+            .WithStandardErrorPipe(PipeTarget.ToStringBuilder(errors));
+        var exitCode = await RunAsync(piped, cancellationToken);
+        return new Attempt(hasForwarded, exitCode, errors.ToString());
+
+        void ReadLine(string line)
+        {
+            if (line.StartsWith("Forwarding from", StringComparison.Ordinal))
+            {
+                hasForwarded = true;
+                announcement.PrintOnce();
+            }
         }
     }
 
@@ -135,14 +164,16 @@ internal sealed class HubbleUiCommand : SlipwayCommand
         }
     }
 
+    private sealed record Attempt(bool HasForwarded, int ExitCode, string Errors);
+
     /// <summary>Prints the URL once, when kubectl first reports that it forwards the port.</summary>
     private sealed class UrlAnnouncement(CommandContext context, string port)
     {
         public bool IsPrinted { get; private set; }
 
-        public void ReadLine(string line)
+        public void PrintOnce()
         {
-            if (!IsPrinted && line.StartsWith("Forwarding from", StringComparison.Ordinal))
+            if (!IsPrinted)
             {
                 IsPrinted = true;
                 context.Output.Text($"http://127.0.0.1:{port}");
