@@ -31,12 +31,19 @@ internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> cre
     private async Task StartLoopsAsync(CancellationToken cancellationToken)
     {
         await using var lease = cluster.BorrowLastGood();
-        foreach (var validator in lease is null ? [] : ListWatched(lease.Session.Spec))
+        if (lease is null)
         {
-            if (!_loops.TryGetValue(validator.Name, out var known) || known.Running.IsCompleted)
+            return;
+        }
+
+        foreach (var validator in ListWatched(lease.Session.Spec))
+        {
+            var isWatched = _loops.TryGetValue(validator.Name, out var known) && !known.Running.IsCompleted;
+            if (!isWatched)
             {
                 var loop = createLoop();
-                _loops[validator.Name] = (loop, loop.RunAsync(spec => FindAgain(spec, validator), cancellationToken));
+                var running = loop.RunAsync(spec => FindAgain(spec, validator), cancellationToken);
+                _loops[validator.Name] = (loop, running);
             }
         }
     }

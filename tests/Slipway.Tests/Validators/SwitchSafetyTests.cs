@@ -153,13 +153,14 @@ public sealed class SwitchSafetyTests
     {
         using var bench = PairBench.Create("");
         using var cancel = new CancellationTokenSource();
-        var guard = Stub.Create<IFailoverGuard>(
+        var guard = Stub.Create<ISwitchGuard>(
             (method, args) =>
                 method.Name switch
                 {
-                    nameof(IFailoverGuard.SuperviseAsync) => ((Func<CancellationToken, Task>)args[0]!)(cancel.Token),
-                    nameof(IFailoverGuard.ConfirmAsync) => cancel.CancelAsync(),
-                    _ => null,
+                    nameof(ISwitchGuard.SuperviseAsync) => ((Func<CancellationToken, Task>)args[0]!)(cancel.Token),
+                    nameof(ISwitchGuard.ConfirmAsync) => cancel.CancelAsync(),
+                    "get_" + nameof(ISwitchGuard.Suspects) => Array.Empty<string>(),
+                    _ => (object?)null,
                 }
         );
 

@@ -210,21 +210,30 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return newest.Node;
         }
 
+        return nodes.OrderBy(node => ListDrawbacks(pair, node)).First();
+    }
+
+    /// <summary>Lists what speaks against a node as the target. The first field that differs decides, and the lower value wins.</summary>
+    private static (bool IsUnreachable, bool MustCatchUp, int StateRank, bool IsStopped, bool IsRecordedHolder) ListDrawbacks(
+        PairObservation pair,
+        string node
+    )
+    {
+        var member = pair.On(node);
+        var state = member is null ? Silent : StateOf(pair, member);
+        var isCaughtUpSpare = member is { IsLevel: true } && state is Spare or Released;
+
         // Members that can vote immediately come first, then members that have to start, and the current holder last.
-        MemberState[] bestFirst = [Spare, Released, Starting, Taking, Silent, Gone, Releasing, Stuck, Holder];
-        return nodes
-            .OrderBy(node => pair.HasLostHolder && IsUnreachable(node))
-            .ThenByDescending(node => pair.HasLostHolder && IsCaughtUpSpare(node))
-            .ThenBy(RankByState)
-            .ThenBy(node => pair.On(node)?.IsStopped == true)
-            .ThenBy(node => node == pair.Recorded?.Node)
-            .First();
+        MemberState[] bestFirst = [Spare, Released, Starting, Taking, Silent, Gone, Releasing, Holder];
 
-        bool IsUnreachable(string node) => pair.On(node) is null or { IsOutOfReach: true };
-
-        bool IsCaughtUpSpare(string node) => pair.On(node) is { IsLevel: true } member && StateOf(pair, member) is Spare or Released;
-
-        int RankByState(string node) => Array.IndexOf(bestFirst, pair.On(node) is { } member ? StateOf(pair, member) : Silent);
+        // The first two count only while the identity has lost its holder, because every delay then costs votes.
+        return (
+            IsUnreachable: pair.HasLostHolder && member is null or { IsOutOfReach: true },
+            MustCatchUp: pair.HasLostHolder && !isCaughtUpSpare,
+            StateRank: Array.IndexOf(bestFirst, state),
+            IsStopped: member is { IsStopped: true },
+            IsRecordedHolder: node == pair.Recorded?.Node
+        );
     }
 
     /// <summary>Chooses the node to which 'validator start' gives an identity that no pod has started with.</summary>

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// The rules that differ between an ordinary switch and a failover. A failover also has an <see cref="Effects.IFailoverGuard"/>, which
-/// takes the operator's place: it confirms the outage and fences machines.
+/// The rules that differ between an ordinary switch and a failover. The actions that differ, such as confirming the outage and fencing a
+/// machine, belong to the <see cref="Effects.ISwitchGuard"/>. The request chooses both.
 /// </summary>
 internal sealed record SwitchPolicy
 {

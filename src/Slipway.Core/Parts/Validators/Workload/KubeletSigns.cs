@@ -32,6 +32,27 @@ internal static partial class KubeletSigns
             _ => null,
         };
 
+    /// <summary>Decides whether a kubelet can be trusted to act on the deletion of a pod.</summary>
+    public static KubeletVerdict Decide(KubeletSign sign, string name, KubernetesNode? node, bool hasPodStarted, bool canFence)
+    {
+        if (sign == KubeletSign.Answered)
+        {
+            return new KubeletVerdict.Trusted();
+        }
+
+        if (FindLoss(sign, name, node) is not { } loss)
+        {
+            // A kubelet without a runtime still sends heartbeats, so they would prove nothing.
+            var needsHeartbeat = hasPodStarted && !LacksRuntime(node);
+            return needsHeartbeat ? new KubeletVerdict.NeedsHeartbeat() : new KubeletVerdict.Trusted();
+        }
+
+        // No heartbeat is awaited if Kubernetes already reports the failure, or if fencing an unreachable machine takes less time.
+        var isKnownDown = IsUnheard(node) || LacksRuntime(node);
+        var isFencingFaster = sign == KubeletSign.Missed && canFence;
+        return isKnownDown || isFencingFaster ? new KubeletVerdict.Lost(loss) : new KubeletVerdict.NeedsHeartbeat();
+    }
+
     /// <summary>Any other reason of a Node that is not ready was reported by its kubelet.</summary>
     public static bool IsUnheard(KubernetesNode? node) =>
         node is null or { IsKubeletSilent: true } or { Ready: false, NotReadyReason: null };
@@ -46,4 +67,17 @@ internal static partial class KubeletSigns
 
     [GeneratedRegex(@"\bdial tcp \S+:10250: ")]
     private static partial Regex DialToKubelet();
+}
+
+/// <summary>Whether a kubelet would act on the deletion of a pod.</summary>
+internal abstract record KubeletVerdict
+{
+    /// <summary>The pod can be deleted without fencing the machine first.</summary>
+    public sealed record Trusted : KubeletVerdict;
+
+    /// <summary>The kubelet would not terminate the pod.</summary>
+    public sealed record Lost(string Reason) : KubeletVerdict;
+
+    /// <summary>The kubelet has run no command, but may still reach the API server. Its next heartbeat decides.</summary>
+    public sealed record NeedsHeartbeat : KubeletVerdict;
 }

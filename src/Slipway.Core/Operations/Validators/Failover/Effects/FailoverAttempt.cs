@@ -67,37 +67,33 @@ internal sealed class FailoverAttempt(
         return await runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, pair, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Closes an unsuccessful switch once the validator works again, so that it does not block the next failover.</summary>
-    /// <param name="isFirstMessage">True if this daemon has reported no state, so the last message may be another daemon's alert.</param>
-    /// <returns>True if the history had no entry to close.</returns>
-    public async Task<bool> NoteRecoveryAsync(VoteTally tally, bool isFirstMessage, CancellationToken cancellationToken)
+    /// <summary>Checks whether the history ends with an unsuccessful switch that a recovery would close.</summary>
+    public async Task<bool> HasOpenSwitchAsync(CancellationToken cancellationToken)
     {
         var last = await FindLastSwitchAsync(cancellationToken);
-        if (last is null || last.Result == SwitchResult.VotedElsewhere || !last.IsOpen())
-        {
-            return true;
-        }
+        return last is not null && last.Result != SwitchResult.VotedElsewhere && last.IsOpen();
+    }
 
+    /// <summary>Closes an unsuccessful switch once the validator works again, so that it does not block the next failover.</summary>
+    /// <param name="isFirstMessage">True if this daemon has reported no state, so the last message may be another daemon's alert.</param>
+    public async Task CloseIfRecoveredAsync(VoteTally tally, bool isFirstMessage, CancellationToken cancellationToken)
+    {
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
 
         // Votes alone prove no recovery, because a stalled holder votes too.
         var holderReplays = pair.Voter is { } voter && tally.Replays(voter.Node);
         if (pair.IsSeenVacant || holderReplays)
         {
-            await runner.RunUnattendedAsync(CloseAsync, cancellationToken);
+            await runner.RunUnattendedAsync(run => CloseSwitchAsync(run, isFirstMessage, cancellationToken), cancellationToken);
         }
+    }
 
-        return false;
-
-        async Task<bool> CloseAsync(RunContext run)
+    private async Task CloseSwitchAsync(RunContext run, bool isFirstMessage, CancellationToken cancellationToken)
+    {
+        var closed = await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken);
+        if (closed is { IsFailover: true } && (isFirstMessage || closed.Result == SwitchResult.Unfinished))
         {
-            var closed = await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken);
-            if (closed is { IsFailover: true } && (isFirstMessage || closed.Result == SwitchResult.Unfinished))
-            {
-                notify(new(NewsKind.Mended, Name, $"The daemon has closed a failover of {Name} that was left open."));
-            }
-
-            return true;
+            notify(new(NewsKind.Mended, Name, $"The daemon has closed a failover of {Name} that was left open."));
         }
     }
 
@@ -181,7 +177,11 @@ internal sealed class FailoverAttempt(
 }
 
 /// <param name="Remark">Explains why the daemon does not restore the votes; null if the validator's state explains it.</param>
-internal sealed record AttemptResult(AttemptEnd End, string? Remark = null);
+internal sealed record AttemptResult(AttemptEnd End, string? Remark = null)
+{
+    /// <summary>True if a switch has run, whatever its result.</summary>
+    public bool HasSwitchRun => End is AttemptEnd.Over or AttemptEnd.BrokenOff or AttemptEnd.Failed;
+}
 
 internal enum AttemptEnd
 {

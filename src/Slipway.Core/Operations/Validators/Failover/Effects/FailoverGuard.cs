@@ -15,11 +15,12 @@ internal sealed class FailoverGuard(
     IPowerFence? fence,
     Action<ValidatorNews> notify,
     TimeProvider time
-) : IFailoverGuard
+) : ISwitchGuard
 {
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
 
-    private bool _isFencing;
+    /// <summary>True from the start of a fence until it succeeds. A fence that was cancelled may still cut the power.</summary>
+    private bool _hasUnfinishedFence;
 
     public string? From => outage.From;
 
@@ -53,7 +54,7 @@ internal sealed class FailoverGuard(
         {
             // Only the target can show that the holder votes again, so fencing must not continue without it.
             var reason = $"{outage.Target} tells no new slots";
-            throw _isFencing ? CallOffFence(reason) : Unconfirmed(reason);
+            throw _hasUnfinishedFence ? CallOffFence(reason) : Unconfirmed(reason);
         }
 
         await switching;
@@ -127,9 +128,11 @@ internal sealed class FailoverGuard(
     private async Task FenceAsync(PairObservation pair, string node, string cause, bool isPodDeleted, CancellationToken cancellationToken)
     {
         notify(new(NewsKind.CuttingPower, Name, $"Failover of {Name}: the daemon is about to cut the power of {node}, because {cause}."));
-        _isFencing = true;
+        _hasUnfinishedFence = true;
         await effects.StepAsync(node, "cut the power of its machine", () => RunFenceAsync(pair, node, isPodDeleted, cancellationToken));
-        _isFencing = false;
+
+        // This must not be in a finally block: SuperviseAsync reads the flag after it has cancelled the fence.
+        _hasUnfinishedFence = false;
     }
 
     private void ThrowUnlessOutageLasts(PairObservation pair, VoteProgress? votes, long? holderSlot)

@@ -29,4 +29,16 @@ internal static class UnattendedRuns
             return change(run);
         }
     }
+
+    /// <summary>Runs a change that has no result, in the same way.</summary>
+    public static Task RunUnattendedAsync(this OperationRunner runner, Func<RunContext, Task> change, CancellationToken cancellationToken)
+    {
+        return runner.RunUnattendedAsync<bool>(ChangeAsync, cancellationToken);
+
+        async Task<bool> ChangeAsync(RunContext run)
+        {
+            await change(run);
+            return true;
+        }
+    }
 }

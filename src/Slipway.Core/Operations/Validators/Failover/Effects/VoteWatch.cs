@@ -140,11 +140,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var readOnly = runner.ReadOnlyContext();
         var wasBackingOff = _backoff.Current is not null;
         var mayAttempt = leads && validator.Failover != FailoverMode.Off && !wasBackingOff;
-        var isUrgent = mayAttempt && _tally.IsSuspect;
-
-        // An urgent observation bypasses the schedule, so it starts no new interval.
-        var isDue = isUrgent || await TryBeginObservationAsync(validator, readOnly, leads, cancellationToken);
-        if (!isDue)
+        if (!await IsObservationDueAsync(validator, readOnly, leads, mayAttempt, cancellationToken))
         {
             return ObservationOutcome.NotDue;
         }
@@ -153,18 +149,20 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var (pair, asked) = await time.AskAsync(() => ObserveAsync(validator, pairs, sets, cancellationToken));
         _backoff.ResetIfNodeReturned(pair);
 
-        // A backoff has made mayAttempt false. If that backoff has ended since, the next step decides again, and may fail over.
-        var hasBackoffEnded = _backoff.Current is null && wasBackingOff;
-        if (hasBackoffEnded)
+        // The backoff has ended during the observation. The next step decides again whether to fail over.
+        if (_backoff.Current is null && wasBackingOff)
         {
             return ObservationOutcome.ObserveAgain;
         }
 
         var attempt = new FailoverAttempt(validator, runner, pairs, readOnly.Kubernetes, fence, _news.ReportAction);
-        var hasSwitchRun = mayAttempt && await TryFailOverAsync(attempt, pair, cancellationToken);
-        if (hasSwitchRun)
+        if (mayAttempt && SuspectsOutage(pair))
         {
-            return ObservationOutcome.ObserveAgain;
+            var result = await AttemptFailoverAsync(attempt, pair, cancellationToken);
+            if (result.HasSwitchRun)
+            {
+                return ObservationOutcome.ObserveAgain;
+            }
         }
 
         await ReportStateAsync(validator, readOnly, pair, asked, leads, cancellationToken);
@@ -193,27 +191,35 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         return pairs.ObserveAsync(validator, options, cancellationToken);
     }
 
-    private async Task<bool> TryBeginObservationAsync(
+    /// <summary>Checks whether to observe the pair now. If the schedule says so, its next interval starts.</summary>
+    private async Task<bool> IsObservationDueAsync(
         ValidatorSpec validator,
         RunContext readOnly,
         bool leads,
+        bool mayAttempt,
         CancellationToken cancellationToken
     )
     {
+        // An observation that may lead to a failover bypasses the schedule, so it starts no new interval.
+        if (mayAttempt && _tally.IsSuspect)
+        {
+            return true;
+        }
+
         var (term, _) = await readOnly.Kubernetes.ReadTermAsync(validator, cancellationToken);
         var holders = _tally.Pulses.Values.Count(pulse => pulse.IsHolder);
         var triggers = new ObservationTriggers(Health.NodesKeepingUp, _tally.IsSuspect, IsWorking, leads, term, holders);
         return _schedule.TryBegin(triggers, isHealthy: _news.IsCalm);
     }
 
-    /// <returns>True if a switch has run, whatever its result.</returns>
-    private async Task<bool> TryFailOverAsync(FailoverAttempt attempt, PairObservation pair, CancellationToken cancellationToken)
-    {
-        if (!_tally.IsSuspect && pair.Voter is not { Pod.IsEnding: true })
-        {
-            return false;
-        }
+    private bool SuspectsOutage(PairObservation pair) => _tally.IsSuspect || pair.Voter is { Pod.IsEnding: true };
 
+    private async Task<AttemptResult> AttemptFailoverAsync(
+        FailoverAttempt attempt,
+        PairObservation pair,
+        CancellationToken cancellationToken
+    )
+    {
         var result = await attempt.RunAsync(pair, _tally, cancellationToken);
         _backoff.Start(result);
         if (result.End == AttemptEnd.Over)
@@ -222,14 +228,25 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             _tally.Restart();
         }
 
-        return result.End is AttemptEnd.Over or AttemptEnd.BrokenOff or AttemptEnd.Failed;
+        return result;
     }
 
     private async Task CloseHistoryAsync(ValidatorSpec validator, FailoverAttempt attempt, CancellationToken cancellationToken)
     {
-        if (validator.Failover == FailoverMode.On && IsWorking && !_isHistoryClosed)
+        if (validator.Failover != FailoverMode.On || !IsWorking || _isHistoryClosed)
         {
-            _isHistoryClosed = await attempt.NoteRecoveryAsync(_tally, isFirstMessage: !_news.HasReported, cancellationToken);
+            return;
+        }
+
+        var isFirstMessage = !_news.HasReported;
+        if (await attempt.HasOpenSwitchAsync(cancellationToken))
+        {
+            // The switch may stay open, so the next observation reads the history again.
+            await attempt.CloseIfRecoveredAsync(_tally, isFirstMessage, cancellationToken);
+        }
+        else
+        {
+            _isHistoryClosed = true;
         }
     }
 

@@ -50,11 +50,18 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             return HolderEnd.Killed;
         }
 
+        var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
+        var verdict = KubeletSigns.Decide(kill.Kubelet, member.Node, node, HasStarted(member), canFence: rights.CutPowerAsync is not null);
+        if (verdict is KubeletVerdict.NeedsHeartbeat)
+        {
+            verdict = await DecideByHeartbeatAsync(member, rights, cancellationToken);
+        }
+
         // A deletion cannot be undone, so a node with a lost kubelet is fenced first. If that kubelet received the deletion late, it would
         // terminate a client that may be voting again by then.
-        if (await FindReasonToFenceFirstAsync(member, kill.Kubelet, rights, cancellationToken) is { } loss)
+        if (verdict is KubeletVerdict.Lost lost)
         {
-            await CutPowerAsync(loss, isPodDeleted: member.Pod is { IsEnding: true });
+            await CutPowerAsync(lost.Reason, isPodDeleted: member.Pod is { IsEnding: true });
             await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
             return HolderEnd.SwitchedOff;
         }
@@ -145,42 +152,18 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         }
     }
 
-    /// <summary>
-    /// Checks whether the kubelet would act on a pod deletion. A kubelet that runs no commands may still reach the API server, so this
-    /// waits for its next heartbeat, unless it was unreachable and the machine can be fenced.
-    /// </summary>
-    /// <returns>Why the kubelet would not terminate the pod; null if the pod can be deleted without fencing the machine.</returns>
-    private async Task<string?> FindReasonToFenceFirstAsync(
-        PairMember member,
-        KubeletSign sign,
-        LadderRights rights,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Waits for the kubelet's next heartbeat, and confirms the outage again if one arrives.</summary>
+    /// <exception cref="SlipwayException">The reason to terminate the member no longer applies.</exception>
+    private async Task<KubeletVerdict> DecideByHeartbeatAsync(PairMember member, LadderRights rights, CancellationToken cancellationToken)
     {
-        var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
-        var loss = KubeletSigns.FindLoss(sign, member.Node, node);
-        var needsNoProofOfLife = sign == KubeletSign.Answered || (loss is null && !HasStarted(member));
-        if (needsNoProofOfLife)
-        {
-            return null;
-        }
-
-        // No heartbeat is awaited if Kubernetes already reports the failure, or if fencing an unreachable machine takes less time.
-        var isKnownDown = KubeletSigns.IsUnheard(node) || KubeletSigns.LacksRuntime(node);
-        var isFencingFaster = sign == KubeletSign.Missed && rights.CutPowerAsync is not null;
-        if (isKnownDown || isFencingFaster)
-        {
-            return loss;
-        }
-
         if (!await AwaitHeartbeatAsync(member, cancellationToken))
         {
-            return KubeletSigns.DescribeUnheard(member.Node);
+            return new KubeletVerdict.Lost(KubeletSigns.DescribeUnheard(member.Node));
         }
 
         // The outage may have ended during the wait.
         await rights.ConfirmAsync(cancellationToken);
-        return null;
+        return new KubeletVerdict.Trusted();
     }
 
     /// <returns>False if the member's kubelet sends no new heartbeat in time.</returns>

@@ -40,14 +40,7 @@ internal sealed class IdentitySwitch(
         await using var loop = new SwitchLoop(request, course, moves, pairs, waits, obstacles, locks, notes, log, clock);
         try
         {
-            if (request.Failover is { } guard)
-            {
-                await guard.SuperviseAsync(loop.RunAsync, cancellationToken);
-            }
-            else
-            {
-                await loop.RunAsync(cancellationToken);
-            }
+            await request.Guard.SuperviseAsync(loop.RunAsync, cancellationToken);
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested && !error.IsBusy)
         {

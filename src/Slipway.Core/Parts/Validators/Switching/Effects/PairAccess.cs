@@ -85,11 +85,9 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             LastIdentity = KeyOrNull((await term).LastIdentity),
             HasSecret = await hasSecret,
         };
-        pair = pair with
-        {
-            Members = await Task.WhenAll(pair.Members.Select(member => AskNodeAsync(pair, member, cancellationToken))),
-            AccountIdentity = await FindAccountIdentityAsync(pair, cancellationToken),
-        };
+        var membersWithNodes = await Task.WhenAll(pair.Members.Select(member => AskNodeAsync(pair, member, cancellationToken)));
+        var accountIdentity = await FindAccountIdentityAsync(pair, cancellationToken);
+        pair = pair with { Members = membersWithNodes, AccountIdentity = accountIdentity };
         return pair with { Identity = pair.FindIdentity() };
     }
 
@@ -170,27 +168,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             var result = await kubernetes.ExecInClientAsync(member.Set, command, deadline, cancellationToken);
             member = member with { Kubelet = KubeletSign.Answered };
             var output = PodSteps.ReadOutput(member.Node, "show", result);
-            if (output.Split('\n', 4) is not [{ Length: <= MaxRecordLength } record, var secret, var unstaked, var responses])
-            {
-                return member with { Problem = "its response cannot be parsed" };
-            }
-
-            var answers = new RpcAnswers(questions, new("", responses));
-            var votes = answers.ReadVotes(voteAccount);
-            var isHealthy = answers.Read(RpcQuestion.Health).Value is { IsOk: true };
-            var blockAge = answers.ReadBlockAge(time.GetUtcNow());
-            return member with
-            {
-                Record = HolderRecord.Parse(record),
-                SecretKey = KeyOrNull(secret),
-                UnstakedKey = KeyOrNull(unstaked),
-                Identity = answers.Read(RpcQuestion.Identity).Value,
-                AccountIdentity = answers.Read(RpcQuestion.Account(voteAccount)).Value?.Identity,
-                Votes = votes,
-                IsHealthy = isHealthy,
-                IsLevel = isHealthy && CatchUp.IsLevel(votes, blockAge),
-                BlockAge = blockAge,
-            };
+            return AddResponse(member, output, questions, voteAccount);
         }
         catch (SlipwayException error)
         {
@@ -203,6 +181,32 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
                 Kubelet = member.Kubelet == KubeletSign.None ? KubeletSigns.Read(error) : member.Kubelet,
             };
         }
+    }
+
+    /// <summary>Adds the output of the 'show' step: one line each for the record and two keys, then the client's responses.</summary>
+    private PairMember AddResponse(PairMember member, string output, RpcQuestion[] questions, string voteAccount)
+    {
+        if (output.Split('\n', 4) is not [{ Length: <= MaxRecordLength } record, var secret, var unstaked, var responses])
+        {
+            return member with { Problem = "its response cannot be parsed" };
+        }
+
+        var answers = new RpcAnswers(questions, new("", responses));
+        var votes = answers.ReadVotes(voteAccount);
+        var isHealthy = answers.Read(RpcQuestion.Health).Value is { IsOk: true };
+        var blockAge = answers.ReadBlockAge(time.GetUtcNow());
+        return member with
+        {
+            Record = HolderRecord.Parse(record),
+            SecretKey = KeyOrNull(secret),
+            UnstakedKey = KeyOrNull(unstaked),
+            Identity = answers.Read(RpcQuestion.Identity).Value,
+            AccountIdentity = answers.Read(RpcQuestion.Account(voteAccount)).Value?.Identity,
+            Votes = votes,
+            IsHealthy = isHealthy,
+            IsLevel = isHealthy && CatchUp.IsLevel(votes, blockAge),
+            BlockAge = blockAge,
+        };
     }
 
     /// <summary>Adds what Kubernetes and Talos know of a member whose container could not be queried.</summary>
@@ -232,13 +236,21 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     /// </summary>
     private async Task<string?> FindAccountIdentityAsync(PairObservation pair, CancellationToken cancellationToken)
     {
-        var staked = pair.Members.Select(member => member.AccountIdentity).FirstOrDefault(identity => identity is not null);
-        foreach (var member in pair.Members.Where(member => member.Identity is not null))
+        if (pair.Members.FirstOrDefault(member => member.AccountIdentity is not null) is { } informed)
         {
-            staked ??= (await FindRpc(pair, member.Node).FindVoteAccountAsync(pair.VoteAccount, "", cancellationToken))?.Identity;
+            return informed.AccountIdentity;
         }
 
-        return staked;
+        foreach (var member in pair.Members.Where(member => member.Identity is not null))
+        {
+            var account = await FindRpc(pair, member.Node).FindVoteAccountAsync(pair.VoteAccount, "", cancellationToken);
+            if (account?.Identity is { } identity)
+            {
+                return identity;
+            }
+        }
+
+        return null;
     }
 
     private async Task<string> ExplainPendingAsync(SetView set, CancellationToken cancellationToken) =>

@@ -81,7 +81,7 @@ internal sealed class SwitchNotes(SwitchRequest request, SwitchHistory history, 
         }
 
         var handover = Handover.Find(pair);
-        var from = handover.Source?.Node ?? handover.FirstUnseen?.Node ?? request.Failover?.From;
+        var from = handover.Source?.Node ?? handover.FirstUnseen?.Node ?? request.Guard.From;
         _entry = new(time.GetUtcNow(), from, target, request.Reason, DaemonRecords.User) { IsFailover = request.IsFailover };
         var adding = history.AddAsync(request.Validator, _entry, cancellationToken);
         if (request.Policy.RequiresHistoryEntry)

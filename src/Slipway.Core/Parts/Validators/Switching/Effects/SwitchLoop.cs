@@ -26,7 +26,10 @@ internal sealed class SwitchLoop(
     /// <summary>How long the previous holder has to get ready while the new holder does not vote.</summary>
     private static readonly TimeSpan s_handBackTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Null after a wait, which releases the lock so that it blocks no other switch.</summary>
+    /// <summary>
+    /// Null after a wait for an obstacle, a restart or a postponed step. These waits release the lock, so that they block no other switch.
+    /// The wait after a lost call or a repeated refusal keeps it.
+    /// </summary>
     private IAsyncDisposable? _lock;
 
     /// <summary>Members that were unresponsive a moment ago. An observation that follows immediately does not wait for them.</summary>
@@ -90,45 +93,51 @@ internal sealed class SwitchLoop(
             var (pair, asked) = await clock.AskAsync(() => ObserveAsync(cancellationToken));
             return await MoveAsync(pair, asked, cancellationToken);
         }
-        catch (SlipwayException error)
+        catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.Postponed)
         {
-            if (await RecoverAsync(error) is { } result)
-            {
-                return result;
-            }
-
+            await UnlockAsync();
+            return new MoveResult.Waiting($"{error.Node}: {error.Found}");
+        }
+        catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.CallLost && course.HasBegun)
+        {
+            // The lock is kept. The call may have been carried out, which only the next observation shows.
+            return new MoveResult.Waiting(error.Found ?? error.Message);
+        }
+        catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.Refused && error.Node != Target)
+        {
+            return HandleRefusalOfOther(error);
+        }
+        catch (SlipwayException error) when (IsFailureOfTarget(error))
+        {
+            return HandleFailureOfTarget(error);
+        }
+        catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.VotesElsewhere)
+        {
+            // If a late renewal has lost the lock, the votes come from the switch of the run that took it over.
+            await locks.ThrowIfLostAsync();
             throw;
         }
     }
 
-    /// <returns>Null when the failure ends the switch.</returns>
-    private async Task<MoveResult?> RecoverAsync(SlipwayException error)
+    /// <summary>Notes the refusal for the next move. After a repeated refusal, the switch waits first, and keeps the lock.</summary>
+    private MoveResult HandleRefusalOfOther(SlipwayException error)
     {
-        switch (SwitchFailures.KindOf(error))
-        {
-            case SwitchFault.Postponed:
-                await UnlockAsync();
-                return new MoveResult.Waiting($"{error.Node}: {error.Found}");
-            case SwitchFault.CallLost when course.HasBegun:
-                return new MoveResult.Waiting(error.Found ?? error.Message);
-            case SwitchFault.Refused when error.Node != Target:
-                log.Notice($"{error.Message}: {error.Found}", warning: true);
-                var isFirstRefusal = course.Memory.NoteRefusal(error.Node!);
-                return isFirstRefusal ? MoveResult.ObserveAgain : new MoveResult.Waiting(error.Found!);
-            case SwitchFault.Refused or SwitchFault.CannotVote or SwitchFault.NotEnded when error.Node == Target:
-                if (!course.AllowsAnotherAttempt())
-                {
-                    throw SwitchFailures.WithOutcome(error, Name, course.Holder);
-                }
+        log.Notice($"{error.Message}: {error.Found}", warning: true);
+        var isFirstRefusal = course.Memory.NoteRefusal(error.Node!);
+        return isFirstRefusal ? MoveResult.ObserveAgain : new MoveResult.Waiting(error.Found!);
+    }
 
-                return TurnBack(error);
-            case SwitchFault.VotesElsewhere:
-                // If a late renewal has lost the lock, the votes come from the switch of the run that took it over.
-                await locks.ThrowIfLostAsync();
-                return null;
-            default:
-                return null;
+    private bool IsFailureOfTarget(SlipwayException error) =>
+        error.Node == Target && SwitchFailures.KindOf(error) is SwitchFault.Refused or SwitchFault.CannotVote or SwitchFault.NotEnded;
+
+    private MoveResult HandleFailureOfTarget(SlipwayException error)
+    {
+        if (!course.AllowsAnotherAttempt())
+        {
+            throw SwitchFailures.WithOutcome(error, Name, course.Holder);
         }
+
+        return TurnBack(error);
     }
 
     private async Task<PairObservation> ObserveAsync(CancellationToken cancellationToken)
@@ -136,7 +145,7 @@ internal sealed class SwitchLoop(
         var suspects = request.Silent.Where(member => member.IsOutOfReach).Select(member => member.Node).ToList();
         if (!course.HasTaken)
         {
-            suspects.AddRange(request.Failover?.Suspects ?? []);
+            suspects.AddRange(request.Guard.Suspects);
         }
 
         var options = new ObservationOptions
@@ -160,13 +169,13 @@ internal sealed class SwitchLoop(
 
     private async Task<MoveResult> MoveAsync(PairObservation pair, Asked asked, CancellationToken cancellationToken)
     {
-        request.Failover?.ThrowIfOver(pair);
+        request.Guard.ThrowIfOver(pair);
         var (target, other) = await ChooseMembersAsync(pair, cancellationToken);
         var move = Handover.NextMove(course.StateOf(pair, target), course.StateOf(pair, other));
-        if (course.AwaitsRestart && await CheckRestartAsync(move, pair, target, cancellationToken) is { } pending)
+        if (course.AwaitsRestart && await DeferForRestartAsync(move, pair, target, cancellationToken) is { } deferral)
         {
             await UnlockAsync();
-            return pending;
+            return deferral;
         }
 
         if (await FindObstacleAsync(move, pair, asked, target, other, cancellationToken) is { } obstacle)
@@ -181,7 +190,7 @@ internal sealed class SwitchLoop(
             return MoveResult.ObserveAgain;
         }
 
-        request.Failover?.Begin();
+        request.Guard.Begin();
         await notes.BeginAsync(pair, move, Target, cancellationToken);
         var result = await moves.MakeAsync(move, pair, target, other, cancellationToken);
         return result is MoveResult.Waiting(var reason) ? await WaitOrTurnBackAsync(pair, reason, cancellationToken) : result;
@@ -247,28 +256,41 @@ internal sealed class SwitchLoop(
     }
 
     /// <summary>Lets the rightful holder finish its start. Ending it would discard its progress and its vote history.</summary>
-    /// <returns>Null if the move can be made now.</returns>
-    private async Task<MoveResult?> CheckRestartAsync(
+    /// <returns>The result that replaces the move; null if the move can be made now.</returns>
+    private async Task<MoveResult?> DeferForRestartAsync(
         SwitchMove move,
         PairObservation pair,
         PairMember target,
         CancellationToken cancellationToken
-    )
-    {
-        var isSilent = move == SwitchMove.EndTarget && course.StateOf(pair, target) == MemberState.Silent;
-        if (isSilent && await obstacles.IsStillStartingAsync(pair, target, cancellationToken))
+    ) =>
+        move switch
         {
-            // Kubelet may still report a crash loop for a container that is running again.
-            return target.Problem is null
-                ? new MoveResult.Waiting("its validator is starting")
-                : new MoveResult.Waiting(await obstacles.ExplainSilenceAsync(pair, target, cancellationToken));
-        }
+            SwitchMove.EndTarget => await DeferEndWhileStartingAsync(pair, target, cancellationToken),
+            SwitchMove.Finish => await DeferFinishWhileCatchingUpAsync(pair, cancellationToken),
+            _ => null,
+        };
 
-        if (move != SwitchMove.Finish)
+    /// <returns>Null if the target can be ended now.</returns>
+    private async Task<MoveResult?> DeferEndWhileStartingAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
+    {
+        if (course.StateOf(pair, target) != MemberState.Silent || !await obstacles.IsStillStartingAsync(pair, target, cancellationToken))
         {
             return null;
         }
 
+        if (target.Problem is null)
+        {
+            return new MoveResult.Waiting("its validator is starting");
+        }
+
+        // Kubelet may still report a crash loop for a container that is running again.
+        return new MoveResult.Waiting(await obstacles.ExplainSilenceAsync(pair, target, cancellationToken));
+    }
+
+    /// <summary>A target that cannot catch up is noted as stuck, which changes the next move.</summary>
+    /// <returns>Null if the switch can finish now.</returns>
+    private async Task<MoveResult?> DeferFinishWhileCatchingUpAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
         var status = await pairs.FindRpc(pair, Target).AskStatusAsync(cancellationToken);
         if (status.IsStuck)
         {
@@ -277,8 +299,8 @@ internal sealed class SwitchLoop(
             return MoveResult.ObserveAgain;
         }
 
-        var hasCaughtUp = !status.IsDown || status.HasStoppedVoting || status.Halt is not null;
-        return hasCaughtUp ? null : new MoveResult.Waiting($"its validator {status.Reason}");
+        var needsNoMoreWaiting = !status.IsDown || status.HasStoppedVoting || status.Halt is not null;
+        return needsNoMoreWaiting ? null : new MoveResult.Waiting($"its validator {status.Reason}");
     }
 
     /// <returns>Why the member is not terminated yet, or null. A single lost response is no reason to terminate it.</returns>
@@ -299,7 +321,7 @@ internal sealed class SwitchLoop(
     }
 
     /// <summary>
-    /// Turns back if the fallback is ready sooner. Otherwise it releases the lock, so that waiting never blocks another switch.
+    /// Turns back if the fallback is ready sooner. Otherwise it releases the lock, so that this wait blocks no other switch.
     /// </summary>
     private async Task<MoveResult> WaitOrTurnBackAsync(PairObservation pair, string reason, CancellationToken cancellationToken)
     {

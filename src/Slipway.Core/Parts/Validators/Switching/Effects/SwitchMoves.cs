@@ -19,14 +19,10 @@ internal sealed class SwitchMoves(
     /// <summary>Each of two nodes may be ended twice.</summary>
     private const int MaxEnds = 4;
 
-    /// <summary>For this long after a release, the switch assumes that nobody has started the identity elsewhere.</summary>
-    private static readonly TimeSpan s_freshReleaseAge = TimeSpan.FromSeconds(30);
+    private readonly VacancyWatch _vacancy = new(waits, clock);
 
-    private Moment? _releasedAt;
+    /// <summary>When the first holder was told to release the identity; null if the switch began with another move.</summary>
     private Moment? _firstReleasedAt;
-
-    /// <summary>The last check that nobody votes with the vacant identity.</summary>
-    private Watch? _lastWatch;
 
     private string Target => course.Target;
 
@@ -69,18 +65,12 @@ internal sealed class SwitchMoves(
             return new MoveResult.Waiting(obstacle!);
         }
 
-        using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
-        await ConfirmOutageAsync(pair, holder, cancellationToken);
+        using var take = await steps.ConnectForTakeAsync(pair, target, term, window, cancellationToken);
+        await request.Guard.ConfirmAsync(pair, holder, cancellationToken);
 
         // From here on nobody votes, so Ctrl-C must not come between the two steps.
         cancellationToken.ThrowIfCancellationRequested();
-        _releasedAt = clock.Now;
-        if (!course.HasBegun)
-        {
-            _firstReleasedAt = clock.Now;
-        }
-
-        course.NoteMove(holder.Node);
+        NoteRelease(holder);
         var (_, history) = await steps.ReleaseAsync(pair, holder, Target, term, window.ForRelease(), CancellationToken.None);
         course.Holder = null;
 
@@ -94,52 +84,46 @@ internal sealed class SwitchMoves(
         return MoveResult.ObserveAgain;
     }
 
+    /// <summary>Notes that the holder is about to release the identity.</summary>
+    private void NoteRelease(PairMember holder)
+    {
+        _vacancy.NoteRelease();
+
+        // This comes before NoteMove, which sets HasBegun.
+        if (!course.HasBegun)
+        {
+            _firstReleasedAt = clock.Now;
+        }
+
+        course.NoteMove(holder.Node);
+    }
+
     /// <summary>Gives the target an identity that no member has, once it is certain that nobody votes with it.</summary>
     private async Task<MoveResult> TakeAsync(PairObservation observed, PairMember target, CancellationToken cancellationToken)
     {
-        // This check needs the target as it was observed, because preparing the target replaces the record that is compared.
-        var silentSince = FindProvenSilence(observed, target);
-
         // A resumed switch keeps its term, which ties the records of the source and the target together.
         var source = Handover.Find(observed).Source;
         var term = source?.Record?.Term ?? steps.NextTerm(observed);
 
         // While the validator's identity is being changed, the target takes the new one as soon as its Secret has it.
-        var pairWithTargetsIdentity = observed with { Identity = observed.IdentityFor(target) };
-        var (prepared, history) = await PrepareTakeAsync(pairWithTargetsIdentity, source, target, term, cancellationToken);
-
-        var vacancy = BeginVacancyWatch(observed.Term, source, prepared, hasHistory: history.Count > 0, silentSince);
-        var (window, obstacle) = await waits.AwaitVacancyAsync(pairWithTargetsIdentity, Target, vacancy, cancellationToken);
+        var pair = observed with { Identity = observed.IdentityFor(target) };
+        var prepared = await PrepareTakeAsync(pair, source, target, term, cancellationToken);
+        var (window, obstacle) = await _vacancy.AwaitAsync(pair, prepared, cancellationToken);
         if (obstacle is not null)
         {
             return new MoveResult.Waiting(obstacle);
         }
 
-        if (await HasEndedMemberReturnedAsync(pairWithTargetsIdentity, cancellationToken))
+        if (await HasEndedMemberReturnedAsync(pair, cancellationToken))
         {
             return MoveResult.ObserveAgain;
         }
 
-        using var take = await steps.StartTakeAsync(pairWithTargetsIdentity, prepared, term, window, cancellationToken);
-        course.NoteMove(prepared.Node);
+        using var take = await steps.ConnectForTakeAsync(pair, prepared.Target, term, window, cancellationToken);
+        course.NoteMove(prepared.Target.Node);
         course.HasTaken = true;
-        await steps.TakeAsync(pairWithTargetsIdentity, take, history, _firstReleasedAt);
+        await steps.TakeAsync(pair, take, prepared.History, _firstReleasedAt);
         return MoveResult.ObserveAgain;
-    }
-
-    /// <summary>
-    /// Creates the vacancy and stores it for <see cref="FindProvenSilence"/>. The wait notes a completed watch in the vacancy, so the next
-    /// take finds that result even if the wait then throws.
-    /// </summary>
-    private Vacancy BeginVacancyWatch(long observedTerm, PairMember? source, PairMember target, bool hasHistory, long? silentSince)
-    {
-        // The watch starts at the observed slot only if there is no source, which may have voted after that observation.
-        var baseline = source is null && target.IsLevel ? target.Votes : null;
-        var wasJustReleased = _releasedAt?.IsWithin(s_freshReleaseAge) == true;
-        var vacancy = new Vacancy(hasHistory, IsFresh: wasJustReleased, Baseline: baseline);
-        vacancy.NoteProvenSilence(silentSince);
-        _lastWatch = new(observedTerm, target.Record, vacancy);
-        return vacancy;
     }
 
     /// <summary>A kubelet with a stale copy of the ConfigMap may have restarted a terminated member with the identity.</summary>
@@ -150,8 +134,7 @@ internal sealed class SwitchMoves(
     }
 
     /// <summary>Records the bystanders as spares, prepares the target, and makes the source release the identity.</summary>
-    /// <returns>The target after these steps, and the source's vote history, which is empty if there is no source.</returns>
-    private async Task<(PairMember Target, IReadOnlyList<string> History)> PrepareTakeAsync(
+    private async Task<PreparedTake> PrepareTakeAsync(
         PairObservation pair,
         PairMember? source,
         PairMember target,
@@ -163,24 +146,12 @@ internal sealed class SwitchMoves(
         var prepared = source == target ? target : await steps.PrepareAsync(pair, target, term, cancellationToken);
         if (source is null)
         {
-            return (prepared, []);
+            return new(prepared, PreviousRecord: target.Record, HasSource: false, History: []);
         }
 
         course.NoteSource(source.Node);
         var (released, history) = await steps.ReleaseAsync(pair, source, Target, term, window: null, cancellationToken);
-        return (released.Node == Target ? released : prepared, history);
-    }
-
-    /// <summary>Returns the slot since which the last watch saw no vote, unless the identity may have had a holder since.</summary>
-    private long? FindProvenSilence(PairObservation pair, PairMember target)
-    {
-        // Every change of holder changes the term or the target's record.
-        if (_lastWatch is null || _lastWatch.Term != pair.Term || _lastWatch.TargetRecord != target.Record)
-        {
-            return null;
-        }
-
-        return _lastWatch.Vacancy.SilentSince;
+        return new(released.Node == Target ? released : prepared, PreviousRecord: target.Record, HasSource: true, history);
     }
 
     private async Task<MoveResult> FreeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
@@ -224,7 +195,7 @@ internal sealed class SwitchMoves(
         var target = pair.On(Target)!;
         if (course.StateOf(pair, target) == MemberState.Silent)
         {
-            await ConfirmOutageAsync(pair, target, cancellationToken);
+            await request.Guard.ConfirmAsync(pair, target, cancellationToken);
             if (!course.HasBegun)
             {
                 await waits.ThrowIfVotingAsync(pair, target, other, cancellationToken);
@@ -257,7 +228,7 @@ internal sealed class SwitchMoves(
     private async Task<MoveResult> TerminateAsync(PairObservation pair, PairMember member, long term, CancellationToken cancellationToken)
     {
         var mayWork = course.StateOf(pair, member) is not (MemberState.Taking or MemberState.Hung);
-        var rights = request.FindRights(pair, member) with { MayWork = mayWork };
+        var rights = request.Guard.FindRights(pair, member) with { MayWork = mayWork };
         var end = await ladder.EndAsync(pair, member, term, rights, cancellationToken);
         course.Memory.NoteEnd(member, term, end);
         if (end == HolderEnd.SwitchedOff)
@@ -299,9 +270,4 @@ internal sealed class SwitchMoves(
 
         return new MoveResult.Finished();
     }
-
-    private Task ConfirmOutageAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) =>
-        request.Failover?.ConfirmAsync(pair, member, cancellationToken) ?? Task.CompletedTask;
-
-    private sealed record Watch(long Term, HolderRecord? TargetRecord, Vacancy Vacancy);
 }

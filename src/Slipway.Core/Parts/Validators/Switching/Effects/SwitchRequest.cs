@@ -10,11 +10,13 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     public string Reason { get; init; } = "an operator asked for it";
 
     /// <summary>The guard of a failover; null for any other switch.</summary>
-    public IFailoverGuard? Failover { get; init; }
+    public ISwitchGuard? Failover { get; init; }
 
     public bool IsFailover => Failover is not null;
 
     public SwitchPolicy Policy => IsFailover ? SwitchPolicy.Unattended : SwitchPolicy.Attended;
+
+    public ISwitchGuard Guard => Failover ?? new AttendedGuard(SwitchedOff);
 
     /// <summary>True if any member that turns out to be the holder may keep the identity.</summary>
     public bool AcceptsAnyHolder { get; init; }
@@ -45,27 +47,13 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
 
     /// <summary>True if the plan found that the holder responds, although its pod was deleted.</summary>
     public bool LeavesEndingPod { get; init; }
-
-    /// <summary>Decides what <see cref="HolderLadder"/> may do to a member.</summary>
-    public LadderRights FindRights(PairObservation pair, PairMember member)
-    {
-        if (Failover is { } guard)
-        {
-            return guard.FindRights(pair, member);
-        }
-
-        // The operator has already powered the machine off, so the fencing step has nothing left to do.
-        if (SwitchedOff.Contains(member.Node))
-        {
-            return new() { CutPowerAsync = (_, _, _) => Task.CompletedTask };
-        }
-
-        return new();
-    }
 }
 
-/// <summary>Takes the operator's place in a failover: it confirms that the holder has failed, and powers machines off.</summary>
-internal interface IFailoverGuard
+/// <summary>
+/// Decides whether a switch may go on, and which machines it may fence. In a failover, the guard takes the operator's place: it confirms
+/// that the holder has failed, and powers machines off.
+/// </summary>
+internal interface ISwitchGuard
 {
     /// <summary>The node that the identity leaves; null when it is not known.</summary>
     string? From { get; }
@@ -88,5 +76,35 @@ internal interface IFailoverGuard
     /// <exception cref="SlipwayException">The outage cannot be confirmed now.</exception>
     Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken);
 
+    /// <summary>Decides what <see cref="HolderLadder"/> may do to a member.</summary>
     LadderRights FindRights(PairObservation pair, PairMember member);
+}
+
+/// <summary>The guard of a switch that an operator or a rollout has started. It has no outage to confirm, and cuts no power.</summary>
+/// <param name="switchedOff">An operator has confirmed that these machines are switched off.</param>
+internal sealed class AttendedGuard(IReadOnlyList<string> switchedOff) : ISwitchGuard
+{
+    public string? From => null;
+
+    public IReadOnlyList<string> Suspects => [];
+
+    public Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken) =>
+        runSwitch(cancellationToken);
+
+    public void ThrowIfOver(PairObservation pair) { }
+
+    public void Begin() { }
+
+    public Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public LadderRights FindRights(PairObservation pair, PairMember member)
+    {
+        // The operator has already powered the machine off, so the fencing step has nothing left to do.
+        if (switchedOff.Contains(member.Node))
+        {
+            return new() { CutPowerAsync = (_, _, _) => Task.CompletedTask };
+        }
+
+        return new();
+    }
 }

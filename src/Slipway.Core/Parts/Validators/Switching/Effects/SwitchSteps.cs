@@ -68,7 +68,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
     }
 
     /// <summary>Opens the connection for a take. Nothing changes before <see cref="TakeAsync"/>.</summary>
-    public Task<StartedStep> StartTakeAsync(
+    public Task<StartedStep> ConnectForTakeAsync(
         PairObservation pair,
         PairMember target,
         long term,

@@ -126,25 +126,9 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         }
 
         var rpc = pairs.FindRpc(pair, target.Node);
-        var (status, asked) = await clock.AskAsync(() => rpc.AskStatusAsync(cancellationToken));
-
-        // Without a holder, the switch waits for a halt to end, unless it is a cluster restart, which takes hours.
-        var waitsOutHalt = pair.Voter is null && status.Halt != HaltSign.Supermajority;
-        if (_troubles.HaltLasts(target.Node, status, asked) && !waitsOutHalt)
+        if (await FindCatchUpObstacleAsync(pair, target.Node, rpc, cancellationToken) is { } obstacle)
         {
-            throw SwitchFailures.ClusterHalted(pair.Name, target.Node, status.Reason);
-        }
-
-        // A client that only passes getHealth may be 128 slots behind, which exceeds every leader margin.
-        var isReady = status.State == ValidatorState.CaughtUp && (status.SlotsBehind is not null || clock.Options.Drain.RestartWindow.Skip);
-        if (!isReady && status.WaitsForCluster)
-        {
-            isReady = await pairs.HasClusterStoppedAsync(pair, cancellationToken);
-        }
-
-        if (!isReady)
-        {
-            return $"its validator {status.Reason}";
+            return obstacle;
         }
 
         if (pair.AccountIdentity is null)
@@ -158,6 +142,34 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         }
 
         return await FindKeyObstacleAsync(pair, target, cancellationToken);
+    }
+
+    /// <returns>Null if the node has caught up, or if it waits for a Solana cluster that only this switch can resume.</returns>
+    /// <exception cref="SlipwayException">The Solana cluster has halted, and the switch does not wait for it.</exception>
+    private async Task<string?> FindCatchUpObstacleAsync(
+        PairObservation pair,
+        string node,
+        ValidatorRpc rpc,
+        CancellationToken cancellationToken
+    )
+    {
+        var (status, asked) = await clock.AskAsync(() => rpc.AskStatusAsync(cancellationToken));
+
+        // Without a holder, the switch waits for a halt to end, unless it is a cluster restart, which takes hours.
+        var waitsOutHalt = pair.Voter is null && status.Halt != HaltSign.Supermajority;
+        if (_troubles.HaltLasts(node, status, asked) && !waitsOutHalt)
+        {
+            throw SwitchFailures.ClusterHalted(pair.Name, node, status.Reason);
+        }
+
+        // A client that only passes getHealth may be 128 slots behind, which exceeds every leader margin.
+        var isReady = status.State == ValidatorState.CaughtUp && (status.SlotsBehind is not null || clock.Options.Drain.RestartWindow.Skip);
+        if (!isReady && status.WaitsForCluster)
+        {
+            isReady = await pairs.HasClusterStoppedAsync(pair, cancellationToken);
+        }
+
+        return isReady ? null : $"its validator {status.Reason}";
     }
 
     /// <summary>Checks that the key in the target's Secret can vote now.</summary>

@@ -1,0 +1,56 @@
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Makes sure that no one votes with a vacant identity before a take. It remembers what earlier moves have proved.</summary>
+internal sealed class VacancyWatch(SwitchWaits waits, RunClock clock)
+{
+    /// <summary>For this long after a release, the switch assumes that no one has started the identity elsewhere.</summary>
+    private static readonly TimeSpan s_freshReleaseAge = TimeSpan.FromSeconds(30);
+
+    private Moment? _releasedAt;
+    private Watch? _lastWatch;
+
+    /// <summary>Notes that the holder is about to release the identity.</summary>
+    public void NoteRelease() => _releasedAt = clock.Now;
+
+    /// <summary>Waits until the target can take the identity. It continues the last watch if that is still valid.</summary>
+    /// <returns>A window or an obstacle. Both are null on a halted cluster, where no leader slot can begin.</returns>
+    public Task<(SlotWindow? Window, string? Obstacle)> AwaitAsync(
+        PairObservation pair,
+        PreparedTake take,
+        CancellationToken cancellationToken
+    )
+    {
+        // The watch starts at the observed slot only if there is no source, which may have voted after that observation.
+        var baseline = !take.HasSource && take.Target.IsLevel ? take.Target.Votes : null;
+        var wasJustReleased = _releasedAt?.IsWithin(s_freshReleaseAge) == true;
+        var vacancy = new Vacancy(HasHistory: take.History.Count > 0, IsFresh: wasJustReleased, Baseline: baseline);
+        vacancy.NoteProvenSilence(FindProvenSilence(pair.Term, take.PreviousRecord));
+
+        // The wait notes a completed watch in the vacancy. It is stored first, so that the result survives if the wait then throws.
+        _lastWatch = new(pair.Term, take.Target.Record, vacancy);
+        return waits.AwaitVacancyAsync(pair, take.Target.Node, vacancy, cancellationToken);
+    }
+
+    /// <summary>Returns the slot since which the last watch saw no vote, unless the identity may have had a holder since.</summary>
+    private long? FindProvenSilence(long term, HolderRecord? targetRecord)
+    {
+        // Every change of holder changes the term or the target's record.
+        if (_lastWatch is null || _lastWatch.Term != term || _lastWatch.TargetRecord != targetRecord)
+        {
+            return null;
+        }
+
+        return _lastWatch.Vacancy.SilentSince;
+    }
+
+    private sealed record Watch(long Term, HolderRecord? TargetRecord, Vacancy Vacancy);
+}
+
+/// <summary>The result of the steps that precede the take of a vacant identity.</summary>
+/// <param name="Target">The target, with the record that these steps have written.</param>
+/// <param name="PreviousRecord">The target's record as it was observed before these steps.</param>
+/// <param name="HasSource">True if the pair has a <see cref="Handover.Source"/>.</param>
+/// <param name="History">The source's vote history; empty if there is no source.</param>
+internal sealed record PreparedTake(PairMember Target, HolderRecord? PreviousRecord, bool HasSource, IReadOnlyList<string> History);
