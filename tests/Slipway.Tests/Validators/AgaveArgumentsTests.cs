@@ -97,7 +97,7 @@ public sealed class AgaveArgumentsTests
     [InlineData("--replay-transactions-threads 0", "1 or more")]
     [InlineData("--replay-forks-threads 5", "1 to 4")]
     [InlineData("--accounts-shrink-ratio 80", "0 to 1")]
-    [InlineData("--minimal-snapshot-download-speed 10MB", "bytes a second")]
+    [InlineData("--minimal-snapshot-download-speed 10MB", "bytes per second")]
     [InlineData("--snapshot-zstd-compression-level high", "whole number")]
     [InlineData("--rpc-send-retry-ms 0", "at least --rpc-send-batch-ms")]
     [InlineData("--rpc-max-request-body-size 50KB", "digits alone")]
