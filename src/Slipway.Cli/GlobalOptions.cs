@@ -56,10 +56,8 @@ public sealed class GlobalOptions
     public Option<bool> Verbose { get; } =
         new("--verbose", "-v") { Description = "show more details, and stack traces of unexpected errors" };
 
-    public Option<bool> Yes { get; } = new("--yes", "-y")
-    {
-        Description = "apply the plan without asking for approval; the plan is still printed",
-    };
+    public Option<bool> Yes { get; } =
+        new("--yes", "-y") { Description = "apply the plan without asking for approval; the plan is still printed" };
 
     public IEnumerable<Option> All => [File, Output, Progress, NoColor, StateFolder, RequestTimeout, Endpoints, Verbose, Yes];
 

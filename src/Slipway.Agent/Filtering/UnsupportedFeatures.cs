@@ -10,7 +10,12 @@ internal static class UnsupportedFeatures
     [
         (OptionalFeatures.Metadata, "marks.metadata", config => config.Marks.Metadata, "packets carry no metadata"),
         (OptionalFeatures.Samples, "audit", config => config.Audit is not null, "dropped packets are counted, not logged"),
-        (OptionalFeatures.Quarantine, "quarantine", config => config.Quarantine is not null, "unknown senders over their limit are dropped"),
+        (
+            OptionalFeatures.Quarantine,
+            "quarantine",
+            config => config.Quarantine is not null,
+            "unknown senders over their limit are dropped"
+        ),
     ];
 
     public static IReadOnlyList<string> Keys(OptionalFeatures unsupported) =>

@@ -69,7 +69,12 @@ internal static class AgentMetrics
         if (status.Guard is { } guard)
         {
             text.Single("slipway_xdp_guard_armed", "gauge", "1 while the guard drops.", guard.Armed ? 1 : 0);
-            text.Single("slipway_xdp_guard_spares_peers", "gauge", "1 while the guard drops only packets of unknown senders.", guard.SparesPeers ? 1 : 0);
+            text.Single(
+                "slipway_xdp_guard_spares_peers",
+                "gauge",
+                "1 while the guard drops only packets of unknown senders.",
+                guard.SparesPeers ? 1 : 0
+            );
             text.Single("slipway_xdp_guard_ready", "gauge", "1 while the guard can arm.", status.Stake is { Stale: null } ? 1 : 0);
             text.Single("slipway_xdp_guard_arms_total", "counter", "How often the guard armed.", guard.Arms);
             text.Single("slipway_xdp_guard_stand_downs_total", "counter", "How often the guard stood down.", guard.StandDowns);

@@ -7,8 +7,7 @@ namespace Slipway.Cli.Commands;
 /// <summary>Starts the rehearsal: a program of its own that lies beside this one and reads the same command line.</summary>
 public sealed partial class RehearsalCommand : SlipwayCommand
 {
-    public const string Summary =
-        "Build a cluster on simulated machines. Needs no hardware or root access, and takes under a minute";
+    public const string Summary = "Build a cluster on simulated machines. Needs no hardware or root access, and takes under a minute";
 
     private static readonly string s_program = Path.Combine(AppContext.BaseDirectory, "slipway-rehearsal");
 

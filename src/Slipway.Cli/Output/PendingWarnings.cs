@@ -108,7 +108,8 @@ internal sealed class PendingWarnings(CliOutput output)
     }
 
     /// <summary>Returns the text of an error as far as it is printed: a very long one is cut.</summary>
-    private static string GetPrintedText(string? message, string? hint) => ConsoleLines.Flatten(message ?? "") + "\n" + ConsoleLines.Flatten(hint ?? "");
+    private static string GetPrintedText(string? message, string? hint) =>
+        ConsoleLines.Flatten(message ?? "") + "\n" + ConsoleLines.Flatten(hint ?? "");
 
     /// <summary>Every clause must be repeated, because an error has room for only some of the hints.</summary>
     private static bool RepeatsRefusal(string error, string warning) =>

@@ -34,10 +34,8 @@ internal sealed class ValidatorMetrics
             One("leader_slots", "The validator's leader slots in this epoch so far.", report => report.LeaderSlots),
             One("skipped_slots", "Leader slots in this epoch in which the validator produced no block.", report => report.SkippedSlots),
             One("identity_balance_sol", "Balance of the validator's staked identity.", report => report.IdentityLamports / LamportsPerSol),
-            One(
-                "vote_account_balance_sol",
-                "Balance of the validator's vote account.",
-                report => report.VoteAccountLamports / LamportsPerSol
+            One("vote_account_balance_sol", "Balance of the validator's vote account.", report =>
+                report.VoteAccountLamports / LamportsPerSol
             ),
             Many("next_leader_timestamp_seconds", "Estimated time of the validator's next leader slot.", [], (report, now) =>
                 [([], now.ToUnixTimeSeconds() + report.SecondsToLeaderSlot)]
@@ -49,11 +47,8 @@ internal sealed class ValidatorMetrics
                 report.LacksOwnBlock ? [([report.Pair ?? ""], 1)] : []
             ),
             One("stopped", "1 while the validator is stopped by 'slipway validator stop'.", report => report.StoppedOnPurpose ? 1 : null),
-            Many(
-                "disk_size_bytes",
-                "Size of a data disk on the validator's node.",
-                ["disk"],
-                (report, _) => OfDisks(report, disk => disk.SizeBytes)
+            Many("disk_size_bytes", "Size of a data disk on the validator's node.", ["disk"], (report, _) =>
+                OfDisks(report, disk => disk.SizeBytes)
             ),
             Many("disk_free_bytes", "Free space on a data disk on the validator's node.", ["disk"], (report, _) =>
                 OfDisks(report, disk => disk.FreeBytes)

@@ -73,8 +73,7 @@ internal sealed class DeleteApplier(ReleaseVersion talos, PatchFindings findings
 
         return type.Form switch
         {
-            MergeForm.Map when type.Of.Form == MergeForm.Any && !_findsAll =>
-                $"Talos {talos} cannot find {Step(selector, depth)}",
+            MergeForm.Map when type.Of.Form == MergeForm.Any && !_findsAll => $"Talos {talos} cannot find {Step(selector, depth)}",
             MergeForm.Struct => Field(type.Struct!, node as YamlMappingNode, selector, depth),
             MergeForm.Map or MergeForm.Arguments or MergeForm.Any or MergeForm.Unknown when node is YamlMappingNode map => Key(
                 type,

@@ -57,8 +57,12 @@ internal static class KnownFieldsRule
             case YamlMappingNode map when type.Form is MergeForm.Arguments:
                 foreach (var (key, value) in map.Children.Where(pair => !IsArgument(pair.Value, context.Talos)))
                 {
-                    context.Error(value, $"{path}.{key.KeyText()}", $"{value.FormName()} is not allowed here",
-                        "a string, or a list of strings");
+                    context.Error(
+                        value,
+                        $"{path}.{key.KeyText()}",
+                        $"{value.FormName()} is not allowed here",
+                        "a string, or a list of strings"
+                    );
                 }
 
                 break;

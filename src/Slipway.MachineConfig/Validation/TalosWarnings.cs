@@ -181,7 +181,8 @@ internal static class TalosWarnings
                 ["image"]
                 .Advice(
                     "without an image, Talos can be installed only if it was booted from an image factory's image",
-                    "set installer.image");
+                    "set installer.image"
+                );
         }
     }
 

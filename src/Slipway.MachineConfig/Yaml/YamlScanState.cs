@@ -148,9 +148,12 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
 
         if (_open.Contains(name))
         {
-            return Finding(alias,
+            return Finding(
+                alias,
                 $"alias *{Excerpt.Clean(name, 40)} is inside the value that it refers to",
-                null, "a value cannot contain itself");
+                null,
+                "a value cannot contain itself"
+            );
         }
 
         if (!_anchors.TryGetValue(name, out var extent))

@@ -292,7 +292,9 @@ internal sealed class RehearseCommand : SlipwayCommand
         if (context.Get(_options.Blank) && session.Host.Nodes.Any(machine => machine.Role == NodeRole.Worker))
         {
             // This is not part of the first command, because building an installer requires Docker or Podman.
-            context.Output.Note($"To include the XDP filter, add --filter observe to 'slipway init', and then run 'slipway extension installer'.");
+            context.Output.Note(
+                $"To include the XDP filter, add --filter observe to 'slipway init', and then run 'slipway extension installer'."
+            );
         }
 
         if (File.Exists(session.Cluster.Folder.Kubeconfig))

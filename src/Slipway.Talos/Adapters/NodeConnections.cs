@@ -227,8 +227,8 @@ internal static class CaKeyProof
                 Found = config is null ? "no machine config" : "a machine config without this key",
                 Hint =
                     "no config was sent. Another machine may have this address, because any worker can get a certificate for it. Check "
-                        + $"the machine's console. If it is the correct machine, its machine.ca was changed: {CaRotation.WayOn}. If the "
-                        + "edit was a mistake, undo it with 'talosctl edit machineconfig'. Do not reset the machine: etcd may need it",
+                    + $"the machine's console. If it is the correct machine, its machine.ca was changed: {CaRotation.WayOn}. If the "
+                    + "edit was a mistake, undo it with 'talosctl edit machineconfig'. Do not reset the machine: etcd may need it",
             };
         }
     }

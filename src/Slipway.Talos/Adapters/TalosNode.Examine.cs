@@ -152,8 +152,9 @@ internal sealed partial class TalosNode
         try
         {
             var text = await files.ReadTextAsync(path, cancellationToken);
-            return FilesApi.IsFailedRead(path, text) ? FileContent.Unreadable(
-                "the kernel returned no content") : FileContent.FromText(text);
+            return FilesApi.IsFailedRead(path, text)
+                ? FileContent.Unreadable("the kernel returned no content")
+                : FileContent.FromText(text);
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.NotFound)
         {

@@ -61,8 +61,14 @@ public static class LimitTable
     {
         if (group != PeerGroup.Unknown && scope == LimitScope.Source)
         {
-            return new(role, group, scope, null,
-                "a peer has no rate limit of its own: anyone who spoofed its address could exhaust it", IsConfigured: false);
+            return new(
+                role,
+                group,
+                scope,
+                null,
+                "a peer has no rate limit of its own: anyone who spoofed its address could exhaust it",
+                IsConfigured: false
+            );
         }
 
         var rate = RateOf(role, group, scope, carried);

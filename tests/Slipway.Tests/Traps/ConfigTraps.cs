@@ -34,11 +34,7 @@ public sealed class ConfigTraps
         if (ReleaseVersion.Parse(talos).IsAtLeast(1, 12))
         {
             var error = Patched.Error(first.Text, "[{op: add, path: /machine/certSANs/-, value: x}]");
-            Assert.Contains(
-                "JSON patches are not supported for multi-document machine configs",
-                error.Message,
-                StringComparison.Ordinal
-            );
+            Assert.Contains("JSON patches are not supported for multi-document machine configs", error.Message, StringComparison.Ordinal);
             Assert.Equal("write the change as a strategic merge patch", error.Hint);
         }
     }

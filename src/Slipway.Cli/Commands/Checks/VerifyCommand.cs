@@ -27,10 +27,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         CompletionSources = { FileCompletions.Source(".html") },
     };
 
-    private readonly Option<bool> _brief = new("--brief")
-    {
-        Description = "show only the eight success criteria, next steps and failures",
-    };
+    private readonly Option<bool> _brief = new("--brief") { Description = "show only the eight success criteria, next steps and failures" };
 
     private readonly Option<bool> _passive = new("--passive")
     {

@@ -65,7 +65,7 @@ internal sealed class ResumeCommand : SlipwayCommand
     {
         Description =
             "also end the daemon's automatic pauses, which follow a rollback, an emergency switch, an unfinished run or a run with "
-                + "a different spec; the daemon may then undo those changes",
+            + "a different spec; the daemon may then undo those changes",
     };
 
     public ResumeCommand()

@@ -7,10 +7,11 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-internal sealed class ValidateCommand() : SlipwayCommand(
-    "validate",
-    "Check the spec and all files that it references. Does not contact the cluster. Exits with code 3 if there are errors"
-)
+internal sealed class ValidateCommand()
+    : SlipwayCommand(
+        "validate",
+        "Check the spec and all files that it references. Does not contact the cluster. Exits with code 3 if there are errors"
+    )
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [

@@ -19,8 +19,7 @@ internal sealed class VersionsCommand : SlipwayCommand
             "versions",
             "Show the running Talos, Kubernetes, Cilium and Agave versions. Also shows the newest known releases and the next upgrade "
                 + "step. Exits with code 5 if a version could not be read"
-        ) =>
-        AddOptions(_known, _offline);
+        ) => AddOptions(_known, _offline);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

@@ -10,7 +10,7 @@ internal sealed record WantedCilium(ReleaseVersion Version, bool IsExact)
     public static Option<WantedCilium?> CreateOption(string description) =>
         ValueOption.Parsed("--cilium-version", "1.16", description, Parse, word =>
             $"--cilium-version: '{word}' is not a known minor or exact version; expected "
-                + $"{VersionTable.Known.Cilium.Range}, as in 1.16 or v1.16.19"
+            + $"{VersionTable.Known.Cilium.Range}, as in 1.16 or v1.16.19"
         );
 
     private static WantedCilium? Parse(string word)

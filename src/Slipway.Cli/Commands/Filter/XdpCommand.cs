@@ -64,7 +64,8 @@ internal abstract class XdpCommand : SlipwayCommand
             null => report with { Problems = [$"{report.Node} has no XDP filter in the spec", .. report.Problems] },
             Xdp.FilterMode.Guard or Xdp.FilterMode.Enforce => report with
             {
-                Problems = [
+                Problems =
+                [
                     "the XDP filter drops packets although the spec disables it on this node; 'slipway up' switches it off",
                     .. report.Problems,
                 ],

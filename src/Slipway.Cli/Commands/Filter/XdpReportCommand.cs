@@ -21,8 +21,7 @@ internal sealed class XdpReportCommand : XdpCommand
             "report",
             "Show what the XDP filter would drop, and whether it is safe to start dropping. Exits with code 1 "
                 + "unless that is safe on all nodes"
-        ) =>
-        Options.Add(_minObserved);
+        ) => Options.Add(_minObserved);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

@@ -38,10 +38,8 @@ internal sealed class XdpTopCommand : XdpCommand
     private readonly Option<int?> _count = new("--count") { Description = "number of updates (default: until Ctrl-C)", HelpName = "n" };
 
     public XdpTopCommand()
-        : base(
-            "top",
-            "Show the XDP filter's live packet and drop rates on each node"
-        ) => AddOptions(_every.UpTo(86400), _count.UpTo(86400));
+        : base("top", "Show the XDP filter's live packet and drop rates on each node") =>
+        AddOptions(_every.UpTo(86400), _count.UpTo(86400));
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

@@ -17,8 +17,7 @@ internal sealed class SchematicCommand : SlipwayCommand
         : base(
             "schematic",
             "Print the Image Factory schematic and installer image of each node. Nodes with the same installer are grouped"
-        ) =>
-        Options.Add(_nodes);
+        ) => Options.Add(_nodes);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

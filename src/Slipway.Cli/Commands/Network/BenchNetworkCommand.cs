@@ -35,10 +35,7 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new(
-            "slipway bench network -f cluster.yaml",
-            "run the benchmark, which takes about a minute"
-        ),
+        new("slipway bench network -f cluster.yaml", "run the benchmark, which takes about a minute"),
         new("slipway bench network --from worker1 --to worker2 -o json", "choose the two nodes, and print JSON"),
     ];
 

@@ -20,8 +20,7 @@ internal sealed class PolicyAuditCommand : SlipwayCommand
         : base(
             "audit",
             "Switch all nodes to audit mode immediately. Cilium then stops enforcing network policies, and only reports what it would drop"
-        ) =>
-        AddOptions(_allowOpenRpc);
+        ) => AddOptions(_allowOpenRpc);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

@@ -15,8 +15,7 @@ internal sealed class PolicyEnforceCommand : OperationCommand
             "enforce",
             "Leave audit mode and enforce the network policies. Tests them on each node, sets policies.audit: "
                 + "false in the spec, and applies that change"
-        ) =>
-        AddOptions([.. _restartWindow.All, _windows.Option]);
+        ) => AddOptions([.. _restartWindow.All, _windows.Option]);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

@@ -12,8 +12,7 @@ internal sealed class NodeResetCommand : LeavingCommand
             "reset",
             "Drain a node and reset it to maintenance mode. Wipes its machine config and data. The node stays in "
                 + "the spec, and 'slipway up' reinstalls it"
-        ) =>
-        _node = NodeChoice.One(this, "the node to reset");
+        ) => _node = NodeChoice.One(this, "the node to reset");
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

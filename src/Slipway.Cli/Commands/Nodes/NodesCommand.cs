@@ -14,8 +14,7 @@ internal sealed class NodesCommand : SlipwayCommand
             "nodes",
             "List the nodes. Shows their versions, state, etcd membership, CPUs, XDP filter and boot image. Exits "
                 + "with code 5 if a node is unreachable"
-        ) =>
-        _nodes = NodeChoice.Reading(this);
+        ) => _nodes = NodeChoice.Reading(this);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

@@ -18,10 +18,7 @@ internal sealed class EtcdStatusCommand()
     )
 {
     public override IReadOnlyList<Example> Examples { get; } =
-    [
-        new("slipway etcd status", "show etcd on all control planes"),
-        new("slipway etcd status -o json", "print JSON for a script"),
-    ];
+    [new("slipway etcd status", "show etcd on all control planes"), new("slipway etcd status -o json", "print JSON for a script")];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {

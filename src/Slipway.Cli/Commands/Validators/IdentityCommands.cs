@@ -119,8 +119,7 @@ internal sealed class ValidatorRemoveCommand : OperationCommand
         : base(
             "remove",
             "Delete a validator that you have removed from the spec. The validator releases its identity, and its pods are deleted"
-        ) =>
-        Arguments.Add(_name);
+        ) => Arguments.Add(_name);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

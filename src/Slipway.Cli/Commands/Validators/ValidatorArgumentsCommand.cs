@@ -18,10 +18,8 @@ internal sealed class ValidatorArgumentsCommand : SlipwayCommand
     };
 
     public ValidatorArgumentsCommand()
-        : base(
-            "arguments",
-            "Print the complete command line that starts a validator on each of its nodes. Does not contact the cluster"
-        ) => Arguments.Add(_names);
+        : base("arguments", "Print the complete command line that starts a validator on each of its nodes. Does not contact the cluster") =>
+        Arguments.Add(_names);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

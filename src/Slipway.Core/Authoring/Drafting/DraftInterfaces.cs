@@ -55,9 +55,11 @@ internal static class DraftInterfaces
         }
 
         var settings = new ServerSettings([], talos);
-        lines.Comment(4,
+        lines.Comment(
+            4,
             "The machine uses these DNS or NTP servers now. Without these config patches, the installed node would use Talos' public "
-                + "default servers.");
+                + "default servers."
+        );
         lines.Append(4, "patches:");
         foreach (var servers in lost)
         {

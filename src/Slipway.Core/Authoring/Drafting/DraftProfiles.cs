@@ -56,7 +56,7 @@ internal static class DraftProfiles
                 + (
                     asComment
                         ? "To use a profile, uncomment the node's 'profile:' line, and add the profile to cluster.yaml if it is not there "
-                              + "yet."
+                            + "yet."
                         : "A worker becomes a validator node when its 'profile:' line is not commented out."
                 )
         );

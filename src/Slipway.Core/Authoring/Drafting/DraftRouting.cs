@@ -29,9 +29,11 @@ internal static class DraftRouting
         lines.Append(2, "hostRouting: auto");
         if (!hasTunnel && FindRoutedPair(machines.Select(machine => machine.Main)) is not null)
         {
-            lines.Comment(2,
+            lines.Comment(
+                2,
                 "The private network needs no tunnel. Services use SNAT because the routers on the public links would drop the replies "
-                    + "of direct server return (DSR).");
+                    + "of direct server return (DSR)."
+            );
             lines.Append(2, "values: {loadBalancer: {mode: snat}}");
         }
     }

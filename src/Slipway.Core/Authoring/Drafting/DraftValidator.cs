@@ -50,8 +50,10 @@ internal sealed record DraftValidator(string Image, PublicCluster Cluster, strin
 
     private static void WriteRpcService(DraftLines lines, IReadOnlyList<DraftNode> nodes)
     {
-        lines.Comment(4,
-            "Pods in the namespace jupiter that have the label app=jupiter-api can reach the RPC through the Service main-rpc.");
+        lines.Comment(
+            4,
+            "Pods in the namespace jupiter that have the label app=jupiter-api can reach the RPC through the Service main-rpc."
+        );
         var addresses = nodes.SelectMany(node => node.Observation.Links).SelectMany(link => link.Addresses);
         if (addresses.Any(text => Cidr.TryParse(text, out var address) && address.IsIpv6 && address.IsGlobal))
         {

@@ -127,9 +127,11 @@ public static class SpecWriter
         lines.Text(0, "endpoint", $"https://{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:6443");
         if (controlPlanes.Count > 1)
         {
-            lines.Comment(0,
+            lines.Comment(
+                0,
                 "This endpoint is only the first control plane. For production, use an address that leads to all control planes, and "
-                    + "remove allowSingleEndpoint.");
+                    + "remove allowSingleEndpoint."
+            );
             lines.Explain(0, "allowSingleEndpoint");
             lines.Append(0, "allowSingleEndpoint: true");
         }
@@ -143,8 +145,10 @@ public static class SpecWriter
         lines.Explain(2, "network", "podCIDRs");
         if (draft.Nodes.Any(node => node.Address.Contains(':', StringComparison.Ordinal)))
         {
-            lines.Comment(2,
-                "Slipway reaches the nodes over IPv6. Cilium's host firewall passes IPv6 only if the pods also have an IPv6 range.");
+            lines.Comment(
+                2,
+                "Slipway reaches the nodes over IPv6. Cilium's host firewall passes IPv6 only if the pods also have an IPv6 range."
+            );
             var hasIpv4 = draft.Nodes.SelectMany(NetworksOf).Any(own => own is { IsIpv6: false, IsGlobal: true });
             pods = (hasIpv4 ? $"{pods}, " : "") + YamlOutput.Quote(NetworkSpec.UsualIpv6PodCidr);
             services = (hasIpv4 ? $"{services}, " : "") + YamlOutput.Quote(NetworkSpec.UsualIpv6ServiceCidr);

@@ -55,9 +55,11 @@ public static class ClusterImport
         if (first.Spec is null || cluster.Nodes.DistinctBy(node => node.Name).Count() < cluster.Nodes.Count)
         {
             // Without this patch, a plan with the corrected spec would delete the settings that the nodes have.
-            var patch = output.KeepUnfinished(All,
+            var patch = output.KeepUnfinished(
+                All,
                 "no config patches could be generated, because the spec has errors",
-                ImportedConfigs.WriteByHand);
+                ImportedConfigs.WriteByHand
+            );
             return output.ToSpec(
                 tree.WriteFinal(choices with { Patches = new Dictionary<string, IReadOnlyList<string>> { [All] = [patch] } })
             );

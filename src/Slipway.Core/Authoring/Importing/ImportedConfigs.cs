@@ -57,7 +57,8 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
         {
             output.LeaveOut(
                 $"{node.Name}: its active config differs from its saved config, because a change is staged or on trial; the saved config "
-                    + "was imported");
+                    + "was imported"
+            );
         }
 
         if (Render(node, [.. shared, .. patches]) is not { } config)

@@ -77,7 +77,8 @@ internal sealed class LiveCilium(JsonObject values)
             foreach (var other in conflicting)
             {
                 output.Note(
-                    $"{OtherNetworking.Describe([other])} runs alongside Cilium and handles the same packets: delete that DaemonSet");
+                    $"{OtherNetworking.Describe([other])} runs alongside Cilium and handles the same packets: delete that DaemonSet"
+                );
             }
         }
 

@@ -69,8 +69,9 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     {
         var known = spec.Network.OperatorCidrs.Concat(Layouts.AgentConfigJson.KnownNetworks(spec));
         var match = known.FirstOrDefault(range => IPNetwork.TryParse(range, out var network) && network.Contains(pod));
-        return match is null ? null :
-            $"the spec lists {match} as a network of operators or known senders, so the pod {pod} is not an unknown sender";
+        return match is null
+            ? null
+            : $"the spec lists {match} as a network of operators or known senders, so the pod {pod} is not an unknown sender";
     }
 
     /// <summary>Checks that the guard armed and dropped the test pod's excess packets.</summary>
@@ -101,7 +102,9 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         if (seen < count / 2)
         {
             return Verdict.Unknown(
-                $"not measured: {sent}, and the filter counted {Number(seen)} from unknown senders", fix: TryFromOutside);
+                $"not measured: {sent}, and the filter counted {Number(seen)} from unknown senders",
+                fix: TryFromOutside
+            );
         }
 
         var done = IsEnforced ? sent : $"the guard armed; {sent}";

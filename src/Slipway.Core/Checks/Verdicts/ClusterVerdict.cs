@@ -156,8 +156,8 @@ internal sealed class ClusterVerdict
         return new(
             takesApi ? FindingKind.NoKubernetes : FindingKind.NodeAway,
             name,
-            node.Problem + (takesApi ?
-                "; the Kubernetes API does not respond without it, so the state of the rest of the cluster is unknown" : ""),
+            node.Problem
+                + (takesApi ? "; the Kubernetes API does not respond without it, so the state of the rest of the cluster is unknown" : ""),
             FindApproval(name) ?? node.Advice!.Step
         )
         {

@@ -72,9 +72,7 @@ internal static class NewCluster
         if (remaining.Count > 0)
         {
             return RestoreRecorded(spec, observed)
-                .Append(
-                    $"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} (see docs/how-to/start-over.md)"
-                );
+                .Append($"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} (see docs/how-to/start-over.md)");
         }
 
         var retry = NextStep.Do(new ManualStep.Retry(BootstrapOption), $"run the same command with {BootstrapOption}");

@@ -86,17 +86,18 @@ internal static class ClusterKeys
                 spec => spec.SecretsFile,
                 (spec, file) => spec with { SecretsFile = file }
             )
-            .Key("configs", Configs(),
+            .Key(
+                "configs",
+                Configs(),
                 "Base machine configs, to which config patches are applied. Slipway generates them unless you provide your own files.",
-                (spec, configs) =>
-                spec with
-                {
-                    Configs = configs,
-                }
+                (spec, configs) => spec with { Configs = configs }
             )
-            .Section("patches", RolePatches(),
+            .Section(
+                "patches",
+                RolePatches(),
                 "Config patches, as file paths or inline. They are applied in this order: patches for all nodes, for the node's role, "
-                    + "and for the node itself.")
+                    + "and for the node itself."
+            )
             .Key(
                 "profiles",
                 Map(NameFormats.Profile, ProfileKeys.All),
@@ -119,17 +120,18 @@ internal static class ClusterKeys
                 (spec, validators) => spec with { Validators = validators }
             )
             .Key("cilium", CiliumKeys.All, "Cilium version, chart and settings.", (spec, cilium) => spec with { Cilium = cilium })
-            .Key("policies", PolicyKeys.All,
+            .Key(
+                "policies",
+                PolicyKeys.All,
                 "Cilium network policies for validators and the Jupiter API, and Talos' firewall.",
-                (spec, policies) =>
+                (spec, policies) => spec with { Policies = policies }
+            )
+            .Key("xdp", XdpKeys.All, "The XDP filter, which protects validator nodes from packet floods.", (spec, xdp) =>
                 spec with
                 {
-                    Policies = policies,
+                    Xdp = xdp,
                 }
             )
-            .Key("xdp", XdpKeys.All,
-                "The XDP filter, which protects validator nodes from packet floods.",
-                (spec, xdp) => spec with { Xdp = xdp })
             .Key("daemon", DaemonKeys.All, "Settings of the daemon, 'slipway serve'.", (spec, daemon) => spec with { Daemon = daemon });
 
     /// <param name="root">Without errors.</param>
@@ -171,11 +173,11 @@ internal static class ClusterKeys
         profiles.ToDictionary(entry => entry.Key, entry => entry.Value with { Name = entry.Key });
 
     private static Mapping<ClusterSpec> Kubernetes() =>
-        new Mapping<ClusterSpec>().Required(
-            "version",
-            Release,
-            "Kubernetes version. The Talos version must support it.",
-            (spec, version) => spec with { Kubernetes = version }
+        new Mapping<ClusterSpec>().Required("version", Release, "Kubernetes version. The Talos version must support it.", (spec, version) =>
+            spec with
+            {
+                Kubernetes = version,
+            }
         );
 
     private static Mapping<BaseConfigSpec> Configs() =>
@@ -213,7 +215,11 @@ internal static class ClusterKeys
                 spec => spec.ControlPlanePatches,
                 (spec, patches) => spec with { ControlPlanePatches = patches }
             )
-            .Key("worker", Patches,
+            .Key(
+                "worker",
+                Patches,
                 "Config patches for workers.",
-                spec => spec.WorkerPatches, (spec, patches) => spec with { WorkerPatches = patches });
+                spec => spec.WorkerPatches,
+                (spec, patches) => spec with { WorkerPatches = patches }
+            );
 }

@@ -44,9 +44,12 @@ internal static class InterfaceKeys
                 (link, cpus) => link with { RpsCpus = cpus }
             )
             .Key("bond", Bond(), "Make this link a bond of several NICs.", (link, bond) => link with { Bond = bond })
-            .Key("vlan", vlanKeys,
-                "A tagged VLAN on this link, which carries the node's addresses.",
-                (link, vlan) => link with { Vlan = vlan });
+            .Key("vlan", vlanKeys, "A tagged VLAN on this link, which carries the node's addresses.", (link, vlan) =>
+                link with
+                {
+                    Vlan = vlan,
+                }
+            );
 
     private static Mapping<RouteSpec> Route() =>
         new Mapping<RouteSpec>(new RouteSpec("", null))
@@ -56,13 +59,11 @@ internal static class InterfaceKeys
                     Destination = network,
                 }
             )
-            .Key("gateway", Text(AddressFormats.Ip),
+            .Key(
+                "gateway",
+                Text(AddressFormats.Ip),
                 "Next hop of the route. Omit it if the destination is directly on the link.",
-                (route, gateway) =>
-                route with
-                {
-                    Gateway = gateway,
-                }
+                (route, gateway) => route with { Gateway = gateway }
             );
 
     private static Mapping<BondSpec> Bond() =>

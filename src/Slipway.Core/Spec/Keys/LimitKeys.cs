@@ -35,18 +35,28 @@ internal static class LimitKeys
 
     private static Mapping<LimitsSpec> Groups() =>
         new Mapping<LimitsSpec>()
-            .Key("unknown", Strangers(),
+            .Key(
+                "unknown",
+                Strangers(),
                 "Rate limits for unknown senders, which have no stake and are listed neither in gossip nor in the spec.",
-                (limits, group) => limits with { Unknown = group })
-            .Key("known", Group(),
+                (limits, group) => limits with { Unknown = group }
+            )
+            .Key(
+                "known",
+                Group(),
                 "Rate limits for known senders, such as unstaked nodes in gossip and the networks in xdp.known.",
-                (limits, group) => limits with { Known = group })
+                (limits, group) => limits with { Known = group }
+            )
             .Key("staked", Group(), "Rate limits for staked validators.", (limits, group) => limits with { Staked = group });
 
     private static Mapping<GroupLimitsSpec> Strangers() =>
-        Group().Key("newcomers", Rate(),
-            "Rate limit shared by all unknown senders that the filter has not seen before.",
-            (group, rate) => group with { Newcomers = rate });
+        Group()
+            .Key("newcomers", Rate(), "Rate limit shared by all unknown senders that the filter has not seen before.", (group, rate) =>
+                group with
+                {
+                    Newcomers = rate,
+                }
+            );
 
     private static Mapping<GroupLimitsSpec> Group() =>
         new Mapping<GroupLimitsSpec>()
@@ -57,14 +67,12 @@ internal static class LimitKeys
                     + "has spare capacity.",
                 (group, rate) => group with { Source = rate }
             )
-            .Key("total", Rate(),
+            .Key(
+                "total",
+                Rate(),
                 "Rate limit shared by all senders in this group (the pool), in the same form as source. Staked and known senders also "
                     + "have a reserved rate each, in addition to the pool.",
-                (group, rate) =>
-                group with
-                {
-                    Total = rate,
-                }
+                (group, rate) => group with { Total = rate }
             );
 
     private static SimpleType<RateSpec> Rate()
@@ -76,20 +84,18 @@ internal static class LimitKeys
                     PacketsPerSecond = count,
                 }
             )
-            .Key("burst", Integer(1, HighestBurst),
+            .Key(
+                "burst",
+                Integer(1, HighestBurst),
                 "Number of packets that may arrive at once. The default is one second's worth.",
-                (rate, count) =>
-                rate with
-                {
-                    Burst = count,
-                }
+                (rate, count) => rate with { Burst = count }
             );
         var none = new TextFormat("a rate limit", "a mapping such as {packetsPerSecond: 5000}, or none", "^none$", "none")
         {
             Hint = text =>
                 Misspellings.FindNumber(text) is > 0 and var rate ? $"write {{packetsPerSecond: {rate}}}"
-                : text.ToLowerInvariant() is "none" or "off" or "false" or "unlimited" or "0" or "-1" ?
-                    "to remove the rate limit, write none"
+                : text.ToLowerInvariant() is "none" or "off" or "false" or "unlimited" or "0" or "-1"
+                    ? "to remove the rate limit, write none"
                 : null,
         };
         return new SimpleType<RateSpec>(

@@ -36,13 +36,11 @@ internal static class NodeKeys
                 node => node.Identity,
                 (node, identity) => node with { Identity = identity }
             )
-            .Required("install", Install(),
+            .Required(
+                "install",
+                Install(),
                 "The disk on which Talos is installed. Select it with exactly one of serial, wwid and disk.",
-                (node, install) =>
-                node with
-                {
-                    Install = install,
-                }
+                (node, install) => node with { Install = install }
             )
             .Key(
                 "disks",
@@ -59,13 +57,11 @@ internal static class NodeKeys
                 "Talos version and installer settings for this node, where they differ from the cluster's, for example during an upgrade. "
                     + "The node's machine config is generated for its own Talos version."
             )
-            .Key("interface", InterfaceKeys.All,
+            .Key(
+                "interface",
+                InterfaceKeys.All,
                 "Main network interface of the node. Without this key, the node uses DHCP.",
-                (node, link) =>
-                node with
-                {
-                    Interface = link,
-                }
+                (node, link) => node with { Interface = link }
             )
             .Key(
                 "privateInterface",
@@ -165,9 +161,12 @@ internal static class NodeKeys
         new Mapping<DataDiskSpec> { ExactlyOne = ["serial", "wwid", "disk"] }
             .Key("serial", AnyText(MiscFormats.Mark), "Serial number of the disk.", (disk, serial) => disk with { Serial = serial })
             .Key("wwid", AnyText(MiscFormats.Mark), "WWID of the disk, such as eui.… or naa.…", (disk, wwid) => disk with { Wwid = wwid })
-            .Key("disk", Text(MiscFormats.DiskLink),
-                "A symlink in /dev/disk/by-id or /dev/disk/by-path.",
-                (disk, link) => disk with { Disk = link })
+            .Key("disk", Text(MiscFormats.DiskLink), "A symlink in /dev/disk/by-id or /dev/disk/by-path.", (disk, link) =>
+                disk with
+                {
+                    Disk = link,
+                }
+            )
             .Key(
                 "filesystem",
                 Choice("xfs", "ext4"),

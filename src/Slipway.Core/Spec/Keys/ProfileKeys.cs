@@ -84,12 +84,20 @@ internal static class ProfileKeys
 
     private static Mapping<HugePagesSpec> HugePages() =>
         new Mapping<HugePagesSpec>()
-            .Key("1Gi", Integer(0, 4096),
+            .Key(
+                "1Gi",
+                Integer(0, 4096),
                 "Number of 1 GiB pages.",
-                pages => pages.Gigantic, (pages, count) => pages with { Gigantic = count })
-            .Key("2Mi", Integer(0, 2_097_152),
+                pages => pages.Gigantic,
+                (pages, count) => pages with { Gigantic = count }
+            )
+            .Key(
+                "2Mi",
+                Integer(0, 2_097_152),
                 "Number of 2 MiB pages.",
-                pages => pages.Huge, (pages, count) => pages with { Huge = count });
+                pages => pages.Huge,
+                (pages, count) => pages with { Huge = count }
+            );
 
     private static Mapping<NicLayoutSpec> Nic() =>
         new Mapping<NicLayoutSpec>()

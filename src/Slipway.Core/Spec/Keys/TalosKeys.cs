@@ -69,13 +69,11 @@ internal static class TalosKeys
 
     public static Mapping<NodeSpec> OfNode { get; } =
         new Mapping<NodeSpec>()
-            .Key("version", Release,
+            .Key(
+                "version",
+                Release,
                 $"Talos version of this node, from {TalosRelease.SupportedRange}. The default is talos.version.",
-                (node, version) =>
-                node with
-                {
-                    Talos = version,
-                }
+                (node, version) => node with { Talos = version }
             )
             .Key(
                 "installer",

@@ -68,12 +68,18 @@ internal static class XdpKeys
 
     private static Mapping<MarksSpec> Marks() =>
         new Mapping<MarksSpec>()
-            .Key("stakedDscp", Dscp(),
-                "DSCP value for packets from staked validators, such as 46.",
-                (marks, dscp) => marks with { StakedDscp = dscp })
-            .Key("knownDscp", Dscp(),
-                "DSCP value for packets from known senders without stake.",
-                (marks, dscp) => marks with { KnownDscp = dscp })
+            .Key("stakedDscp", Dscp(), "DSCP value for packets from staked validators, such as 46.", (marks, dscp) =>
+                marks with
+                {
+                    StakedDscp = dscp,
+                }
+            )
+            .Key("knownDscp", Dscp(), "DSCP value for packets from known senders without stake.", (marks, dscp) =>
+                marks with
+                {
+                    KnownDscp = dscp,
+                }
+            )
             .Key("unknownDscp", Dscp(), "DSCP value for packets from unknown senders.", (marks, dscp) => marks with { UnknownDscp = dscp })
             .Key(
                 "metadata",

@@ -23,14 +23,16 @@ internal static class NodeQuarantine
         {
             return (
                 "Firedancer receives through AF_XDP, which quarantined packets bypass",
-                "to raise the rate limits of unknown senders, set xdp.limits.unknown");
+                "to raise the rate limits of unknown senders, set xdp.limits.unknown"
+            );
         }
 
         if (XdpSlots.Choose(node) == XdpSlots.Tcx)
         {
             return (
                 "a filter at the tc hook cannot move packets to other CPUs",
-                "remove 'xdpSlot: tcx' from the profile, or xdp.quarantine");
+                "remove 'xdpSlot: tcx' from the profile, or xdp.quarantine"
+            );
         }
 
         // The other CPU builds the packet anew, without a tag that the NIC has stripped (Linux: __xdp_build_skb_from_frame).

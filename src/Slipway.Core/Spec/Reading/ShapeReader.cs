@@ -206,8 +206,11 @@ internal sealed partial class ShapeReader(SpecFindings findings, KeyPlaces place
             $"one of {string.Join(", ", shape.Keys.Select(key => key.Name))}",
             shape.HintForKey?.Invoke(name)
                 ?? hint
-                ?? (value.Anchor.IsEmpty ? null :
-                    "a spec cannot have a key that only holds anchors: put the anchor where the value is first used")
+                ?? (
+                    value.Anchor.IsEmpty
+                        ? null
+                        : "a spec cannot have a key that only holds anchors: put the anchor where the value is first used"
+                )
         );
     }
 

@@ -78,8 +78,7 @@ internal static class FilterRules
             (node.TextOf("talos", "version") ?? root.TextOf("talos", "version")) is { } talos
             && !ReleaseVersion.Parse(talos).IsAtLeast(1, 13)
         );
-        var hint =
-            $"run '{InstallerTag.Command}{(isOld ? " --push REGISTRY/NAME" : "")}': it builds the installer and adds it to the spec";
+        var hint = $"run '{InstallerTag.Command}{(isOld ? " --push REGISTRY/NAME" : "")}': it builds the installer and adds it to the spec";
         var expected = $"an installer with the extension {FilterExtension.Name}";
         if (nodes.FindAll(node => VersionRules.FindInstallerChoice(root, node) is null) is [_, ..] without)
         {
@@ -94,9 +93,12 @@ internal static class FilterRules
 
         if (nodes.FindAll(node => IsStandard(VersionRules.FindInstallerChoice(root, node))) is [_, ..] standard)
         {
-            findings.Warning(mode,
+            findings.Warning(
+                mode,
                 $"the installer of {Names(standard)} is a Sidero Labs image, which lacks the XDP filter",
-                expected, hint);
+                expected,
+                hint
+            );
         }
 
         static string Names(List<SpecValue> nodes) => ShortList.Names([.. nodes.Select(node => $"{node.TextOf("name")}")], 3);
@@ -192,10 +194,14 @@ internal static class FilterRules
         {
             if (names.Key is var (reason, hint))
             {
-                yield return Warn(spec, file, key,
+                yield return Warn(
+                    spec,
+                    file,
+                    key,
                     $"excess packets from unknown senders are dropped instead of quarantined on {ShortList.Names([.. names], 3)}: "
                         + $"{reason}",
-                    hint);
+                    hint
+                );
             }
         }
     }

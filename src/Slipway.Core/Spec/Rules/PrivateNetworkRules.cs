@@ -49,8 +49,12 @@ internal static class PrivateNetworkRules
             if (node.IsWhole)
             {
                 // From Talos 1.12 on, a document for one link ends DHCP on all others.
-                findings.Error(link, "a privateInterface without an interface", "both",
-                    "set 'interface' to the link that has the node's address");
+                findings.Error(
+                    link,
+                    "a privateInterface without an interface",
+                    "both",
+                    "set 'interface' to the link that has the node's address"
+                );
             }
 
             return;

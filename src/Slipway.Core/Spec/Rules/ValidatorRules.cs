@@ -18,9 +18,11 @@ internal static class ValidatorRules
 
         foreach (var same in validators.GroupBy(SecretOf).Where(same => same.DistinctBy(validator => validator.TextOf("name")).Count() > 1))
         {
-            findings.Error(same.Last(),
+            findings.Error(
+                same.Last(),
                 $"two validators use the Secret {same.Key}, so they would have the same identity",
-                "a separate Secret for each validator");
+                "a separate Secret for each validator"
+            );
         }
 
         string[] known = [.. root.ItemsOf("nodes").Select(node => node.TextOf("name")).OfType<string>()];

@@ -39,9 +39,11 @@ internal static class KubernetesNetworkRules
         });
         if (network["podSubnets"].Items.Count != network["serviceSubnets"].Items.Count)
         {
-            network["serviceSubnets"].Error(
-                "the number of service ranges differs from the number of pod ranges",
-                "one of each, or one IPv4 and one IPv6 of each");
+            network["serviceSubnets"]
+                .Error(
+                    "the number of service ranges differs from the number of pod ranges",
+                    "one of each, or one IPv4 and one IPv6 of each"
+                );
         }
     }
 

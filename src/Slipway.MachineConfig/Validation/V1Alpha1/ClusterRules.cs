@@ -42,11 +42,7 @@ internal static class ClusterRules
             manifest["name"].Error("name is missing");
         }
 
-        ValueChecks.Distinct(
-            cluster["inlineManifests"].Items,
-            manifest => manifest["name"].Text,
-            "another manifest already has this name"
-        );
+        ValueChecks.Distinct(cluster["inlineManifests"].Items, manifest => manifest["name"].Text, "another manifest already has this name");
     }
 
     private static void Endpoint(ConfigValue controlPlane)

@@ -133,9 +133,11 @@ internal static class InterfaceRules
         // A VLAN's virtual IP is checked only by the node itself.
         if (vip.IsSet && !FieldValue.IsAddress(vip["ip"].Text) && !link["vlanId"].IsSet)
         {
-            vip["ip"].Error(vip["ip"].IsEmpty ? "ip is missing" :
-                $"'{vip["ip"].Text}' is not an address",
-                "an IP address without a prefix length");
+            vip["ip"]
+                .Error(
+                    vip["ip"].IsEmpty ? "ip is missing" : $"'{vip["ip"].Text}' is not an address",
+                    "an IP address without a prefix length"
+                );
         }
 
         var hasAddressing = link["dhcp"].IsTrue || !cidr.IsEmpty || !addresses.HasNothing || vip.IsSet;

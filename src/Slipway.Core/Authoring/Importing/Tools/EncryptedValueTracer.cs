@@ -66,7 +66,10 @@ internal sealed class EncryptedValueTracer(Dictionary<string, string> encrypted,
             }
         }
 
-        return imported with { EncryptedSources = sources };
+        return imported with
+        {
+            EncryptedSources = sources,
+        };
     }
 
     private IEnumerable<string> DescribeShownValues() =>

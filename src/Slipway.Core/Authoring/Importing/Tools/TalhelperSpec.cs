@@ -84,7 +84,8 @@ internal static class TalhelperSpec
             if (global.Count + controlPlane.Count + worker.Count > 0)
             {
                 draft.Output.Note(
-                    "shared patches are listed under each node, to keep talhelper's order: when you add a node, list them there too");
+                    "shared patches are listed under each node, to keep talhelper's order: when you add a node, list them there too"
+                );
             }
 
             return (Shared(all, cluster, []), entry => entry.Patches(entry.IsControlPlane ? controlPlane : worker, global));

@@ -172,7 +172,8 @@ internal sealed class ToolDraft
         }
 
         Output.LeaveOut(
-            $"{node}: {string.Join(", ", rest)} cannot be imported: set the node's talos.installer to the installer of this schematic");
+            $"{node}: {string.Join(", ", rest)} cannot be imported: set the node's talos.installer to the installer of this schematic"
+        );
         return null;
     }
 

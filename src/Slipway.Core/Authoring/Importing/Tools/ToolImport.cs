@@ -19,9 +19,9 @@ public static class ToolImport
         if (SopsFile.IsEncrypted(text))
         {
             const string Hint = "import the running cluster, or a decrypted copy of this file that you delete afterwards";
-            throw new BadInputException([Diagnostic.ForFile(file,
-                "the file is encrypted, but a spec cannot be encrypted",
-                "plain text", Hint)]);
+            throw new BadInputException([
+                Diagnostic.ForFile(file, "the file is encrypted, but a spec cannot be encrypted", "plain text", Hint),
+            ]);
         }
 
         return EncryptedValueTracer.Import(new ToolConversion(file, text, folder, sops));

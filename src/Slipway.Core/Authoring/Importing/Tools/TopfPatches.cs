@@ -38,9 +38,12 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
         var name = ToolDraft.Stem(file) + (text.Contains(".Node", StringComparison.Ordinal) ? $"-{node.Text("host")}" : "");
         var filled = Field().Replace(text, field => Fill(field, node));
         return filled.Contains("{{", StringComparison.Ordinal)
-                ? draft.Output.KeepUnfinished(name, $"{file} is a template",
+                ? draft.Output.KeepUnfinished(
+                    name,
+                    $"{file} is a template",
                     "replace the template expressions with the values that 'topf render' generates",
-                    filled)
+                    filled
+                )
             : IsEmpty(filled) ? null
             : draft.Keep(name, filled);
     }

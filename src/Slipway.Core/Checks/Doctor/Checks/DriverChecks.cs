@@ -39,12 +39,7 @@ internal static class DriverChecks
             )
             {
                 var found = $"{driver.Name} keeps its rings while the validator uses zero copy";
-                yield return Warn(
-                    "the rings of the config",
-                    found,
-                    $"run '{subject.SuggestReboot()}' afterwards",
-                    $"{name} rings"
-                );
+                yield return Warn("the rings of the config", found, $"run '{subject.SuggestReboot()}' afterwards", $"{name} rings");
             }
 
             bool Changes(Func<LinkIntent, IReadOnlyDictionary<string, int>> part)

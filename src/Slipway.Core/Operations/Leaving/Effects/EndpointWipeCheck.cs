@@ -33,7 +33,8 @@ internal static class EndpointWipeCheck
                 continue;
             }
 
-            var canFailOver = UsesKubePrism(run.Desired, observed.Nodes[node.Name], endpoint)
+            var canFailOver =
+                UsesKubePrism(run.Desired, observed.Nodes[node.Name], endpoint)
                 && await KnowsOtherControlPlaneAsync(run.Ports.Fleet, node, remaining, cancellationToken);
             if (!canFailOver)
             {

@@ -37,10 +37,7 @@ internal static class LeavingProposals
 
         var planWithSpecEdit = leaving.Complete(plan.Plan);
         var proposal = ProposeRun(before, after, leaving, planWithSpecEdit, plan.Refusal);
-        return WithReinstallPreview(proposal, after, leaving) with
-        {
-            Unconfirmed = unconfirmed,
-        };
+        return WithReinstallPreview(proposal, after, leaving) with { Unconfirmed = unconfirmed };
     }
 
     /// <summary>

@@ -26,9 +26,8 @@ public static class Answer
         where T : class => new("", null, "was not asked");
 
     public static Answer<T> Read<T>(string command, string text, Func<string, T?> read)
-        where T : class => read(text) is { } value ? new(command, value) : new(command, null,
-            $"cannot read the response: {FirstLine(text)}"
-        );
+        where T : class =>
+        read(text) is { } value ? new(command, value) : new(command, null, $"cannot read the response: {FirstLine(text)}");
 
     private static string FirstLine(string text)
     {

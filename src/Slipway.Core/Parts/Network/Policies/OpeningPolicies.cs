@@ -57,12 +57,7 @@ internal static class OpeningPolicies
         ];
         if (opening.Protocol == "tcp" && closed.FirstOrDefault(other => other.Ports.Overlaps(ports)) is { Name: not null } covered)
         {
-            yield return CreateError(
-                file,
-                opening,
-                $"{opening.Text} would open {covered.Name} ({covered.Ports.Text}) to anyone",
-                Expected
-            );
+            yield return CreateError(file, opening, $"{opening.Text} would open {covered.Name} ({covered.Ports.Text}) to anyone", Expected);
         }
 
         if (opening.Protocol == "udp" && PodRouting.For(spec).TunnelPort is { } tunnel && ports.Overlaps(new PortRange(tunnel, tunnel)))

@@ -39,8 +39,11 @@ internal static class ProxyChecks
 
         if (entry["serverNames"] is JsonArray { Count: > 0 } && rules.Count > 0 && entry["terminatingTLS"] is null)
         {
-            findings.Error($"{path}.serverNames",
-                "not allowed together with rules while TLS is not terminated", "terminatingTLS, or no rules");
+            findings.Error(
+                $"{path}.serverNames",
+                "not allowed together with rules while TLS is not terminated",
+                "terminatingTLS, or no rules"
+            );
         }
 
         if (rules.Count == 0)

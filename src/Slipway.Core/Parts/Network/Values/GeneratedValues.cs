@@ -126,7 +126,9 @@ internal static class GeneratedValues
             yield break;
         }
 
-        yield return new("loadBalancer/mode", "snat",
+        yield return new(
+            "loadBalancer/mode",
+            "snat",
             "with DSR a node replies from another node's address, and hosting providers' routers drop such packets"
         );
         if (spec.Network.Tunnel == TunnelProtocol.Geneve && user.Text("loadBalancer/mode") is "dsr" or "hybrid")

@@ -161,7 +161,8 @@ internal sealed partial class NodeUpgrader(
             var unapproved = upgrade.Action.LosesWayBack ? null : WayBack.FindLoss(mark, last, latest.Local);
             if ((WayBack.FindRefusal(upgrade.Image.Name, mark, last, latest.Local)?.Message ?? unapproved) is { } harm)
             {
-                throw new SlipwayException(FailureReason.Unsafe,
+                throw new SlipwayException(
+                    FailureReason.Unsafe,
                     $"{node.Name} ({node.Address}): the upgrade would make a rollback impossible"
                 )
                 {

@@ -21,8 +21,10 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
         return sign switch
         {
             HaltSign.Gossip => halted with { Reason = $"{stands} with the Solana cluster: it hears other nodes, and gets no blocks" },
-            HaltSign.Partner => halted with { Reason =
-                $"{stands} with the other node: the Solana cluster has halted, or both are cut off" },
+            HaltSign.Partner => halted with
+            {
+                Reason = $"{stands} with the other node: the Solana cluster has halted, or both are cut off",
+            },
             _ => status with { Halt = sign },
         };
     }
