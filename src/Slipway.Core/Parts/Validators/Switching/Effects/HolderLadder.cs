@@ -5,7 +5,8 @@ namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
 /// Terminates a member that has not released the identity. It escalates until a step has visibly worked: kill the client, delete the pod,
-/// fence the machine. Each step has a timeout. The caller holds the validator's lock.
+/// fence the machine. A machine whose kubelet is lost is fenced before the deletion. Each step has a timeout. The caller holds the
+/// validator's lock.
 /// </summary>
 internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
@@ -50,41 +51,12 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             return HolderEnd.Killed;
         }
 
-        var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
-        var verdict = KubeletSigns.Decide(kill.Kubelet, member.Node, node, HasStarted(member), canFence: rights.CutPowerAsync is not null);
-        if (verdict is KubeletVerdict.NeedsHeartbeat)
+        if (await JudgeKubeletAsync(member, kill.Kubelet, rights, cancellationToken) is KubeletVerdict.Lost lost)
         {
-            verdict = await DecideByHeartbeatAsync(member, rights, cancellationToken);
+            return await FenceThenDeleteAsync(pair, member, term, rights, lost.Reason, cancellationToken);
         }
 
-        // A deletion cannot be undone, so a node with a lost kubelet is fenced first. If that kubelet received the deletion late, it would
-        // terminate a client that may be voting again by then.
-        if (verdict is KubeletVerdict.Lost lost)
-        {
-            await CutPowerAsync(lost.Reason, isPodDeleted: member.Pod is { IsEnding: true });
-            await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
-            return HolderEnd.SwitchedOff;
-        }
-
-        var deletedUid = await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
-        var limit = rights.CutPowerAsync is null ? s_endBeforeGivingUp : s_endBeforePowerCut;
-        if (await AwaitEndAsync(member, deletedUid, limit, cancellationToken))
-        {
-            return HolderEnd.PodEnded;
-        }
-
-        // A container that was waiting to restart may be running by now, with the old term still mounted.
-        if ((await KillAsync(pair, member, cancellationToken)).IsRevoked)
-        {
-            return HolderEnd.Killed;
-        }
-
-        await CutPowerAsync("its pod has not ended", isPodDeleted: true);
-        return HolderEnd.SwitchedOff;
-
-        Task CutPowerAsync(string cause, bool isPodDeleted) =>
-            rights.CutPowerAsync?.Invoke(cause, isPodDeleted, cancellationToken)
-            ?? throw SwitchFailures.NotSwitchedOff(pair, member.Node, cause);
+        return await DeleteThenEscalateAsync(pair, member, term, rights, cancellationToken);
     }
 
     /// <summary>Removes what would delay the start of the newest holder, once its rival has ended and the term is restored.</summary>
@@ -109,6 +81,79 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             await steps.RefreshMountsAsync(holder, cancellationToken);
         }
     }
+
+    private async Task<KubeletVerdict> JudgeKubeletAsync(
+        PairMember member,
+        KubeletSign sign,
+        LadderRights rights,
+        CancellationToken cancellationToken
+    )
+    {
+        var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
+        var verdict = KubeletSigns.Decide(sign, member.Node, node, HasStarted(member), canFence: rights.CutPowerAsync is not null);
+        if (verdict is KubeletVerdict.NeedsHeartbeat)
+        {
+            return await DecideByHeartbeatAsync(member, rights, cancellationToken);
+        }
+
+        return verdict;
+    }
+
+    /// <summary>
+    /// Terminates a member whose kubelet is lost. The fence comes first, because a deletion cannot be undone. If that kubelet received the
+    /// deletion late, it would terminate a client that may be voting again by then.
+    /// </summary>
+    private async Task<HolderEnd> FenceThenDeleteAsync(
+        PairObservation pair,
+        PairMember member,
+        long term,
+        LadderRights rights,
+        string cause,
+        CancellationToken cancellationToken
+    )
+    {
+        await CutPowerOrThrowAsync(pair, member, rights, cause, isPodDeleted: member.Pod is { IsEnding: true }, cancellationToken);
+        await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
+        return HolderEnd.SwitchedOff;
+    }
+
+    /// <summary>Deletes the pod. If it does not end in time, this kills the client again, and finally fences the machine.</summary>
+    private async Task<HolderEnd> DeleteThenEscalateAsync(
+        PairObservation pair,
+        PairMember member,
+        long term,
+        LadderRights rights,
+        CancellationToken cancellationToken
+    )
+    {
+        var deletedUid = await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
+        var limit = rights.CutPowerAsync is null ? s_endBeforeGivingUp : s_endBeforePowerCut;
+        if (await AwaitEndAsync(member, deletedUid, limit, cancellationToken))
+        {
+            return HolderEnd.PodEnded;
+        }
+
+        // A container that was waiting to restart may be running by now, with the old term still mounted.
+        if ((await KillAsync(pair, member, cancellationToken)).IsRevoked)
+        {
+            return HolderEnd.Killed;
+        }
+
+        await CutPowerOrThrowAsync(pair, member, rights, "its pod has not ended", isPodDeleted: true, cancellationToken);
+        return HolderEnd.SwitchedOff;
+    }
+
+    /// <exception cref="SlipwayException">The machine cannot be fenced.</exception>
+    private static Task CutPowerOrThrowAsync(
+        PairObservation pair,
+        PairMember member,
+        LadderRights rights,
+        string cause,
+        bool isPodDeleted,
+        CancellationToken cancellationToken
+    ) =>
+        rights.CutPowerAsync?.Invoke(cause, isPodDeleted, cancellationToken)
+        ?? throw SwitchFailures.NotSwitchedOff(pair, member.Node, cause);
 
     private Task<string?> KeepLogAsync(PairMember member, CancellationToken cancellationToken) =>
         new ClientLogKeeper(kubernetes, effects, log, time).KeepAsync(member, cancellationToken);
