@@ -149,20 +149,18 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var (pair, asked) = await time.AskAsync(() => ObserveAsync(validator, pairs, sets, cancellationToken));
         _backoff.ResetIfNodeReturned(pair);
 
-        // The backoff has ended during the observation. The next step decides again whether to fail over.
-        if (_backoff.Current is null && wasBackingOff)
+        // If the backoff has ended during the observation, mayAttempt is out of date, and the next step decides again.
+        var hasBackoffEnded = _backoff.Current is null && wasBackingOff;
+        if (hasBackoffEnded)
         {
             return ObservationOutcome.ObserveAgain;
         }
 
         var attempt = new FailoverAttempt(validator, runner, pairs, readOnly.Kubernetes, fence, _news.ReportAction);
-        if (mayAttempt && SuspectsOutage(pair))
+        var hasSwitchRun = mayAttempt && await FailOverIfNeededAsync(attempt, pair, cancellationToken);
+        if (hasSwitchRun)
         {
-            var result = await AttemptFailoverAsync(attempt, pair, cancellationToken);
-            if (result.HasSwitchRun)
-            {
-                return ObservationOutcome.ObserveAgain;
-            }
+            return ObservationOutcome.ObserveAgain;
         }
 
         await ReportStateAsync(validator, readOnly, pair, asked, leads, cancellationToken);
@@ -212,14 +210,15 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         return _schedule.TryBegin(triggers, isHealthy: _news.IsCalm);
     }
 
-    private bool SuspectsOutage(PairObservation pair) => _tally.IsSuspect || pair.Voter is { Pod.IsEnding: true };
-
-    private async Task<AttemptResult> AttemptFailoverAsync(
-        FailoverAttempt attempt,
-        PairObservation pair,
-        CancellationToken cancellationToken
-    )
+    /// <returns>True if a switch has run, whatever its result.</returns>
+    private async Task<bool> FailOverIfNeededAsync(FailoverAttempt attempt, PairObservation pair, CancellationToken cancellationToken)
     {
+        var suspectsOutage = _tally.IsSuspect || pair.Voter is { Pod.IsEnding: true };
+        if (!suspectsOutage)
+        {
+            return false;
+        }
+
         var result = await attempt.RunAsync(pair, _tally, cancellationToken);
         _backoff.Start(result);
         if (result.End == AttemptEnd.Over)
@@ -228,7 +227,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             _tally.Restart();
         }
 
-        return result;
+        return result.HasSwitchRun;
     }
 
     private async Task CloseHistoryAsync(ValidatorSpec validator, FailoverAttempt attempt, CancellationToken cancellationToken)
