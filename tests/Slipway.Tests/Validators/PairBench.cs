@@ -158,7 +158,7 @@ internal sealed partial class PairBench : IDisposable
 
     public Task<SlipwayException?> SwitchAsync(string target = "w2", bool hurries = false, bool isStuck = false) =>
         RunAsync(hurries, (parts, token) =>
-            parts.Identities.MoveAsync(new(Validator, target) { EndsSilent = true, IsTargetStuck = isStuck }, token)
+            parts.Identities.MoveAsync(new(Validator, target) { MayTerminateUnresponsive = true, IsTargetStuck = isStuck }, token)
         );
 
     /// <summary>Waits for 40 slots, and then runs the daemon's switch from w1 to w2.</summary>
@@ -168,7 +168,7 @@ internal sealed partial class PairBench : IDisposable
             await Task.Delay(TimeSpan.FromSeconds(10), _time, token);
             var pair = await parts.Pairs.ObserveAsync(Validator, token);
             var guard = new FailoverGuard(pair, outage, s_spec, parts.Clients, parts.Effects, fence, _ => { }, _time);
-            await parts.Identities.MoveAsync(new(Validator, "w2") { EndsSilent = true, Failover = guard }, token);
+            await parts.Identities.MoveAsync(new(Validator, "w2") { MayTerminateUnresponsive = true, Failover = guard }, token);
         });
 
     /// <summary>Runs the trial that comes before w2 goes down.</summary>

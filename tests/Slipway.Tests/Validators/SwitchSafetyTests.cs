@@ -64,8 +64,9 @@ public sealed class SwitchSafetyTests
     {
         using var bench = PairBench.Create(situation);
         await bench.WaitAsync(seconds: 10);
+        var request = new SwitchRequest(PairBench.Validator, "w2") { MayTerminateUnresponsive = true };
 
-        Assert.Contains(outcome, await MoveAsync(bench, new(PairBench.Validator, "w2") { EndsSilent = true }), StringComparison.Ordinal);
+        Assert.Contains(outcome, await MoveAsync(bench, request), StringComparison.Ordinal);
         Assert.Equal(changes, bench.ChangeLog);
     }
 
@@ -75,7 +76,7 @@ public sealed class SwitchSafetyTests
         using var bench = PairBench.Create("w1 unreachable");
         bench.After["prepare"] = () => bench.Arrange("w2 Frozen");
 
-        await MoveAsync(bench, new(PairBench.Validator, "w2") { EndsSilent = true, SwitchedOff = ["w1"] });
+        await MoveAsync(bench, new(PairBench.Validator, "w2") { MayTerminateUnresponsive = true, SwitchedOff = ["w1"] });
 
         Assert.Equal("prepare w2", bench.ChangeLog);
     }
@@ -143,7 +144,7 @@ public sealed class SwitchSafetyTests
     {
         using var bench = PairBench.Create("w1 Frozen");
 
-        await MoveAsync(bench, new(PairBench.Validator, "w1") { EndsSilent = true, IsTargetRestarting = true });
+        await MoveAsync(bench, new(PairBench.Validator, "w1") { MayTerminateUnresponsive = true, IsTargetRestarting = true });
 
         Assert.Empty(bench.Changes);
     }

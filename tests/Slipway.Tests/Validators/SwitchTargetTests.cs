@@ -131,7 +131,7 @@ public sealed class SwitchTargetTests
 
     private static async Task<string?> MoveAsync(PairBench bench, string target)
     {
-        var request = new SwitchRequest(PairBench.Validator, target) { EndsSilent = true };
+        var request = new SwitchRequest(PairBench.Validator, target) { MayTerminateUnresponsive = true };
         return (await bench.TryAsync(() => IdentitySwitch.For(bench.Context).MoveAsync(request, Cancel)))?.Message;
     }
 }

@@ -68,8 +68,9 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 
     public bool IsSilentSincePlan(PairMember member) => _silentInPlan.Contains(member.Node);
 
-    /// <summary>Records that the member did not respond, and checks whether that has lasted long enough.</summary>
-    public bool HasStayedSilent(PairMember member, Asked asked, TimeSpan needed)
+    /// <summary>Records that the member did not respond. The first call starts its timer.</summary>
+    /// <returns>True once the member has been unresponsive for long enough.</returns>
+    public bool NoteSilence(PairMember member, Asked asked, TimeSpan needed)
     {
         if (!_silences.TryGetValue(member.Node, out var silence))
         {

@@ -5,6 +5,11 @@ namespace Slipway.Core.Failover.Effects;
 /// <summary>Delays the next failover attempt, depending on how the last attempt ended.</summary>
 internal sealed class AttemptBackoff(TimeProvider time)
 {
+    /// <summary>The delay after a failed attempt, in the words of a notification.</summary>
+    public const string RetryIntervalText = "every minute";
+
+    private const int RetryIntervalSeconds = 60;
+
     private Attempt? _last;
     private int _unreachableNodes;
 
@@ -15,7 +20,7 @@ internal sealed class AttemptBackoff(TimeProvider time)
     {
         var seconds = result.End switch
         {
-            AttemptEnd.Failed => 60,
+            AttemptEnd.Failed => RetryIntervalSeconds,
 
             // A pause after the second aborted attempt in a row leaves time to notify the operators.
             AttemptEnd.BrokenOff when _last?.Result.End == AttemptEnd.BrokenOff => 15,

@@ -58,7 +58,7 @@ internal sealed class FailoverAttempt(
         var request = new SwitchRequest(validator, outage.Target)
         {
             Reason = outage.Reason,
-            EndsSilent = true,
+            MayTerminateUnresponsive = true,
             Silent = holder is { Identity: null } ? [holder] : [],
             PlannedAt = seenAt,
             LeavesEndingPod = pair.Voter is { Pod.IsEnding: true },
@@ -159,14 +159,16 @@ internal sealed class FailoverAttempt(
     private AttemptResult DescribeFailure(SlipwayException error, Outage outage)
     {
         var cause = error.Found is { } found ? $"{error.Message}: {found}" : error.Message;
-        var outlook = fence is null ? "The daemon has no command to cut its power." : "The daemon runs the fence again every minute.";
+        var outlook = fence is null
+            ? "The daemon has no command to cut its power."
+            : $"The daemon runs the fence again {AttemptBackoff.RetryIntervalText}.";
         return SwitchFailures.KindOf(error) switch
         {
             SwitchFault.Unconfirmed or SwitchFault.CallLost => new(AttemptEnd.BrokenOff, $"The failover was broken off: {cause}."),
             SwitchFault.NotEnded when error.Node != outage.Target => new(AttemptEnd.Failed, $"The failover has failed: {cause}. {outlook}"),
             SwitchFault.TermRefused => new(
                 AttemptEnd.Failed,
-                $"The failover has failed: {cause}. First {error.Hint}. The daemon tries again every minute."
+                $"The failover has failed: {cause}. First {error.Hint}. The daemon tries again {AttemptBackoff.RetryIntervalText}."
             ),
             _ => new(AttemptEnd.Failed, $"The failover has failed: {cause}."),
         };

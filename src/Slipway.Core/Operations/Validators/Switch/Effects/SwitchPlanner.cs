@@ -41,7 +41,7 @@ internal sealed class SwitchPlanner(
 
         var request = new SwitchRequest(validator, target.Node)
         {
-            EndsSilent = true,
+            MayTerminateUnresponsive = true,
             Silent = silent,
             PlannedAt = clock.Now,
             Alternatives = MayChangeTarget(pair, target.Node) ? [.. validator.Nodes.Except(poweredOff)] : [],

@@ -192,7 +192,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         }
 
         await identities.MoveAsync(
-            new(validator, spare) { EndsSilent = true, Reason = "the holder failed with its new settings" },
+            new(validator, spare) { MayTerminateUnresponsive = true, Reason = "the holder failed with its new settings" },
             cancellationToken
         );
         return true;

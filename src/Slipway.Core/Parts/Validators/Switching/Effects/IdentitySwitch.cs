@@ -18,11 +18,12 @@ internal sealed class IdentitySwitch(
     public static IdentitySwitch For(RunContext run)
     {
         var steps = new SwitchSteps(new(run.Desired.Spec.Policies, run.Kubernetes), run.Kubernetes, run.Effects, run.Log, run.Clock.Time);
+        var pairs = PairAccess.For(run);
         return new(
-            PairAccess.For(run),
+            pairs,
             steps,
             SwitchWaits.For(run),
-            new(PairAccess.For(run), run.Kubernetes, run.Clock),
+            new(pairs, run.Kubernetes, run.Clock),
             new(steps, run.Kubernetes, run.Effects, run.Log, run.Clock.Time),
             run.Identities,
             new(run.Kubernetes),

@@ -30,10 +30,10 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     public Backoff Backoff { get; private set; } = clock.StartBackoff();
 
     /// <summary>
-    /// The node that becomes the target if the current target fails. It equals <see cref="Target"/> while there is no other node to turn
-    /// back to, as is always the case before the switch has begun.
+    /// The other node, which becomes the target if the current target fails. Null while there is none, as is always the case before the
+    /// switch has begun.
     /// </summary>
-    public string Fallback { get; private set; } = request.Target;
+    public string? Fallback { get; private set; }
 
     /// <summary>Why the switch first turned back; null while it has not.</summary>
     public SlipwayException? FirstFailure { get; private set; }
@@ -44,21 +44,23 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     /// <summary>True while the target is expected to come up with the identity by itself.</summary>
     public bool AwaitsRestart => request.IsTargetRestarting && Target == request.Target && !HasTaken;
 
-    private bool HasOtherNodeToTry => Fallback != Target;
-
     public MemberState StateOf(PairObservation pair, PairMember? member) => Memory.StateOf(pair, member, Target);
 
-    /// <summary>Records that a move is about to change this node. A node other than the target becomes the fallback.</summary>
-    public void NoteMove(string node)
+    /// <summary>Records that a move is about to change a node.</summary>
+    public void NoteMove()
     {
         HasBegun = true;
+        MovedAt = clock.Now;
+        Backoff = clock.StartBackoff();
+    }
+
+    /// <summary>Lets the switch turn back to this node, unless it is the target.</summary>
+    public void AllowTurningBackTo(string node)
+    {
         if (node != Target)
         {
             Fallback = node;
         }
-
-        MovedAt = clock.Now;
-        Backoff = clock.StartBackoff();
     }
 
     /// <summary>Begins a resumed switch, which may turn back to the node that has released the identity.</summary>
@@ -67,7 +69,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
         if (!HasBegun)
         {
             HasBegun = true;
-            Fallback = node;
+            AllowTurningBackTo(node);
         }
     }
 
@@ -75,18 +77,19 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     public void NotePowerCut()
     {
         HasBegun = true;
-        Fallback = Target;
+        Fallback = null;
     }
 
     /// <summary>Changes the target to another node that the request accepts.</summary>
     public void Choose(string node)
     {
-        if (!HasBegun)
+        if (node == Target)
         {
-            // There is still no other node to turn back to.
-            Fallback = node;
+            return;
         }
-        else if (Fallback == node)
+
+        // A switch that has begun may turn back to its previous target, unless it has a third node for that.
+        if (HasBegun && (Fallback is null || Fallback == node))
         {
             Fallback = Target;
         }
@@ -107,20 +110,37 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 
         if (Holder is not null)
         {
-            return request.Policy.MayTurnBackFromHolder && FirstFailure is null && HasOtherNodeToTry;
+            return request.Policy.MayTurnBackFromHolder && FirstFailure is null && Fallback is not null;
         }
 
         _failures++;
         return _failures < MaxAttempts;
     }
 
-    public bool CanTurnBack(PairObservation pair) =>
-        HasOtherNodeToTry && StateOf(pair, pair.On(Fallback)) is MemberState.Spare or MemberState.Released;
+    public bool CanTurnBack(PairObservation pair) => FindUsableFallback(pair) is not null;
 
+    /// <returns>The fallback's member if it is a spare or has released the identity; otherwise null.</returns>
+    public PairMember? FindUsableFallback(PairObservation pair)
+    {
+        if (Fallback is null)
+        {
+            return null;
+        }
+
+        var member = pair.On(Fallback);
+        return StateOf(pair, member) is MemberState.Spare or MemberState.Released ? member : null;
+    }
+
+    /// <summary>Swaps the target and the fallback. Without a fallback, the same target gets another attempt.</summary>
     public void TurnBack(SlipwayException failure)
     {
         FirstFailure ??= failure;
-        (Target, Fallback) = (Fallback, Target);
+        if (Fallback is { } fallback)
+        {
+            Fallback = Target;
+            Target = fallback;
+        }
+
         MovedAt = clock.Now;
     }
 }

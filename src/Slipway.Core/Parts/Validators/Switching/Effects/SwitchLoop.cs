@@ -26,10 +26,7 @@ internal sealed class SwitchLoop(
     /// <summary>How long the previous holder has to get ready while the new holder does not vote.</summary>
     private static readonly TimeSpan s_handBackTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// Null after a wait for an obstacle, a restart or a postponed step. These waits release the lock, so that they block no other switch.
-    /// The wait after a lost call or a repeated refusal keeps it.
-    /// </summary>
+    /// <summary>The validator's lock; null from a wait that has released it until <see cref="RelockAsync"/>.</summary>
     private IAsyncDisposable? _lock;
 
     /// <summary>Members that were unresponsive a moment ago. An observation that follows immediately does not wait for them.</summary>
@@ -95,8 +92,7 @@ internal sealed class SwitchLoop(
         }
         catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.Postponed)
         {
-            await UnlockAsync();
-            return new MoveResult.Waiting($"{error.Node}: {error.Found}");
+            return await UnlockForWaitAsync($"{error.Node}: {error.Found}");
         }
         catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.CallLost && course.HasBegun)
         {
@@ -170,20 +166,14 @@ internal sealed class SwitchLoop(
     private async Task<MoveResult> MoveAsync(PairObservation pair, Asked asked, CancellationToken cancellationToken)
     {
         request.Guard.ThrowIfOver(pair);
-        var (target, other) = await ChooseMembersAsync(pair, cancellationToken);
+        var (target, other) = await ChooseTargetAsync(pair, cancellationToken);
         var move = Handover.NextMove(course.StateOf(pair, target), course.StateOf(pair, other));
-        if (course.AwaitsRestart && await DeferForRestartAsync(move, pair, target, cancellationToken) is { } deferral)
+        if (await DelayIfNeededAsync(move, pair, asked, target, other, cancellationToken) is { } delay)
         {
-            await UnlockAsync();
-            return deferral;
+            return delay;
         }
 
-        if (await FindObstacleAsync(move, pair, asked, target, other, cancellationToken) is { } obstacle)
-        {
-            return await WaitOrTurnBackAsync(pair, obstacle, cancellationToken);
-        }
-
-        // An earlier wait has released the lock. Another run may change the pair until it is acquired, so the pair is observed again.
+        // The pair was observed without the lock, so another run may have changed it. The move is decided again under the lock.
         if (_lock is null)
         {
             await RelockAsync(pair, cancellationToken);
@@ -193,7 +183,32 @@ internal sealed class SwitchLoop(
         request.Guard.Begin();
         await notes.BeginAsync(pair, move, Target, cancellationToken);
         var result = await moves.MakeAsync(move, pair, target, other, cancellationToken);
-        return result is MoveResult.Waiting(var reason) ? await WaitOrTurnBackAsync(pair, reason, cancellationToken) : result;
+        return result is MoveResult.Waiting(var reason) ? await TurnBackOrUnlockAsync(pair, reason, cancellationToken) : result;
+    }
+
+    /// <summary>Delays the move for a restart of the target or for an obstacle. Both waits release the lock.</summary>
+    /// <returns>The result that replaces the move; null if the move can be made now.</returns>
+    private async Task<MoveResult?> DelayIfNeededAsync(
+        SwitchMove move,
+        PairObservation pair,
+        Asked asked,
+        PairMember target,
+        PairMember? other,
+        CancellationToken cancellationToken
+    )
+    {
+        if (course.AwaitsRestart && await DeferForRestartAsync(move, pair, target, cancellationToken) is { } deferral)
+        {
+            await UnlockAsync();
+            return deferral;
+        }
+
+        if (await FindObstacleAsync(move, pair, asked, target, other, cancellationToken) is { } obstacle)
+        {
+            return await TurnBackOrUnlockAsync(pair, obstacle, cancellationToken);
+        }
+
+        return null;
     }
 
     /// <summary>Acquires the lock again. If the policy allows it, the next observation skips members that have just timed out.</summary>
@@ -207,8 +222,9 @@ internal sealed class SwitchLoop(
         _lock = await locks.AcquireAsync(Name, cancellationToken);
     }
 
-    /// <summary>Finds the target, and the member that is most in its way. They swap roles if that member may take over sooner.</summary>
-    private async Task<(PairMember Target, PairMember? Other)> ChooseMembersAsync(PairObservation pair, CancellationToken cancellationToken)
+    /// <summary>Changes the target if the other member may take over sooner.</summary>
+    /// <returns>The target, and the member that is most in its way.</returns>
+    private async Task<(PairMember Target, PairMember? Other)> ChooseTargetAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         var target = pair.On(Target) ?? throw SwitchFailures.NotAsInSpec(Name);
         var other = pair.Members.Where(member => member != target).MaxBy(member => course.StateOf(pair, member));
@@ -306,35 +322,51 @@ internal sealed class SwitchLoop(
     /// <returns>Why the member is not terminated yet, or null. A single lost response is no reason to terminate it.</returns>
     private string? FindReasonToDelayEnd(PairObservation pair, Asked asked, PairMember member)
     {
-        var isProven = course.Memory.IsSilentSincePlan(member) || (request.Policy.TimeoutProvesSilence && member.HasTimedOut);
-        if (course.StateOf(pair, member) != MemberState.Silent || isProven)
+        if (course.StateOf(pair, member) != MemberState.Silent)
         {
             return null;
         }
 
-        if (!request.EndsSilent && !course.HasBegun)
+        // The member has already had its time to respond.
+        if (course.Memory.IsSilentSincePlan(member))
+        {
+            return null;
+        }
+
+        if (request.Policy.TimeoutProvesSilence && member.HasTimedOut)
+        {
+            return null;
+        }
+
+        var mayTerminate = request.MayTerminateUnresponsive || course.HasBegun;
+        if (!mayTerminate)
         {
             return $"{TargetObstacles.DescribeSilence(pair, member)}; 'slipway validator switch {Name}' does not wait for it";
         }
 
-        return course.Memory.HasStayedSilent(member, asked, s_answerTimeout) ? null : $"the validator of {member.Node} does not respond";
+        var hasLastedLongEnough = course.Memory.NoteSilence(member, asked, s_answerTimeout);
+        return hasLastedLongEnough ? null : $"the validator of {member.Node} does not respond";
     }
 
-    /// <summary>
-    /// Turns back if the fallback is ready sooner. Otherwise it releases the lock, so that this wait blocks no other switch.
-    /// </summary>
-    private async Task<MoveResult> WaitOrTurnBackAsync(PairObservation pair, string reason, CancellationToken cancellationToken)
+    /// <summary>Turns back if the fallback is ready sooner. Otherwise the switch waits for the target, without the lock.</summary>
+    private async Task<MoveResult> TurnBackOrUnlockAsync(PairObservation pair, string reason, CancellationToken cancellationToken)
     {
         // The time for slow responses counts against the target too, because nobody votes meanwhile.
         if (
-            course.CanTurnBack(pair)
+            course.FindUsableFallback(pair) is { } fallback
             && !course.MovedAt.IsWithin(s_answerTimeout)
-            && await obstacles.CanTakeOverAsync(pair, pair.On(course.Fallback)!, cancellationToken)
+            && await obstacles.CanTakeOverAsync(pair, fallback, cancellationToken)
         )
         {
             return TurnBack(SwitchFailures.NotReady(Name, Target, reason));
         }
 
+        return await UnlockForWaitAsync(reason);
+    }
+
+    /// <summary>Releases the lock, so that the coming wait blocks no other switch.</summary>
+    private async Task<MoveResult> UnlockForWaitAsync(string reason)
+    {
         await UnlockAsync();
         return new MoveResult.Waiting(reason);
     }
@@ -343,7 +375,7 @@ internal sealed class SwitchLoop(
     {
         if (course.FirstFailure is null)
         {
-            log.Notice($"{failure.Message}: {failure.Found}; trying {course.Fallback}", warning: true);
+            log.Notice($"{failure.Message}: {failure.Found}; trying {course.Fallback ?? Target}", warning: true);
         }
 
         course.TurnBack(failure);

@@ -95,7 +95,8 @@ internal sealed class SwitchMoves(
             _firstReleasedAt = clock.Now;
         }
 
-        course.NoteMove(holder.Node);
+        course.NoteMove();
+        course.AllowTurningBackTo(holder.Node);
     }
 
     /// <summary>Gives the target an identity that no member has, once it is certain that nobody votes with it.</summary>
@@ -120,7 +121,7 @@ internal sealed class SwitchMoves(
         }
 
         using var take = await steps.ConnectForTakeAsync(pair, prepared.Target, term, window, cancellationToken);
-        course.NoteMove(prepared.Target.Node);
+        course.NoteMove();
         course.HasTaken = true;
         await steps.TakeAsync(pair, take, prepared.History, _firstReleasedAt);
         return MoveResult.ObserveAgain;
@@ -143,22 +144,34 @@ internal sealed class SwitchMoves(
     )
     {
         await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, source, Target), term, cancellationToken);
-        var prepared = source == target ? target : await steps.PrepareAsync(pair, target, term, cancellationToken);
         if (source is null)
         {
-            return new(prepared, PreviousRecord: target.Record, HasSource: false, History: []);
+            var withoutHistory = await steps.PrepareAsync(pair, target, term, cancellationToken);
+            return new(withoutHistory, PreviousRecord: target.Record, HasSource: false, History: []);
         }
 
+        // The target takes the identity back with its own vote history, and needs no preparation.
+        if (source == target)
+        {
+            course.NoteSource(target.Node);
+            var (released, ownHistory) = await steps.ReleaseAsync(pair, target, Target, term, window: null, cancellationToken);
+            return new(released, PreviousRecord: target.Record, HasSource: true, ownHistory);
+        }
+
+        var prepared = await steps.PrepareAsync(pair, target, term, cancellationToken);
         course.NoteSource(source.Node);
-        var (released, history) = await steps.ReleaseAsync(pair, source, Target, term, window: null, cancellationToken);
-        return new(released.Node == Target ? released : prepared, PreviousRecord: target.Record, HasSource: true, history);
+        var (releasedSource, history) = await steps.ReleaseAsync(pair, source, Target, term, window: null, cancellationToken);
+
+        // The source is on another node, unless the target's node has a second StatefulSet.
+        var taker = source.Node == Target ? releasedSource : prepared;
+        return new(taker, PreviousRecord: target.Record, HasSource: true, history);
     }
 
     private async Task<MoveResult> FreeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
         var term = steps.NextTerm(pair);
         await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, source: null, Target), term, cancellationToken);
-        course.NoteMove(target.Node);
+        course.NoteMove();
         try
         {
             await steps.ReleaseAsync(pair, target, Target, term, window: null, cancellationToken);
@@ -195,14 +208,26 @@ internal sealed class SwitchMoves(
         var target = pair.On(Target)!;
         if (course.StateOf(pair, target) == MemberState.Silent)
         {
-            await request.Guard.ConfirmAsync(pair, target, cancellationToken);
-            if (!course.HasBegun)
-            {
-                await waits.ThrowIfVotingAsync(pair, target, other, cancellationToken);
-            }
+            await ThrowIfTargetMayBeHolderAsync(pair, target, other, cancellationToken);
         }
 
         return await EndAsync(pair, target, cancellationToken);
+    }
+
+    /// <summary>Vetoes the termination of an unresponsive target that may be voting.</summary>
+    private async Task ThrowIfTargetMayBeHolderAsync(
+        PairObservation pair,
+        PairMember target,
+        PairMember? other,
+        CancellationToken cancellationToken
+    )
+    {
+        // A failover's guard always throws for the node that the failover chose. The ladder's rights lack this check for that node.
+        await request.Guard.ConfirmAsync(pair, target, cancellationToken);
+        if (!course.HasBegun)
+        {
+            await waits.ThrowIfVotingAsync(pair, target, other, cancellationToken);
+        }
     }
 
     /// <summary>Terminates a member that may have the identity, and revokes its record with a newer term.</summary>
@@ -213,14 +238,14 @@ internal sealed class SwitchMoves(
             throw SwitchFailures.KeepsFailing(pair.Name, member.Node);
         }
 
+        course.NoteMove();
         if (member == pair.Rival)
         {
-            // A rival had no right to the identity, so the switch must never turn back to it.
-            course.NoteMove(Target);
+            // A rival had no right to the identity, so it does not become the fallback.
             return await TerminateAsync(pair, member, pair.NewestTerm, cancellationToken);
         }
 
-        course.NoteMove(member.Node);
+        course.AllowTurningBackTo(member.Node);
         return await TerminateAsync(pair, member, steps.NextTerm(pair), cancellationToken);
     }
 

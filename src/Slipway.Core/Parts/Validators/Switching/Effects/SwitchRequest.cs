@@ -22,7 +22,7 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     public bool AcceptsAnyHolder { get; init; }
 
     /// <summary>True to terminate unresponsive members. Otherwise the switch waits for them until it has made its first move.</summary>
-    public bool EndsSilent { get; init; }
+    public bool MayTerminateUnresponsive { get; init; }
 
     /// <summary>The members that were already unresponsive during planning. They get no more time to respond.</summary>
     public IReadOnlyList<PairMember> Silent { get; init; } = [];
