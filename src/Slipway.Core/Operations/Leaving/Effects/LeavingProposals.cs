@@ -9,34 +9,38 @@ namespace Slipway.Core.Operating;
 /// <summary>Turns the departures of a node operation into a plan that can be approved, or into its refusal.</summary>
 internal static class LeavingProposals
 {
-    /// <param name="before">The cluster as its spec is now.</param>
+    /// <param name="current">A context for the cluster as its spec is now.</param>
     /// <param name="wanted">The cluster afterwards.</param>
     public static async Task<Proposal> ProposeAsync(
-        RunContext before,
+        RunContext current,
         DesiredState wanted,
-        LeavingRun leaving,
+        LeavingRun requested,
         bool switchedOff,
         CancellationToken cancellationToken
     )
     {
-        var skipsDrain = before.Options.Drain.Skip;
-        leaving = leaving with { Departures = [.. leaving.Departures.Select(departure => departure with { SkipsDrain = skipsDrain })] };
-        var after = before.For(wanted);
-        leaving = await leaving.FindValidatorsAsync(after, cancellationToken);
-        var plan = await leaving.PlanAsync(after, before.Desired, cancellationToken);
-        if (leaving.Departures.All(departure => departure.IsRemoved) && HasNeverRun(after))
+        var after = current.For(wanted);
+        var leaving = await PrepareDeparturesAsync(requested, current.Options.Drain.Skip, after, cancellationToken);
+        var plan = await leaving.PlanAsync(after, current.Desired, cancellationToken);
+
+        // Planning has observed the cluster. The decisions below use those facts.
+        var observed = after.Facts.Snapshot();
+        if (leaving.Departures.All(departure => departure.IsRemoved) && HasNeverRun(after.Desired.Spec, observed))
         {
             return leaving.ProposeEditAlone();
         }
 
         var unconfirmed = plan.MustBeOff.Count > 0 && !switchedOff ? NotSwitchedOff(plan.MustBeOff) : null;
-        if (leaving.Edit is not null && FindMissingCluster(before.Desired.Spec, after, leaving.Departures[0]) is { } failure)
+        if (
+            leaving.Edit is not null
+            && FindMissingCluster(current.Desired.Spec, after.Desired.Spec, observed, leaving.Departures[0]) is { } failure
+        )
         {
             return leaving.ProposeEditThenFail(failure) with { Desired = wanted, Unconfirmed = unconfirmed };
         }
 
         var planWithSpecEdit = leaving.Complete(plan.Plan);
-        var proposal = ProposeRun(before, after, leaving, planWithSpecEdit, plan.Refusal);
+        var proposal = ProposeRun(current, after, leaving, planWithSpecEdit, plan.Refusal);
         return WithReinstallPreview(proposal, after, leaving) with { Unconfirmed = unconfirmed };
     }
 
@@ -59,7 +63,8 @@ internal static class LeavingProposals
         }
 
         var up = await UpOperation.Create()(after, cancellationToken);
-        var isBeforeBootstrap = EtcdBootstrap.IsYetToCome(after.Desired.Spec, after.Facts.Snapshot()) || HasNeverRun(after);
+        var observed = after.Facts.Snapshot();
+        var isBeforeBootstrap = EtcdBootstrap.IsYetToCome(after.Desired.Spec, observed) || HasNeverRun(after.Desired.Spec, observed);
         if (!isBeforeBootstrap)
         {
             return null;
@@ -77,21 +82,33 @@ internal static class LeavingProposals
         };
     }
 
-    private static Proposal ProposeRun(RunContext before, RunContext after, LeavingRun leaving, Plan plan, ChangeRefusal? planRefusal)
+    /// <summary>Adds to each departure whether it skips the drain, and which validators are deployed on its node.</summary>
+    private static Task<LeavingRun> PrepareDeparturesAsync(
+        LeavingRun requested,
+        bool skipsDrain,
+        RunContext after,
+        CancellationToken cancellationToken
+    )
     {
-        var specBefore = before.Desired.Spec;
-        var wiped = leaving.Departures.Where(departure => IsWiped(departure, plan)).Select(departure => departure.Node).ToList();
-        var desiredAfter = WithoutFingerprints(after.Desired, wiped);
+        var departures = requested.Departures.Select(departure => departure with { SkipsDrain = skipsDrain });
+        var leaving = requested with { Departures = [.. departures] };
+        return leaving.FindValidatorsAsync(after, cancellationToken);
+    }
+
+    private static Proposal ProposeRun(RunContext current, RunContext after, LeavingRun leaving, Plan plan, ChangeRefusal? planRefusal)
+    {
+        var specBefore = current.Desired.Spec;
+        var staleFingerprints = StaleFingerprints.Find(leaving.Departures, plan);
+        var desiredAfter = staleFingerprints.RemoveFrom(after.Desired);
         var refusal = DepartingMachines.FindRefusal(after, specBefore, leaving.Departures, planRefusal)
-            ?? ConfigDryRun.FindUntested(plan.Actions, before.Options);
+            ?? ConfigDryRun.FindUntested(plan.Actions, current.Options);
         var limitedToPlan = leaving.Limit(desiredAfter, plan);
-        var staleEntries = leaving.Departures.Select(departure => FindStaleEntry(departure, plan)).OfType<NodeSpec>().ToList();
         return new Proposal(plan, leaving.CreatePhases(desiredAfter.Spec, specBefore))
         {
             Desired = limitedToPlan,
             Unchanged = refusal is null ? "Nothing is left to do." : "Nothing can be done yet.",
             Refusal = refusal,
-            Begin = () => new ResetFile(before.Folder).Begin(staleEntries),
+            Begin = () => staleFingerprints.RecordIn(new ResetFile(current.Folder)),
         };
     }
 
@@ -109,35 +126,10 @@ internal static class LeavingProposals
         };
     }
 
-    private static bool IsWiped(Departure departure, Plan plan) =>
-        plan.Actions.Any(action => action.Phase == DeparturePlanner.ResetId && action.Target == departure.Node.Name);
-
-    /// <summary>
-    /// Finds the node's entry in the spec if its fingerprint is stale, or will be after the wipe. The run records such a fingerprint, so
-    /// that it does not block a resumed run.
-    /// </summary>
-    private static NodeSpec? FindStaleEntry(Departure departure, Plan plan)
-    {
-        if (departure.StaleEntry is { } alreadyStale)
-        {
-            return alreadyStale;
-        }
-
-        return IsWiped(departure, plan) ? departure.Node : null;
-    }
-
-    /// <summary>A wiped machine has a new fingerprint, so the run must not expect the one in the spec.</summary>
-    private static DesiredState WithoutFingerprints(DesiredState desired, List<NodeSpec> wiped)
-    {
-        var stale = wiped.ToDictionary(node => node.Name, node => new ResetRecord(node.MaintenanceFingerprint, null));
-        return desired with { Spec = ResetRecord.WithoutStale(desired.Spec, stale) };
-    }
-
     /// <summary>Finds a replacement that has no etcd to join, and whose machine must be in the spec before etcd can start.</summary>
-    private static SlipwayException? FindMissingCluster(ClusterSpec before, RunContext after, Departure departure)
+    private static SlipwayException? FindMissingCluster(ClusterSpec before, ClusterSpec after, ObservedState observed, Departure departure)
     {
         var node = departure.Node;
-        var observed = after.Facts.Snapshot();
         var isReplacement = departure.Returns && observed.Nodes[node.Name].IsBlank;
         if (!isReplacement || observed.Cluster.HasEtcdMembers)
         {
@@ -161,14 +153,14 @@ internal static class LeavingProposals
             Expected = "etcd with a quorum",
             Found = observed.Cluster.Gaps.Etcd ?? "no members",
             Step = isControlPlane
-                ? new NodeFixes(after.Desired.Spec, node, observed).RestoreEtcd
+                ? new NodeFixes(after, node, observed).RestoreEtcd
                 : new("see the next step with", AdvisedCommand.Status),
         };
     }
 
     /// <summary>True if no run has started the cluster, and all control planes are blank.</summary>
-    private static bool HasNeverRun(RunContext run) =>
-        run.Facts.Local.Bootstrap is null && EtcdBootstrap.HasHappened(run.Desired.Spec, run.Facts.Snapshot()) == false;
+    private static bool HasNeverRun(ClusterSpec spec, ObservedState observed) =>
+        observed.Local.Bootstrap is null && EtcdBootstrap.HasHappened(spec, observed) == false;
 
     private static SlipwayException NotSwitchedOff(IReadOnlyList<string> validators) =>
         LeavingRun.Refuse(

@@ -64,15 +64,8 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     /// <param name="before">The cluster as its spec wants it now.</param>
     public async Task<LeavingPlan> PlanAsync(RunContext readOnly, DesiredState before, CancellationToken cancellationToken)
     {
-        await DayZero.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
-        var unobserved = before
-            .Spec.ControlPlanes.Concat(Departures.Select(departure => departure.Node))
-            .DistinctBy(node => node.Name)
-            .Where(node => !readOnly.Facts.Nodes.ContainsKey(node.Name));
-        await NodeFacts.For(readOnly).ObserveAsync(unobserved, ObservationDepth.Full, cancellationToken);
-        await NodeFacts.For(readOnly).ObserveEtcdAsync(before.Spec.ControlPlanes, cancellationToken);
-
-        var plan = LeavingPlan.Create(Departures, readOnly.Desired, before, readOnly.Facts.Snapshot(), GoesOn);
+        var observed = await ObserveAsync(readOnly, before, cancellationToken);
+        var plan = LeavingPlan.Create(Departures, readOnly.Desired, before, observed, GoesOn);
         var refusal = plan.Refusal;
         foreach (var departure in Departures.Where(departure => departure.Validators is [_, ..]))
         {
@@ -162,6 +155,19 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
 
     public static SlipwayException Refuse(ChangeRefusal refusal, string state = DataGuard.NothingChanged) =>
         DataGuard.Refuse(refusal, state);
+
+    /// <summary>Observes the wanted cluster, and also the leaving nodes and control planes that its spec no longer has.</summary>
+    private async Task<ObservedState> ObserveAsync(RunContext readOnly, DesiredState before, CancellationToken cancellationToken)
+    {
+        await DayZero.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
+        var unobserved = before
+            .Spec.ControlPlanes.Concat(Departures.Select(departure => departure.Node))
+            .DistinctBy(node => node.Name)
+            .Where(node => !readOnly.Facts.Nodes.ContainsKey(node.Name));
+        await NodeFacts.For(readOnly).ObserveAsync(unobserved, ObservationDepth.Full, cancellationToken);
+        await NodeFacts.For(readOnly).ObserveEtcdAsync(before.Spec.ControlPlanes, cancellationToken);
+        return readOnly.Facts.Snapshot();
+    }
 
     private static async Task<ChangeRefusal?> FindValidatorRefusalAsync(
         RunContext readOnly,
