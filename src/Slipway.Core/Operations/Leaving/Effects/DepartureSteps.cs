@@ -283,42 +283,22 @@ internal sealed class DepartureSteps(
     {
         try
         {
-            await ObserveMembersAsync(cancellationToken);
-            if (latest.Cluster.Etcd is null)
+            var beforeRequest = await ReadMembershipAsync(cancellationToken);
+            if (beforeRequest.Member is not { } member)
             {
-                return DescribeMissingMemberList();
+                return beforeRequest.ReasonToRetry;
             }
 
-            if (State.EtcdMember is not { } member)
-            {
-                return null;
-            }
-
-            var leavesItself = State.NeedsWipe && State.Machine?.EtcdMemberId == member.Id;
-            await guard.CheckRemovalAsync(_node, member, leavesItself, action, cancellationToken);
-            if (leavesItself)
-            {
-                await fleet.Node(_node).EtcdLeaveAsync(cancellationToken);
-            }
-            else if (FindOtherCurrentMember() is { } other)
-            {
-                var id = ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
-                await fleet.Node(other).EtcdRemoveMemberAsync(id, cancellationToken);
-            }
-            else
+            var wasRequested = await TryRequestRemovalAsync(member, action, cancellationToken);
+            if (!wasRequested)
             {
                 // Talos reports no member ID while its etcd is slow. The next attempt needs a new observation to find one.
                 await nodes.ObserveAsync(OtherControlPlanes, ObservationDepth.Full, cancellationToken);
                 return "no other control plane reports its etcd member ID";
             }
 
-            await ObserveMembersAsync(cancellationToken);
-            if (latest.Cluster.Etcd is null)
-            {
-                return DescribeMissingMemberList();
-            }
-
-            return State.EtcdMember is null ? null : "etcd still lists the member";
+            var afterRequest = await ReadMembershipAsync(cancellationToken);
+            return afterRequest.ReasonToRetry;
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason) || error.Reason == FailureReason.NotFound)
         {
@@ -327,7 +307,37 @@ internal sealed class DepartureSteps(
         }
     }
 
-    private string DescribeMissingMemberList() => latest.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
+    private async Task<Membership> ReadMembershipAsync(CancellationToken cancellationToken)
+    {
+        await ObserveMembersAsync(cancellationToken);
+        if (latest.Cluster.Etcd is null)
+        {
+            return Membership.Unknown(latest.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd");
+        }
+
+        return State.EtcdMember is { } member ? Membership.Listed(member) : Membership.Gone;
+    }
+
+    /// <summary>Asks the node to leave, or another control plane to remove it. Returns false if there is no node to ask.</summary>
+    private async Task<bool> TryRequestRemovalAsync(EtcdMember member, PlannedAction action, CancellationToken cancellationToken)
+    {
+        var leavesItself = State.NeedsWipe && State.Machine?.EtcdMemberId == member.Id;
+        await guard.CheckRemovalAsync(_node, member, leavesItself, action, cancellationToken);
+        if (leavesItself)
+        {
+            await fleet.Node(_node).EtcdLeaveAsync(cancellationToken);
+            return true;
+        }
+
+        if (FindOtherCurrentMember() is not { } other)
+        {
+            return false;
+        }
+
+        var id = ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+        await fleet.Node(other).EtcdRemoveMemberAsync(id, cancellationToken);
+        return true;
+    }
 
     private NodeSpec? FindOtherCurrentMember() =>
         OtherControlPlanes
@@ -407,5 +417,17 @@ internal sealed class DepartureSteps(
         }
 
         await kubernetes.DeleteAsync(validator.StatefulSet, cancellationToken);
+    }
+
+    /// <summary>What the member list of etcd says about the leaving node.</summary>
+    /// <param name="Member">Null unless etcd lists the node.</param>
+    /// <param name="ReasonToRetry">Null only if the node is known to have left.</param>
+    private sealed record Membership(EtcdMember? Member, string? ReasonToRetry)
+    {
+        public static Membership Gone => new(Member: null, ReasonToRetry: null);
+
+        public static Membership Unknown(string reason) => new(Member: null, ReasonToRetry: reason);
+
+        public static Membership Listed(EtcdMember member) => new(member, "etcd still lists the member");
     }
 }
