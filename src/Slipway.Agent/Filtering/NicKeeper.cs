@@ -16,7 +16,7 @@ internal sealed class NicKeeper(NodeFilter node)
     private const long RestMilliseconds = 1000;
 
     private readonly Dictionary<int, KeptNic> _kept = [];
-    private bool _swept;
+    private bool _isDetachedFromOthers;
 
     /// <summary>Whether another program owns a slot, which then has to be polled between the rounds.</summary>
     public bool Follows { get; private set; }
@@ -27,9 +27,14 @@ internal sealed class NicKeeper(NodeFilter node)
         Action<string> problem
     )
     {
-        Release(wanted, all, problem);
+        ForgetUnwanted(wanted);
+        if (!_isDetachedFromOthers)
+        {
+            DetachFromOthers(wanted, all, problem);
+        }
+
         Follows = wanted.Any(entry => entry.Slot == SlotPolicy.Follow);
-        return [.. wanted.Select(entry => One(entry.Nic, entry.Slot, problem))];
+        return [.. wanted.Select(entry => KeepAttached(entry.Nic, entry.Slot, problem))];
     }
 
     /// <summary>Attaches the filter where an owner appeared or replaced its program since the last poll.</summary>
@@ -77,34 +82,33 @@ internal sealed class NicKeeper(NodeFilter node)
         };
     }
 
-    /// <summary>Detaches the filter from interfaces that are not configured any more, also from those of an earlier agent.</summary>
-    private void Release(IReadOnlyList<(Nic Nic, SlotPolicy Slot)> wanted, IReadOnlyList<Nic> all, Action<string> problem)
+    /// <summary>Forgets the interfaces that are no longer configured, or whose index has passed to another device.</summary>
+    private void ForgetUnwanted(IReadOnlyList<(Nic Nic, SlotPolicy Slot)> wanted)
     {
-        foreach (
-            var (index, nic) in _kept
-                .Where(entry => !wanted.Any(target => target.Nic.Index == entry.Key && target.Nic.Key == entry.Value.Key))
-                .ToList()
-        )
+        var unwanted = _kept.Where(entry => !IsWanted(entry.Key, entry.Value)).ToList();
+        foreach (var (index, nic) in unwanted)
         {
             _kept.Remove(index);
             nic.Guard.Dispose();
-            _swept = false;
+            _isDetachedFromOthers = false;
         }
 
-        if (_swept)
-        {
-            return;
-        }
+        bool IsWanted(int keptIndex, KeptNic kept) => wanted.Any(target => target.Nic.Index == keptIndex && target.Nic.Key == kept.Key);
+    }
 
-        foreach (var (nic, slot) in wanted.Where(entry => !_kept.ContainsKey(entry.Nic.Index)))
+    /// <summary>Detaches the filter from interfaces that are not configured any more, also from those of an earlier agent.</summary>
+    private void DetachFromOthers(IReadOnlyList<(Nic Nic, SlotPolicy Slot)> wanted, IReadOnlyList<Nic> all, Action<string> problem)
+    {
+        // ReleaseOthers spares only the interfaces that have a guard, so each wanted one needs its guard first.
+        foreach (var (nic, slot) in wanted)
         {
-            _kept[nic.Index] = new KeptNic(nic.Key, node.Guard(nic)) { Slot = slot };
+            GetOrAdd(nic, slot);
         }
 
         try
         {
             node.ReleaseOthers(all);
-            _swept = true;
+            _isDetachedFromOthers = true;
         }
         catch (Exception failure) when (failure is XdpException or IOException or UnauthorizedAccessException)
         {
@@ -112,13 +116,20 @@ internal sealed class NicKeeper(NodeFilter node)
         }
     }
 
-    private InterfaceStatus One(Nic nic, SlotPolicy slot, Action<string> problem)
+    private KeptNic GetOrAdd(Nic nic, SlotPolicy slot)
     {
         if (!_kept.TryGetValue(nic.Index, out var known))
         {
-            _kept[nic.Index] = known = new KeptNic(nic.Key, node.Guard(nic));
+            known = new KeptNic(nic.Key, node.Guard(nic)) { Slot = slot };
+            _kept[nic.Index] = known;
         }
 
+        return known;
+    }
+
+    private InterfaceStatus KeepAttached(Nic nic, SlotPolicy slot, Action<string> problem)
+    {
+        var known = GetOrAdd(nic, slot);
         known.Slot = slot;
         try
         {
