@@ -14,8 +14,8 @@ internal static partial class SystemdUnit
 
     public static string ToScript(string unit)
     {
-        var kept = Settings().Replace(unit, setting => new string('\n', setting.ValueSpan.Count('\n')));
-        return Variables().Replace(kept, setting => Comments().Replace($"export {setting.Groups["value"]}", @"\"));
+        var kept = BlankSupervisorSettings(unit);
+        return Variables().Replace(kept, ToExport);
     }
 
     /// <summary>Finds text that systemd replaces and a shell does not: a specifier, or a variable in single quotes.</summary>
@@ -24,6 +24,21 @@ internal static partial class SystemdUnit
 
     /// <summary>Tells whether a token has an escape of C, which systemd decodes even in quotes, or is a separator of a shell.</summary>
     public static bool ReadsDifferently(string token) => EscapeOrSeparator().IsMatch(token);
+
+    /// <summary>Replaces section headers and settings such as <c>Restart=always</c> with as many empty lines.</summary>
+    private static string BlankSupervisorSettings(string unit) =>
+        Settings().Replace(unit, setting => new string('\n', setting.ValueSpan.Count('\n')));
+
+    /// <summary>
+    /// Turns <c>Environment=</c> into <c>export</c>. A comment would end a continued line in a shell, so it becomes a backslash, which
+    /// continues the line and keeps the line numbers:
+    /// <code>
+    /// Environment=A=1 \      export A=1 \
+    /// # a comment            \
+    ///   B=2                    B=2
+    /// </code>
+    /// </summary>
+    private static string ToExport(Match environment) => Comments().Replace($"export {environment.Groups["value"]}", @"\");
 
     [GeneratedRegex(@"^[ \t]*(ExecStart=|Environment=.*=)", RegexOptions.Multiline)]
     private static partial Regex Start();

@@ -21,7 +21,7 @@ internal static class ProxiedAnswers
         var field = ((IMessage)merged!).Descriptor.Fields[Messages];
         foreach (var message in await Task.WhenAll(names.Select(AskAsync)))
         {
-            ((IList)field.Accessor.GetValue((IMessage)merged)).Add(message);
+            MessagesOf((IMessage)merged).Add(message);
         }
 
         return merged;
@@ -30,7 +30,9 @@ internal static class ProxiedAnswers
         {
             try
             {
-                return Mark((IMessage)((IList)field.Accessor.GetValue((IMessage)(await ask(name))!))[0]!, new Metadata { Hostname = name });
+                var response = await ask(name);
+                var first = (IMessage)MessagesOf((IMessage)response!)[0]!;
+                return Mark(first, new Metadata { Hostname = name });
             }
             catch (RpcException error)
             {
@@ -63,6 +65,8 @@ internal static class ProxiedAnswers
             }
         }
     }
+
+    private static IList MessagesOf(IMessage response) => (IList)response.Descriptor.Fields[Messages].Accessor.GetValue(response);
 
     private static IMessage Mark(IMessage message, Metadata metadata)
     {

@@ -17,18 +17,29 @@ public static class TalosconfigText
         var findings = new List<Diagnostic>();
         var roots = YamlText.Load(file, text, findings);
         var config = roots.Count > 0 ? new Reading(file, findings).Config(roots[0]) : new TalosClientConfig();
-        // Unknown keys are ignored, so a look-alike in one would silently drop its value. Names and passwords may be any text.
-        var free = roots.SelectMany(FreeTextLines).ToHashSet();
-        findings.InsertRange(
-            0,
-            TypedText
-                .FindOddCharacters(file, roots.Count > 0 ? text : "")
-                .Where(odd => findings.Count > 0 || !free.Contains(odd.Line))
-                .Select(odd => odd with { Severity = Severity.Error })
-                .ToList()
-        );
-        return findings.Any(finding => finding.Severity == Severity.Error) ? throw new BadInputException(findings) : config;
+        if (roots.Count > 0)
+        {
+            // Names and passwords may be any text. But if something else was found, a look-alike on their lines may be its cause.
+            var freeTextLines = roots.SelectMany(FreeTextLines).ToHashSet();
+            var lookAlikes = FindLookAlikes(file, text, freeTextLines, includeFreeText: findings.Count > 0);
+            findings.InsertRange(0, lookAlikes);
+        }
+
+        if (findings.Any(finding => finding.Severity == Severity.Error))
+        {
+            throw new BadInputException(findings);
+        }
+
+        return config;
     }
+
+    /// <summary>Reports look-alike characters as errors. Unknown keys are ignored, so one in a key would silently drop its value.</summary>
+    private static List<Diagnostic> FindLookAlikes(string file, string text, HashSet<long> freeTextLines, bool includeFreeText) =>
+        TypedText
+            .FindOddCharacters(file, text)
+            .Where(odd => includeFreeText || !freeTextLines.Contains(odd.Line))
+            .Select(odd => odd with { Severity = Severity.Error })
+            .ToList();
 
     private static IEnumerable<long> FreeTextLines(YamlNode root) =>
         root
