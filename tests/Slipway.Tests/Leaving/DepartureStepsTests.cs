@@ -107,6 +107,30 @@ public sealed class DepartureStepsTests : RunTests
     }
 
     [Fact]
+    public async Task A_refused_wipe_says_that_the_node_was_taken_out_of_etcd()
+    {
+        await UpAsync();
+
+        var error = await FailAsync(new(Leaving.Spec), DeparturePlanner.ResetId, () => Fake.Nodes["cp2"].EtcdMember = false);
+
+        Assert.False(Leaving.EtcdMember);
+        Assert.Contains("cp3 was already taken out of etcd", error.Hint);
+    }
+
+    [Fact]
+    public async Task A_refused_removal_from_etcd_says_that_the_node_stays_cordoned()
+    {
+        await UpAsync();
+
+        var error = await FailAsync(new(Leaving.Spec), DeparturePlanner.EtcdId, () => Leaving.Uuid = "another");
+
+        Assert.True(Leaving.EtcdMember);
+        Assert.Contains("etcd was not changed", error.Hint);
+        Assert.Contains("stays cordoned", error.Hint);
+        Assert.DoesNotContain("already taken out of etcd", error.Hint);
+    }
+
+    [Fact]
     public async Task A_refusal_without_a_drain_mentions_no_cordon()
     {
         await UpAsync();
