@@ -241,7 +241,7 @@ public sealed class ChangedAfterApprovalTests : RunningClusterTests
             "install" or "configure" => guard.CheckConfigAsync(Node.Spec, action, LedgerConfig, Cancel),
             "reboot" => guard.CheckRebootAsync(Node.Spec, action, Cancel),
             "wipe" => guard.CheckWipeAsync(Node.Spec, action, "nothing was wiped", Cancel),
-            _ => guard.CheckRemovalAsync(Node.Spec, _listedMember, runs: step == "leave etcd", action, Cancel),
+            _ => guard.CheckRemovalAsync(Node.Spec, _listedMember, runs: step == "leave etcd", action, "etcd was not changed", Cancel),
         };
     }
 }

@@ -126,26 +126,27 @@ internal sealed class DataGuard(
 
     /// <summary>Checks a member before it is removed from etcd. The caller must have just refreshed the member list.</summary>
     /// <param name="runs">True if the member's own machine is told to leave etcd, which deletes the etcd data on that machine.</param>
+    /// <param name="state">Tells the operator in which state a refusal leaves the node.</param>
     public async Task CheckRemovalAsync(
         NodeSpec node,
         EtcdMember member,
         bool runs,
         PlannedAction action,
+        string state,
         CancellationToken cancellationToken
     )
     {
-        const string NotRemoved = "etcd was not changed";
         var planned = FindApproved(action);
         if (planned.Machine?.EtcdMemberId is { } plannedId && plannedId != member.Id)
         {
-            throw Refuse(DataLossRules.Changed(planned, "member of etcd", plannedId, member.Id), NotRemoved);
+            throw Refuse(DataLossRules.Changed(planned, "member of etcd", plannedId, member.Id), state);
         }
 
-        ThrowIfRefused(DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot()), NotRemoved);
+        ThrowIfRefused(DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot()), state);
         if (runs)
         {
             var seen = await ObserveAsync(node, cancellationToken);
-            ThrowIfRefused(FindChangedMachine(node, planned, seen), NotRemoved);
+            ThrowIfRefused(FindChangedMachine(node, planned, seen), state);
         }
     }
 

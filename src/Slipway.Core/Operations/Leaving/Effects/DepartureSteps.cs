@@ -36,6 +36,7 @@ internal sealed class DepartureSteps(
 {
     private const string ExpectedAfterWipe = "the machine is blank, in maintenance mode";
     private const string NotWiped = "the machine was not wiped";
+    private const string EtcdUnchanged = "etcd was not changed";
 
     private readonly NodeSpec _node = departure.Node;
 
@@ -192,15 +193,23 @@ internal sealed class DepartureSteps(
     {
         get
         {
+            var hasLeftEtcd = HasDone(DeparturePlanner.EtcdId);
+            var leftEtcd = $"{_node.Name} was already taken out of etcd";
             if (departure.IsDead)
             {
-                return "etcd was not changed";
+                return hasLeftEtcd ? leftEtcd : EtcdUnchanged;
             }
 
-            var wasDrained = effects.Done.Any(action => action.Phase == DeparturePlanner.DrainId && action.Target == _node.Name);
-            return wasDrained ? $"{NotWiped}, and stays cordoned until 'slipway up' uncordons it" : NotWiped;
+            var wasDrained = HasDone(DeparturePlanner.DrainId);
+            var machine = wasDrained ? $"{NotWiped}, and stays cordoned until 'slipway up' uncordons it" : NotWiped;
+            return hasLeftEtcd ? $"{machine}; {leftEtcd}" : machine;
         }
     }
+
+    /// <summary>Tells the operator in which state a refused removal from etcd leaves the node.</summary>
+    private string OutcomeBeforeRemoval => departure.IsDead ? EtcdUnchanged : $"{EtcdUnchanged}; {OutcomeAfterDrain}";
+
+    private bool HasDone(string phase) => effects.Done.Any(action => action.Phase == phase && action.Target == _node.Name);
 
     private void ThrowIfRefused(string outcome) =>
         DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Observed), outcome);
@@ -322,7 +331,7 @@ internal sealed class DepartureSteps(
     private async Task<bool> TryRequestRemovalAsync(EtcdMember member, PlannedAction action, CancellationToken cancellationToken)
     {
         var leavesItself = State.NeedsWipe && State.Machine?.EtcdMemberId == member.Id;
-        await guard.CheckRemovalAsync(_node, member, leavesItself, action, cancellationToken);
+        await guard.CheckRemovalAsync(_node, member, leavesItself, action, OutcomeBeforeRemoval, cancellationToken);
         if (leavesItself)
         {
             await fleet.Node(_node).EtcdLeaveAsync(cancellationToken);
