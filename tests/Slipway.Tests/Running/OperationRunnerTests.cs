@@ -76,6 +76,24 @@ public sealed class OperationRunnerTests : RunTests
     }
 
     [Fact]
+    public async Task A_failed_emergency_change_still_warns_that_it_is_not_in_the_journal()
+    {
+        await UpAsync();
+        File.SetUnixFileMode(Fake.Folder.Path, File.GetUnixFileMode(Fake.Folder.Path) | UnixFileMode.OtherWrite);
+        var warnings = new List<string>();
+        var runner = Fake.Operations() with { Warn = warnings.Add };
+        var proposal = new Proposal(new Plan([], []), new());
+        var failure = new SlipwayException(FailureReason.Unreachable, "w1 does not respond");
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() =>
+            runner.RunUnlockedAsync(proposal, _ => Task.FromException<int>(failure), Cancel)
+        );
+
+        Assert.Same(failure, error);
+        Assert.StartsWith("this change is not in the journal", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_closed_window_refuses_every_operation_that_takes_a_node_down_and_its_dry_run()
     {
         await UpAsync();
