@@ -85,18 +85,23 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         var run = CreateContext(Desired, Journal(journal), Ports.Reporter, proposal.Plan, isLocked: false);
         // The daemon is notified concurrently, so that the change is not delayed.
         var daemonHold = DaemonNotice.For(run, proposal.Phases)?.HoldAsync(cancellationToken);
-        var result = await change(run);
-        if (daemonHold is not null && await daemonHold is { } warning)
+        try
         {
-            Warn(warning);
+            return await change(run);
         }
-
-        if (journal.Problem is { } unrecorded)
+        finally
         {
-            Warn($"this change is not in the journal: {unrecorded}");
-        }
+            // A failed change may have been made in part, so both warnings apply to it too.
+            if (daemonHold is not null && await daemonHold is { } warning)
+            {
+                Warn(warning);
+            }
 
-        return result;
+            if (journal.Problem is { } unrecorded)
+            {
+                Warn($"this change is not in the journal: {unrecorded}");
+            }
+        }
     }
 
     internal RunContext ReadOnlyContext() =>
