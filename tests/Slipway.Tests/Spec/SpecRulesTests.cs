@@ -410,6 +410,7 @@ public sealed class SpecRulesTests
         "isolcpus=2",
         "error: profiles.epyc.kernelArgs[1]: isolcpus is set by the CPU layout; expected cpus.isolation of the profile"
     )]
+    [InlineData("nowatchdog", "hugepagesz=1G", "error: profiles.epyc.kernelArgs[1]: hugepagesz is set by the hugepages section")]
     [InlineData("nowatchdog", "iommu.passthrough=1", "error: profiles.epyc.kernelArgs[1]: duplicate argument 'iommu.passthrough=1'")]
     [InlineData("nowatchdog", "mitigations=off", "warning: profiles.epyc.kernelArgs[1]: mitigations=off disables protection")]
     [InlineData("nowatchdog", "\"dyndbg=x y\"", "is not a kernel argument")]
