@@ -242,7 +242,8 @@ internal static class ProfileRules
         }
         else if (FindSection(name) is { } section && isLeftTo(section))
         {
-            findings.Error(argument, $"{name} is set by the CPU layout", $"{s_derived[PlainName(name)]} of the profile");
+            var source = section == "hugepages" ? "the hugepages section" : "the CPU layout";
+            findings.Error(argument, $"{name} is set by {source}", $"{s_derived[PlainName(name)]} of the profile");
         }
         else if (argument.Text == "mitigations=off")
         {
