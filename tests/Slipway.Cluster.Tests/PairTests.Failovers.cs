@@ -83,7 +83,7 @@ public sealed partial class PairTests
         await cluster.MustAsync("validator", "switch", "--to", Other(holder), "--yes");
 
         await AwaitFailoverAsync(daemons, holder);
-        await daemons.AwaitMessageAsync("votes again");
+        await daemons.AwaitMessageAsync("has resumed voting");
         Assert.Equal(takes + 1, CountTakes());
 
         int CountTakes() => Chain("holders").Split(' ').Count(word => word == "takes");

@@ -60,7 +60,7 @@ internal sealed partial class NewsReferee(Site site, Story story)
         {
             var (node, client) = (machine.Saved!.Hostname, Pods.On(machine));
             claims.AddRange(
-                ($"does not hear from {node}", site.Behind(node) is null || machine.Kubelet == KubeletTrouble.LacksApi),
+                ($"has lost contact with {node}", site.Behind(node) is null || machine.Kubelet == KubeletTrouble.LacksApi),
                 ($"cannot reach the kubelet of {node}", site.Behind(node) is null || machine.Kubelet == KubeletTrouble.Deaf),
                 ($"has cut the power of {node}", machine.Power == Power.Off),
                 ($"{node} does not respond: it hangs", client?.Trouble == Trouble.Frozen),
@@ -75,12 +75,12 @@ internal sealed partial class NewsReferee(Site site, Story story)
 
     [GeneratedRegex(
         @"has voted on another machine|does not (vote|keep up)|with a spare"
-            + @"|(does not hear from|cannot reach the kubelet of|has cut the power of) w\d"
+            + @"|(has lost contact with|cannot reach the kubelet of|has cut the power of) w\d"
             + @"|w\d (does not respond: it hangs|is starting|gets no blocks|is stalled)"
     )]
     private static partial Regex Claim();
 
-    [GeneratedRegex(@"(^|\. )(main votes|main is well|Failover done)")]
+    [GeneratedRegex(@"(^|\. )(main votes|main is voting|main has resumed voting|main has recovered|Failover done)")]
     private static partial Regex Voting();
 
     [GeneratedRegex("The failover (has failed|was broken off)")]

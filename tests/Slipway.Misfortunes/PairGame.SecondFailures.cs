@@ -122,7 +122,7 @@ internal sealed partial class PairGame
         await NeedAsync("the target dies", () => Off is not null, 60);
         await NeedTextAsync($"machine {target.Saved!.Hostname} is switched off|cut the power of {target.Saved.Hostname}", SecondsToCall);
         await NeedAsync("the former holder votes", () => _pods.Voter?.Machine == holder, 60);
-        if (Daemons.News.Find(news => news.Text.Contains($"no vote of {target.Saved.Hostname}", StringComparison.Ordinal)) is { } blame)
+        if (Daemons.News.Find(news => news.Text.Contains($"no votes from {target.Saved.Hostname}", StringComparison.Ordinal)) is { } blame)
         {
             _story.Fault($"a node that never had the identity is blamed: {blame.Text}");
         }

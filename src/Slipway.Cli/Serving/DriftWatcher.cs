@@ -217,7 +217,7 @@ internal sealed partial class DriftWatcher(
     [LoggerMessage(Level = LogLevel.Warning, Message = "differs from the spec: {Target}: {Drift} ({Kind})")]
     private partial void DriftBegan(string target, string drift, string kind);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "no longer differs from the spec: {Target}: {Drift} ({Kind})")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "drift resolved: {Target}: {Drift} ({Kind})")]
     private partial void DriftEnded(string target, string drift, string kind);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "cluster {Cluster} matches the spec{Limits}")]

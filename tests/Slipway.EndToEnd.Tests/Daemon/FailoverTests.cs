@@ -74,7 +74,7 @@ public sealed class FailoverTests
             await UntilAsync(_messages, "Cluster rehearsal (simulated): Failover done: w2 is the holder of main");
 
             using var http = new HttpClient { BaseAddress = new Uri($"http://{listen}") };
-            Assert.Matches("failover from w1 to w2 .* done. Reason: w2 saw no vote of w1", await http.GetStringAsync("", Cancel));
+            Assert.Matches("failover from w1 to w2 .* done. Reason: w2 saw no votes from w1", await http.GetStringAsync("", Cancel));
             Assert.Matches("\nslipway_failovers_total{pair=\"main\"} 1\n", await http.GetStringAsync("metrics", Cancel));
             Assert.Equal($"w1 {lab.Host.Nodes[1].Address} without the URL\n", await File.ReadAllTextAsync($"{fence}.calls", Cancel));
             Assert.DoesNotContain(_log, line => line.Contains(token, StringComparison.Ordinal));

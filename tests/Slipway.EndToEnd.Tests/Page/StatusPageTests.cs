@@ -179,7 +179,7 @@ public sealed class StatusPageTests : IAsyncLifetime
                     Node = "w1",
                     State = ValidatorState.Silent,
                     Detail = "does not answer",
-                    Loss = "Kubernetes does not hear from it",
+                    Loss = "Kubernetes has lost contact with it",
                 }
                 : spare with
                 {

@@ -63,7 +63,7 @@ public sealed class StoppedValidatorTests : IAsyncLifetime
     {
         await ChangeAsync("testnet", "mainnet");
         await RunAsync("up", 7, "slipway validator empty main");
-        await RunAsync("validator stop main", says: "votes end");
+        await RunAsync("validator stop main", says: "voting stops");
         await _lab.Lab.RunAsync(new(CrashStage.Intended, 3), "validator", "empty", "main", "--yes");
         await RunAsync("validator start main", 7, "half emptied");
         await RunAsync("validator empty main", says: "/data/ledger, /data/accounts");
@@ -92,7 +92,7 @@ public sealed class StoppedValidatorTests : IAsyncLifetime
         await RunAsync("validator start w1", says: "no other node votes");
         await ChangeAsync("[w1, w2]", "[w1]");
         await RunAsync("up");
-        await RunAsync("validator stop w1", says: "votes end");
+        await RunAsync("validator stop w1", says: "voting stops");
         await RunAsync("validator empty w1", says: "w1  lost   its validator's ledger");
         await RunAsync("validator start w1", says: "no other node votes");
         await ExpectAsync(pods: "w1-0", holder: "w1");

@@ -54,9 +54,9 @@ public sealed class ClusterVerdictTests
     [Theory]
     [InlineData("well", "voting with a spare", null, null)]
     [InlineData("no spare wanted", "voting without a spare", null, null)]
-    [InlineData("dead spare", "voting without a spare", "main votes without a spare", "'slipway node replace w2 --with ADDRESS")]
-    [InlineData("wiped spare", "voting without a spare", "main votes without a spare", "'slipway reprovision w2'")]
-    [InlineData("crashed spare", "voting without a spare", "main votes without a spare", "'slipway validator logs w2'")]
+    [InlineData("dead spare", "voting without a spare", "main is voting without a spare", "'slipway node replace w2 --with ADDRESS")]
+    [InlineData("wiped spare", "voting without a spare", "main is voting without a spare", "'slipway reprovision w2'")]
+    [InlineData("crashed spare", "voting without a spare", "main is voting without a spare", "'slipway validator logs w2'")]
     [InlineData("dead holder", "silent", "main does not vote", $"w1 is switched off, then run '{SwitchedOff}'")]
     [InlineData("wiped holder", "silent", "main does not vote", $"w1 was wiped, then run '{SwitchedOff}'")]
     [InlineData("wiped holder alone", "silent", "main is not seen to vote", "'slipway reprovision w1'")]
@@ -290,7 +290,7 @@ public sealed class ClusterVerdictTests
         Member(node, ValidatorState.Silent) with
         {
             Detail = RawError,
-            Loss = $"Kubernetes does not hear from {node}",
+            Loss = $"Kubernetes has lost contact with {node}",
         };
 
     private static string Print(ClusterStatus status)

@@ -101,7 +101,7 @@ public sealed class FinalPodTests
     [InlineData(Agave + "arguments: --geyser-plugin-config /data/ledger/a.json", "warning: .* noexec")]
     [InlineData(Agave + "failover: non", "error: .* off, report or on$")]
     [InlineData(Agave + "nodeArguments: {w1: --gossip-host 198.18.0.21}", "error: .* removed in Agave 4.0")]
-    [InlineData(Agave + $"arguments: --known-validator {OfTestnet}", "warning: .* is of testnet")]
+    [InlineData(Agave + $"arguments: --known-validator {OfTestnet}", "warning: .* belongs to testnet")]
     [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nnodeArguments: {w2: N=4}", "warning: .* export N=")]
     [InlineData(Agave + "arguments: |\n  --authorized-voter /home/sol/voter.json", "error: .* add any other file to the Secret")]
     [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nvariables: {N: 4}", "warning: .* sets N too")]
@@ -119,7 +119,7 @@ public sealed class FinalPodTests
     [InlineData(Jito + "arguments: --bam-url bam.example", "warning: .* without --commission-bps;")]
     [InlineData(Jito + "arguments: --commission-bps 8%", "error: .* basis points")]
     [InlineData(Jito + "arguments: --commission-bps 0 --bam-ulr a", "did you mean --bam-url")]
-    [InlineData(Jito + "arguments: --commission-bps 0 --bam-url http://ny.testnet.bam.jito.wtf", "is of testnet")]
+    [InlineData(Jito + "arguments: --commission-bps 0 --bam-url http://ny.testnet.bam.jito.wtf", "belongs to testnet")]
     [InlineData(Jito + "arguments: --commission-bps 0 --shred-receiver-address 192.0.2.1", "HOST:PORT")]
     public void A_mistake_is_reported_once_at_its_own_line(string keys, string pattern)
     {

@@ -40,7 +40,7 @@ public sealed class HolderLadderTests
 
     [Theory]
     [InlineData("None", "PLEG is not healthy", "w1 is not ready: PLEG is not healthy")]
-    [InlineData("None", "Kubelet stopped posting node status.", "Kubernetes does not hear from w1")]
+    [InlineData("None", "Kubelet stopped posting node status.", "Kubernetes has lost contact with w1")]
     [InlineData("Answered", "Kubelet stopped posting node status.", null)]
     public void A_Node_that_is_not_ready_counts_with_its_own_reason_unless_its_kubelet_answers(string sign, string reason, string? loss) =>
         Assert.Equal(loss, KubeletSigns.FindLoss(Enum.Parse<KubeletSign>(sign), "w1", new("w1", false, reason, "", [])));
@@ -51,7 +51,7 @@ public sealed class HolderLadderTests
     [InlineData("container not found", true, 3, "its pod has not ended", null, "node.kubernetes.io/out-of-service")]
     [InlineData("container not found", true, 3, null, "Kubelet stopped posting node status.")]
     [InlineData("dial unix containerd.sock", true, 0, "w1 is not ready: container runtime is down", "container runtime is down")]
-    [InlineData("connection reset", true, 0, "Kubernetes does not hear from w1")]
+    [InlineData("connection reset", true, 0, "Kubernetes has lost contact with w1")]
     public async Task A_pod_is_deleted_only_for_a_kubelet_that_answers_and_looked_for_once_more_after_a_late_answer(
         string refusal,
         bool isGoneThen,

@@ -39,7 +39,7 @@ public sealed class SpecValidatorTests
     [InlineData("cluster: mainnet", "arguments: [--tower, /data/ledger/tower]", "from where a switch copies it")]
     [InlineData("cluster: mainnet", "arguments: [--log=/tmp/log]", "validators.main.arguments")]
     [InlineData("nodes: [w1, w2]", "nodes: [w1]\n  - {name: b, image: 'a.example/b:v4.5.0', secret: main-keys, nodes: [w2]}", "identity")]
-    [InlineData("nodes: [w1, w2]", "nodes: [w1]\n    arguments: [-n, 'entrypoint.testnet.solana.com:8001']", "is of testnet")]
+    [InlineData("nodes: [w1, w2]", "nodes: [w1]\n    arguments: [-n, 'entrypoint.testnet.solana.com:8001']", "belongs to testnet")]
     [InlineData("cluster: mainnet", "arguments: [--require-tower]", "a spare would not start")]
     [InlineData("cluster: mainnet", "patch: {spec: {tolerattions: []}}", "has no field spec.tolerattions")]
     [InlineData("cluster: mainnet", "patch: {spec: {containers: [{name: validater}]}}", "has no image")]

@@ -76,7 +76,7 @@ public sealed class SwitchLoopTests
     [Theory]
     [InlineData("Frozen", 0, null, "w2", true)]
     [InlineData("Frozen, DiskFull", 0, "its pod has not ended", "", true)]
-    [InlineData("Frozen", 99, "Kubernetes does not hear from w1", "w1", false)]
+    [InlineData("Frozen", 99, "Kubernetes has lost contact with w1", "w1", false)]
     public async Task Beside_a_kubelet_that_hangs_only_a_kill_with_its_record_ends_a_holder(
         string faults,
         int hangingLooks,
@@ -170,7 +170,7 @@ public sealed class SwitchLoopTests
     {
         using var bench = new PairBench { DeadNode = "w2" };
 
-        Assert.Equal(("Kubernetes does not hear from w2", "w1"), ((await bench.SwitchAsync())?.Found, bench.Holders));
+        Assert.Equal(("Kubernetes has lost contact with w2", "w1"), ((await bench.SwitchAsync())?.Found, bench.Holders));
         Assert.Equal(1061, bench.Slot);
     }
 

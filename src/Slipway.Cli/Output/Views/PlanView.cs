@@ -181,7 +181,7 @@ internal static class PlanView
             (plan.Actions.Count(action => action.Phase == ValidatorRestart.Phase), "validator", "restarted"),
             (plan.Actions.Count(action => action.Phase == PhaseIds.ValidatorStop), "validator", "stopped"),
             (plan.Actions.Count(action => action is { Phase: PhaseIds.ValidatorStart, Node: not null }), "validator", "started"),
-            (plan.Actions.Count(action => action is { Phase: PhaseIds.ValidatorStart, Node: null }), "holder", "looked for"),
+            (plan.Actions.Count(action => action is { Phase: PhaseIds.ValidatorStart, Node: null }), "validator", "checked for a holder"),
             (plan.Actions.Count(action => action.Phase == PhaseIds.ValidatorEmpty), "validator", "emptied"),
             (plan.Actions.Count(action => action.Phase == PhaseIds.ValidatorRun), "program", "run"),
             (live[ActionKind.Execute].Count(action => action.Phase == PhaseIds.Identities), "validator", "given a holder"),

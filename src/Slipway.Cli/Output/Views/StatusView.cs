@@ -80,7 +80,7 @@ internal static class StatusView
             .. daemon.Holds.Select(hold => $"held: {hold}"),
             .. daemon.Stopped.Select(failure => $"stopped: {failure.Target}: {failure.Summary}: {failure.Message}"),
         ];
-        foreach (var (index, line) in lines.DefaultIfEmpty("not paused, held or stopped").Index())
+        foreach (var (index, line) in lines.DefaultIfEmpty("nothing is blocking repairs").Index())
         {
             console.DataLine($"  {(index == 0 ? "repairs" : ""), -11} [{(lines.Length == 0 ? "default" : "yellow")}]{line}[/]");
         }

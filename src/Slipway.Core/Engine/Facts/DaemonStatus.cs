@@ -41,7 +41,7 @@ public sealed record DaemonStatus(DaemonHold? Pause, IReadOnlyList<DaemonHold> H
 
         if (before.Repairs.Count > 0)
         {
-            cleared.Add($"the count of recent repairs: {before.Repairs.Count}");
+            cleared.Add($"the repair history: {before.Repairs.Count} recent, used to detect repairs that keep repeating");
         }
 
         if (before.FormerSpecs.Count > after.FormerSpecs.Count)

@@ -42,7 +42,7 @@ internal sealed record PhaseDefinition(
         }
 
         var partner = first == action.Node ? second : first;
-        var consequence = $"if it is the holder of {validator.Name} then, the identity first moves to {partner}";
+        var consequence = $"if this node is the holder of {validator.Name} at that point, the identity first moves to {partner}";
         return action with { Consequences = [.. action.Consequences, consequence] };
     }
 }

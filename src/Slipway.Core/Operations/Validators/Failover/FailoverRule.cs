@@ -14,10 +14,10 @@ internal sealed record Outage(OutageKind Kind, string? From, string Target, long
     public string Reason =>
         Kind switch
         {
-            OutageKind.NoVotes when IsHolderUncertain => $"{Target} saw no vote for {VoteTally.Limit} slots",
-            OutageKind.NoVotes => $"{Target} saw no vote of {From} for {VoteTally.Limit} slots",
+            OutageKind.NoVotes when IsHolderUncertain => $"{Target} saw no votes for {VoteTally.Limit} slots",
+            OutageKind.NoVotes => $"{Target} saw no votes from {From} for {VoteTally.Limit} slots",
             OutageKind.Stalled => $"the replay of {From} stalled for {VoteTally.Limit} slots",
-            OutageKind.Ending => $"{From} votes again in a pod that the last failover has deleted",
+            OutageKind.Ending => $"{From} is voting again from a pod that the last failover deleted",
             _ => "the identity was left without a holder",
         };
 }

@@ -38,7 +38,7 @@ internal static class ValidatorPlanner
             where set.Live is { IsStopped: false, Pod: { IsEnding: false } pod } && IsOutdated(set, set.Live, pod)
             select PlannedAction.Execute(
                 set.Node.Name,
-                $"restart {set.Validator.Name} with its new settings, unless a reboot has done so"
+                $"restart {set.Validator.Name} with its new settings, unless a reboot has already applied them"
             ) with
             {
                 Consequences = DescribeRestart(set.Validator),

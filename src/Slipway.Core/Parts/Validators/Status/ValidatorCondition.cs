@@ -185,7 +185,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
 
             return new(name, VotingState.VotingWithoutSpare)
             {
-                Title = $"{name} votes without a spare",
+                Title = $"{name} is voting without a spare",
                 Fault = FindFault(other),
                 Explained = [other.Node],
                 IsOnPurpose = other.StoppedOnPurpose,

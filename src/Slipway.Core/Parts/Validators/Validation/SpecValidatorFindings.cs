@@ -186,12 +186,12 @@ internal static class SpecValidatorFindings
         {
             if (AgaveVersions.Names(option, other.Name))
             {
-                return Error(option, $"is of {other.Name}", $"none, or that of {cluster!.Name}");
+                return Error(option, $"belongs to {other.Name}", $"none, or the one for {cluster!.Name}");
             }
 
             if (JitoFindings.BelongsTo(option, other))
             {
-                return Warning(option, $"is of {other.Name}", $"one of {cluster!.Name}");
+                return Warning(option, $"belongs to {other.Name}", $"one that belongs to {cluster!.Name}");
             }
         }
 
@@ -214,11 +214,13 @@ internal static class SpecValidatorFindings
         var isNeeded = option.Name == AgaveOption.KnownValidator && !pod.Has("--no-snapshot-fetch");
         if (!isNeeded || list.SelectMany(same => same.Values).Any(identity => FindOther(identity) is null))
         {
-            return Warning(option, $"is of {other.Name}", $"one of {cluster.Name}");
+            return Warning(option, $"belongs to {other.Name}", $"one that belongs to {cluster.Name}");
         }
 
-        var message = $"is of {other.Name}, and none is of {cluster.Name}, so the client finds no snapshot and ends";
-        return option == list[0] ? Error(option, message, null, $"replace them all, such as by {FormatKnownValidators(cluster)}") : null;
+        var message = $"belongs to {other.Name}; with no known validator on {cluster.Name}, the client finds no snapshot and exits";
+        return option == list[0]
+            ? Error(option, message, null, $"replace them all, for example with {FormatKnownValidators(cluster)}")
+            : null;
 
         PublicCluster? FindOther(string identity) =>
             PublicCluster.All.FirstOrDefault(known => known != cluster && known.KnownValidators.Contains(identity));

@@ -99,8 +99,8 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
         }
 
         var newDisk = ObeysRecord
-            ? "A new ledger disk has neither that record nor a vote history: the validator is a spare then, and 'slipway up' "
-                + "gives an identity without a holder to it"
+            ? "A new ledger disk has neither that record nor a vote history: the validator then starts as a spare. If no other node "
+                + "holds the staked identity, 'slipway up' gives it to this one"
             : "A new ledger disk has no vote history, and under Alpenglow a validator that has voted does not start without one: "
                 + "under validators in the spec, 'slipway up' gives it the identity safely";
         return $"{warning}. {newDisk}";

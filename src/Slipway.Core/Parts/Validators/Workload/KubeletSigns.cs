@@ -60,7 +60,7 @@ internal static partial class KubeletSigns
     /// <summary>Such a kubelet renews its Lease, and skips every change of a pod (Kubernetes: pkg/kubelet/kubelet.go, syncLoop).</summary>
     public static bool LacksRuntime(KubernetesNode? node) => RuntimeError().IsMatch(node?.NotReadyReason ?? "");
 
-    public static string DescribeUnheard(string node) => $"Kubernetes does not hear from {node}";
+    public static string DescribeUnheard(string node) => $"Kubernetes has lost contact with {node}";
 
     [GeneratedRegex("container runtime is down|PLEG is not healthy")]
     private static partial Regex RuntimeError();

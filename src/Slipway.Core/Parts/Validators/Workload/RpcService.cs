@@ -52,7 +52,7 @@ internal static class RpcService
         var target = $"{IdOf(validator)}";
         var action = (validator.HasRpcService, live) switch
         {
-            (true, null) => PlannedAction.Create(target, $"lead to the RPC of {validator.Name} on the nodes that have caught up"),
+            (true, null) => PlannedAction.Create(target, $"route RPC requests for {validator.Name} to its nodes that have caught up"),
             (true, { } service) when IsOwn(service) && CreatePatch(Create(validator, policies), service)["spec"] is JsonObject fields =>
                 PlannedAction.Update(
                     target,

@@ -174,7 +174,7 @@ internal sealed class FailoverGuard(
             throw SwitchFailures.NotSwitchedOff(pair, node, problem);
         }
 
-        var caution = $"Before you switch it on again, take a new snapshot of etcd, and pause the daemon unless {Name} votes";
+        var caution = $"Before you switch it on again, take a new etcd snapshot. If {Name} is not voting, also pause the daemon first";
         notify(new(NewsKind.PowerCut, Name, $"Failover of {Name}: the daemon has cut the power of {node}. {caution}."));
     }
 

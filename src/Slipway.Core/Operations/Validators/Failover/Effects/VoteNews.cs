@@ -152,8 +152,8 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
         var name = condition.Name;
         var headline = kind switch
         {
-            NewsKind.ResumedVoting => $"{name} votes again.",
-            NewsKind.WellAgain => $"{name} is well again: {condition.StateText}.",
+            NewsKind.ResumedVoting => $"{name} has resumed voting.",
+            NewsKind.WellAgain => $"{name} has recovered: {condition.StateText}.",
             NewsKind.NeedsPerson => $"{name} needs an operator.",
             _ => null,
         };

@@ -25,7 +25,7 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
     {
         if (pair.Rival is not null)
         {
-            return $"end one of two holders, and leave the staked identity to {Target}";
+            return $"terminate one of the two holders, so that only {Target} has the staked identity";
         }
 
         if (request.IsTargetRestarting)
@@ -38,7 +38,7 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
             var hasJustVoted = pair.On(Target)?.Votes?.SlotsSinceVote <= CatchUp.MaxSlotsMissed;
             return hasJustVoted && request.Silent is [var silent]
                 ? $"move the staked identity from {silent.Node}, which does not respond but has just voted, to {Target}"
-                : $"give the staked identity, which no node is seen to have, to {Target}";
+                : $"give the staked identity to {Target}, because no node appears to hold it";
         }
 
         if (holder.Node != Target)
@@ -89,7 +89,7 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
         var state = Handover.StateOf(pair, member);
         if (state == MemberState.Silent && request.SwitchedOff.Contains(node))
         {
-            return $"{node} must be switched off. It boots again as a spare; take a new snapshot of etcd, which knows that";
+            return $"{node} must be switched off. It will boot as a spare; take a new etcd snapshot so that your backup records this";
         }
 
         if (state == MemberState.Silent && request.Silent.Contains(member))

@@ -80,7 +80,7 @@ public static class ValidatorRestart
                 window.Skip
                     ? "it stops at once, and may miss leader slots"
                     : $"it stops when it has no leader slots for {window.MinIdleTime.TotalMinutes:0.#} min",
-                "it starts from its StatefulSet as that is now, and does not vote until it has caught up",
+                "it restarts with the current settings of its StatefulSet; unless a spare takes over, voting stops until it has caught up",
             ],
         };
 }

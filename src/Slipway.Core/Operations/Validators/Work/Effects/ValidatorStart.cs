@@ -70,7 +70,7 @@ internal sealed class ValidatorStart(
         {
             Consequences =
             [
-                "it starts from its StatefulSet as that is now; a changed spec needs 'slipway up' first",
+                "it starts with the current settings of its StatefulSet; to apply a changed spec, run 'slipway up' first",
                 template.ObeysRecord
                     ? "it starts with the staked identity only if it is still the holder, and was not emptied"
                     : "it runs with the identity in its Secret, which must run nowhere else",

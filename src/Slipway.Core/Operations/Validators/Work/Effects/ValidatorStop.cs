@@ -36,7 +36,7 @@ internal sealed class ValidatorStop(
 
     private async Task<WorkStep> PlanStopAsync(WorkTarget target, IReadOnlyList<WorkTarget> all, CancellationToken cancellationToken)
     {
-        const string VotesEnd = "its votes end, and it misses its leader slots; the staked identity does not move";
+        const string VotesEnd = "if this node is the holder, voting stops and leader slots are missed; the staked identity does not move";
         if (target.Set.Voter is not { } validator)
         {
             string[] loss = target.Set.VoteAccount is null ? [] : [VotesEnd];
@@ -62,7 +62,7 @@ internal sealed class ValidatorStop(
             await StopSpareAsync(target, validator, token);
         });
 
-        static string NoSpare(PairMember other) => $"{other.Node} has no spare meanwhile";
+        static string NoSpare(PairMember other) => $"{other.Node} has no spare in the meantime";
 
         PlannedAction Describe(string summary, params string[] consequences) =>
             PlannedAction.Execute(target.Name, summary) with

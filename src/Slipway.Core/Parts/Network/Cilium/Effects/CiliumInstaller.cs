@@ -135,7 +135,7 @@ internal sealed class CiliumInstaller(
         var left = booted + clock.Options.BootLimit - clock.Time.GetUtcNow();
         var text =
             left > TimeSpan.Zero
-                ? $"Talos reboots nodes without a CNI in {DurationText.Format(left)}"
+                ? $"Cilium must start within {DurationText.Format(left)}, or Talos reboots the nodes that still have no CNI"
                 : "Talos' boot timeout has passed: nodes may reboot once before Cilium runs; waiting for them";
         if (left < TimeSpan.FromMinutes(10))
         {
