@@ -25,6 +25,7 @@ internal static class CommandGuesses
             ["upgrade", "upgrade-k8s", "node upgrade", "node upgrade-k8s", "cilium upgrade", "validator upgrade"],
             "did you mean 'slipway up'? Change the version in the spec first"
         ),
+        (["lint"], "did you mean 'slipway validate'?"),
         (["diff"], "did you mean 'slipway plan'? To compare two machine configs, run 'slipway config diff OLD NEW'"),
         (["drift"], "did you mean 'slipway plan --detailed-exitcode'? 'slipway serve' watches for drift"),
         (["health", "cluster status"], "did you mean 'slipway status'? 'slipway doctor' looks for the cause of a problem"),

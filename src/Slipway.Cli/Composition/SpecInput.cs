@@ -120,6 +120,6 @@ public sealed record SpecInput
         return System.IO.File.Exists(context.FullPath("talosconfig"))
             ? "run 'slipway import --talosconfig talosconfig -n CONTROL-PLANE --dir cluster' to write one; for "
                 + $"machines in maintenance mode, {Draft}"
-            : Draft;
+            : $"{Draft}; for a cluster that is already running, use 'slipway import'";
     }
 }

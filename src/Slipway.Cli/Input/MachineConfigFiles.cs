@@ -36,7 +36,7 @@ internal static class MachineConfigFiles
             );
         }
 
-        context.Output.Note($"{name}: using the config under 'spec'; line numbers count from there");
+        context.Output.Note($"{name}: reading the machine config from the 'spec' field; line numbers are relative to that field");
         return config.Text() ?? YamlOutput.Write(config);
     }
 

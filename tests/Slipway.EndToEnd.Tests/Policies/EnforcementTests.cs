@@ -72,7 +72,7 @@ public sealed class EnforcementTests
         Assert.True(one.ExitCode == 0, one.Error);
         var open = (await lab.PlanAsync()).Out;
         Assert.Contains("1 object will be updated", open, StringComparison.Ordinal);
-        Assert.Contains("closes names to", open, StringComparison.Ordinal);
+        Assert.Contains("blocks Jupiter API pods from reaching", open, StringComparison.Ordinal);
         Assert.Matches("problem: .* in force on w1; .* not dropped; .*slipway policy enforce", open);
         await lab.ChangeSpecAsync(spec => spec.Replace("audit: false", "audit: true", StringComparison.Ordinal), Cancel);
         Assert.Equal("not-applicable", await JudgeNamesAsync(lab));

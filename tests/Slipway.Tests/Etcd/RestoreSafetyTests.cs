@@ -258,7 +258,7 @@ public sealed class RestoreSafetyTests : RunningEtcd
 
         Assert.NotNull(plan.Actions.Single(action => action.Target == "etcd").Loss);
         Assert.Contains(plan.Actions.Single(action => action.Target == "cp1").Disks!, disk => disk.Lost is not null);
-        Assert.Contains(plan.Warnings, warning => warning.StartsWith("etcd is well", StringComparison.Ordinal));
+        Assert.Contains(plan.Warnings, warning => warning.StartsWith("etcd has a quorum", StringComparison.Ordinal));
     }
 
     [Fact]

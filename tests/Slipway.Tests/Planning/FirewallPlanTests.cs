@@ -66,7 +66,7 @@ public sealed class FirewallPlanTests
         Assert.Equal(["w1", "w2"], workers.Select(action => action.Target));
         Assert.Equal(
             [
-                "Talos' firewall drops new connections to the node from boot on, except from:",
+                "Talos' firewall, which is active as soon as the node boots, accepts new connections only from:",
                 "  operators, nodes: 50000-50001/tcp",
                 "  operators, nodes, pods: 10250/tcp, 8899-8900/tcp",
                 "  nodes, pods: 4240/tcp, 4244/tcp, 9962-9967/tcp",
@@ -76,7 +76,7 @@ public sealed class FirewallPlanTests
             ],
             workers[0].Consequences
         );
-        Assert.Equal(["Talos' firewall lets in the same as on w1"], workers[1].Consequences);
+        Assert.Equal(["Talos' firewall has the same rules as on w1"], workers[1].Consequences);
         // A running node goes back by itself if it falls silent.
         Assert.All(workers, action => Assert.NotNull(action.Trial));
         Assert.Empty(Planner.Plan(desired, Sample.Converged(desired)).Actions);

@@ -43,12 +43,15 @@ public sealed class PolicyConsequencesTests
         var live = Sample.Converged(Desired(policies => policies with { AllowedDomains = ["*.solana.com", "api.jup.ag", "*.jup.ag"] }));
 
         Assert.Equal(
-            ["closes names to Jupiter API pods: *.jup.ag, api.jup.ag", "opens names to Jupiter API pods: *.example.org"],
+            [
+                "blocks Jupiter API pods from reaching these DNS names: *.jup.ag, api.jup.ag",
+                "allows Jupiter API pods to reach more DNS names: *.example.org",
+            ],
             Changes("*.solana.com", "*.example.org")
         );
         // The other pattern has it still.
         Assert.Empty(Changes("*.solana.com", "*.jup.ag"));
-        Assert.Equal(["opens names to Jupiter API pods: all others"], Changes("*.solana.com", "*.jup.ag", "*"));
+        Assert.Equal(["allows Jupiter API pods to reach more DNS names: all others"], Changes("*.solana.com", "*.jup.ag", "*"));
 
         IReadOnlyList<string> Changes(params string[] domains) =>
             Assert.Single(PolicyPlanner.Plan(Desired(policies => policies with { AllowedDomains = domains }), live)).Consequences;
@@ -69,11 +72,11 @@ public sealed class PolicyConsequencesTests
         var (audited, enforced) = (Desired(policies => policies, audit: true), Desired(policies => policies));
 
         Assert.Equal(
-            ["closes names to Jupiter API pods: all but those of the cluster, *.jup.ag, *.solana.com"],
+            ["blocks Jupiter API pods from reaching all DNS names except: cluster-internal names, *.jup.ag, *.solana.com"],
             Assert.Single(PolicyPlanner.Plan(enforced, Sample.Converged(audited))).Consequences
         );
         Assert.Equal(
-            ["opens names to Jupiter API pods: all others"],
+            ["allows Jupiter API pods to reach more DNS names: all others"],
             Assert.Single(PolicyPlanner.Plan(audited, Sample.Converged(enforced))).Consequences
         );
         Assert.Contains(Assert.Single(CiliumPlanner.Plan(audited, Sample.Converged(enforced))).Consequences, change =>

@@ -36,7 +36,7 @@ public sealed class PodNetworkRefusalsTests
         Assert.Empty(ChangeRefusals.Find(desired with { AllowsPodNetworkOutage = true }, observed));
         var consequences = Assert.Single(CiliumPlanner.Plan(desired, observed)).Consequences;
         Assert.Contains($"outage: {refusal.Message}", consequences);
-        Assert.DoesNotContain(consequences, line => line.Contains("connections go on", StringComparison.Ordinal));
+        Assert.DoesNotContain(consequences, line => line.Contains("connections stay open", StringComparison.Ordinal));
     }
 
     [Theory]

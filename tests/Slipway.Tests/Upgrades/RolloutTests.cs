@@ -228,7 +228,7 @@ public sealed class RolloutTests : FourWorkers
         var upgrade = Assert.Single((await UpAsync()).Done);
         var reboot = Assert.Single(ConfigPlanner.Workers(changed, Sample.Converged(desired)));
 
-        Assert.Equal(["reboots for Talos v1.14.0"], upgrade.Consequences);
+        Assert.Equal(["reboots to apply Talos v1.14.0"], upgrade.Consequences);
         Assert.Equal(["reboots, because Talos applies machine.env only at boot"], reboot.Consequences);
     }
 

@@ -23,7 +23,7 @@ internal static class XdpStatusView
             new("SEEN", row => Count(row.Report, traffic => $"{traffic.Packets:N0}")),
             new("DROPPED", row => Count(row.Report, traffic => $"{traffic.Dropped:N0}")),
             new("WOULD DROP", row => Count(row.Report, traffic => $"{traffic.WouldDrop:N0}")),
-            new("SLOT HELD BY", row => row.Link is { Owner.Length: > 0 } link ? link.Owner.ReplaceLineEndings(" ") : null)
+            new("XDP HOOK OWNER", row => row.Link is { Owner.Length: > 0 } link ? link.Owner.ReplaceLineEndings(" ") : null)
             {
                 IsDetail = true,
             },

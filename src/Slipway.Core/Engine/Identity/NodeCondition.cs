@@ -280,7 +280,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var mayHaveCluster = hadCluster || observed.Nodes.Values.Any(ForeignSecrets.IsForeign);
         if (mayHaveCluster && node.Role == NodeRole.Worker && cluster.Nodes is null)
         {
-            var unknown = $"{node.Name} is in maintenance mode, and Kubernetes does not say whether it was a node";
+            var unknown = $"{node.Name} is in maintenance mode; without the Kubernetes API, it is unknown whether it was installed before";
             return (NodeState.New, unknown, NextStep.Do(new ManualStep.Wait(), "run 'slipway status' again when Kubernetes responds"));
         }
 

@@ -39,7 +39,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
             var replace = Replace(condition, "ADDRESS");
             return Spec.ValidatorOn(Node.Name) is null && !Observed.Local.IsDayZero
-                ? replace.Or(new("or without another machine", AdvisedCommand.RemoveDeadNode(Node.Name, MayVote)), ", ")
+                ? replace.Or(new("or, if you have no replacement, run", AdvisedCommand.RemoveDeadNode(Node.Name, MayVote)), ", ")
                 : replace;
         }
     }

@@ -20,7 +20,7 @@ internal static class RestorePlanner
         [
             .. request.Mode == RestoreMode.FinishOnly ? [] : PlanWipesAndStart(request, desired, observed),
             .. desired.ActiveWorkers.Select(worker =>
-                Action(worker.Name, ActionCost.Live, "restart kubelet, which does not notice by itself that the data went back")
+                Action(worker.Name, ActionCost.Live, "restart kubelet so that it picks up the restored cluster state")
             ),
         ];
 
@@ -53,8 +53,8 @@ internal static class RestorePlanner
             Target,
             ActionCost.Live,
             $"start etcd on {request.StartNode} with {DescribeSource(request)}",
-            "all that changed in Kubernetes since then is lost: objects, secrets, and which pod runs where",
-            "volumes keep their data; those that were created since then have no owner any more"
+            "all later changes in Kubernetes are lost, including objects, Secrets and pod placement",
+            "volumes keep their data, but Kubernetes no longer knows about volumes that were created later"
         );
         var loss = request.File is { } file
             ? $"all changes to Kubernetes' objects and Secrets since the snapshot ({file.Age})"
@@ -67,8 +67,8 @@ internal static class RestorePlanner
             Action(
                     CiliumPlanner.Target,
                     ActionCost.Live,
-                    "restart Cilium's operator, then its agents one at a time: they do not notice by themselves that the data went back",
-                    "an agent that 'slipway policy audit' has switched enforces policies again"
+                    "restart Cilium's operator, then its agents one at a time, so that they pick up the restored cluster state",
+                    "agents that 'slipway policy audit' put into audit mode enforce network policies again"
                 )
                 .On(TargetKind.Release),
         ];

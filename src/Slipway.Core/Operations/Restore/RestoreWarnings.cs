@@ -25,7 +25,7 @@ internal static class RestoreWarnings
 
     public static IEnumerable<string> ForDeadControlPlanes(RestoreFacts facts) =>
         facts.Absent.DeadControlPlanes.Select(node =>
-            $"keep {node.Name} switched off until its disk is wiped: with other old members it would start the old cluster again"
+            $"keep {node.Name} switched off until its disk is wiped: it could restart the old cluster together with other old members"
         );
 
     public static List<string> ForBlankNodes(RestoreFacts facts)
@@ -53,17 +53,17 @@ internal static class RestoreWarnings
     {
         if (health.HasQuorum)
         {
-            yield return "etcd is well: a restore is for a cluster that lost it, or its data";
+            yield return "etcd has a quorum; a restore is only needed if etcd has lost its quorum or its data";
         }
         else if (!health.HasLostQuorum && request is { Installed: [], Mode: RestoreMode.Full })
         {
-            yield return $"the state of etcd is unknown, and it may be well{(health.IsLate ? $"; {LateAnswer.Hint}" : "")}";
+            yield return $"the state of etcd is unknown, and it may be healthy{(health.IsLate ? $"; {LateAnswer.Hint}" : "")}";
         }
 
         if (request is { File: not null, HadQuorum: false, Mode: RestoreMode.Full, Survivors: [var survivor, ..] } && !health.IsSplit)
         {
             var fromSurvivors = AdvisedCommand.RestoreEtcd(file: null, request.Dead, blank: null);
-            yield return $"{survivor} has data that may be newer than the file; to start from those, run '{fromSurvivors}'";
+            yield return $"{survivor} has data that may be newer than the file; to restore that data instead, run '{fromSurvivors}'";
         }
 
         if (request.File is { } snapshot && snapshot.IsOf(desired.Kubernetes.Ca) is null)

@@ -42,8 +42,8 @@ internal static class ToolNetwork
         )
         {
             draft.Output.Note(
-                "the files leave kube-proxy enabled, but the spec replaces it with Cilium; to keep kube-proxy, import the running cluster "
-                    + "instead"
+                "the files leave kube-proxy enabled, but the spec replaces it with Cilium; if the cluster already runs Cilium "
+                    + "alongside kube-proxy, import the running cluster instead to keep both"
             );
         }
 

@@ -102,7 +102,7 @@ internal sealed class NodeRemoval(SpecSource source, IReadOnlyList<string> names
     /// <summary>Deletes the nodes in a copy of the spec, and moves the endpoint if it is the address of one of them.</summary>
     private async Task<ReducedSpec> DeleteFromSpecAsync(RunContext readOnly, List<string> deleted, CancellationToken cancellationToken)
     {
-        var summary = $"delete {string.Join(", ", deleted)} under nodes";
+        var summary = $"delete {string.Join(", ", deleted)} from the 'nodes' list";
         var text = deleted.Count == 0 ? null : NodeStanzas.Without(source.File, source.Text, deleted);
         var spec = source.Read(source.Text);
         spec = spec with { Nodes = [.. spec.Nodes.Where(node => !deleted.Contains(node.Name))] };

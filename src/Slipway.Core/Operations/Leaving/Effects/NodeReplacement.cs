@@ -96,7 +96,7 @@ internal sealed class NodeReplacement(
                 : "boot the new machine from a Talos image; 'slipway discover' finds it; name its address with --with";
         var step = NextStep.Do(new ManualStep.Wait(), $"{check}. If an interrupted run has started its install, wait for the reboot");
         return node.Role == NodeRole.ControlPlane
-            ? step.Or(new("Without another machine, run", AdvisedCommand.RemoveDeadNode(node.Name, switchedOff: false)), ". ")
+            ? step.Or(new("If you have no replacement, run", AdvisedCommand.RemoveDeadNode(node.Name, switchedOff: false)), ". ")
             : step;
     }
 
@@ -177,7 +177,7 @@ internal sealed class NodeReplacement(
                 "a list 'nodes' with one item for each node",
                 "set address, identity and install of the new machine yourself, then run 'slipway node remove --dead' and 'slipway up'"
             );
-        return await BuildDraftAsync(text, $"name the machine at {machine.Address} as {name}");
+        return await BuildDraftAsync(text, $"point the entry for {name} to the machine at {machine.Address}");
     }
 
     private async Task<Draft> MoveEndpointIfLostAsync(

@@ -84,12 +84,13 @@ public static class RollbackOperation
     {
         if (run != chosen)
         {
-            yield return $"Rollback {Path.GetFileName(chosen)} did not come to its end and is continued.";
+            yield return $"Rollback {Path.GetFileName(chosen)} did not finish and will be continued.";
         }
 
         var record = JournalReader.Read(run);
         var began = string.Create(CultureInfo.InvariantCulture, $"{record.Times?.First:yyyy-MM-dd HH:mm}Z");
-        yield return $"Undoing run {Path.GetFileName(run)}: began {began}, {record.Result}, {record.Effects} changes.";
+        var noun = record.Effects == 1 ? "change" : "changes";
+        yield return $"Undoing run {Path.GetFileName(run)}: began {began}, {record.Result}, {record.Effects} {noun}.";
         if (File.Exists(Path.Combine(run, JournalReader.DaemonMark)))
         {
             yield return "The daemon made that run.";

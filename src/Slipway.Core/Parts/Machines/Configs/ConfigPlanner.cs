@@ -73,7 +73,7 @@ public static class ConfigPlanner
         var rules = string.Join('\n', lines);
         if (firstNodeByRules.TryGetValue(rules, out var firstNode))
         {
-            return [$"Talos' firewall lets in the same as on {firstNode}"];
+            return [$"Talos' firewall has the same rules as on {firstNode}"];
         }
 
         firstNodeByRules.Add(rules, action.Target);

@@ -117,7 +117,7 @@ public static class UpgradePlanner
             .With([.. changes.Select(Assess)]) with
         {
             Disks = PendingVolumes.FindDisksAtBoot(node, seen),
-            Consequences = [$"reboots for {string.Join(", ", changes.Select(Cause).Distinct())}"],
+            Consequences = [$"reboots to apply {string.Join(", ", changes.Select(Cause).Distinct())}"],
         };
         upgrade = upgrade.As(downgrade);
         return LastUpgrade.Find(seen, local) is { } last
@@ -132,9 +132,9 @@ public static class UpgradePlanner
         change.Path.Split('.')[0] switch
         {
             "talos" => $"Talos {change.After}",
-            "kernelArguments" => "other kernel arguments",
-            "extensions" => "other extensions",
-            _ => "another installer image",
+            "kernelArguments" => "changed kernel arguments",
+            "extensions" => "changed extensions",
+            _ => "a different installer image",
         };
 
     private static string Size(NodeImage image, LocalObservation local) =>

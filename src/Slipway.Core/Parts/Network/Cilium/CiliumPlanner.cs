@@ -238,14 +238,14 @@ public static class CiliumPlanner
         else
         {
             yield return $"each node's agent restarts{order}"
-                + (keepsConnections ? ": connections go on, but Jupiter's pods there cannot look up names for up to 20 s" : "");
+                + (keepsConnections ? ": connections stay open, but Jupiter pods on that node lose DNS for up to 20 s" : "");
         }
 
         // Call out this value, because it can block a validator's traffic.
         if (EndsAudit(before, desired.CiliumValues))
         {
-            yield return "policies.audit: true -> false: packets that no policy allows are now dropped, not only reported; each node tries "
-                + "this for some seconds first";
+            yield return "policies.audit: true -> false: packets that no policy allows are now dropped, not only reported; each node first "
+                + "tests enforcement for a few seconds";
             if (desired.Spec.Policies is { Enabled: true, JupiterClients.Count: 0 } policies)
             {
                 yield return $"pods in namespace {policies.JupiterNamespace} accept connections only from each other and the nodes; list "

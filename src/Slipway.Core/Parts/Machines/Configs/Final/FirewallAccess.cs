@@ -59,7 +59,7 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
     /// </returns>
     public IReadOnlyList<string> Describe(ClusterSpec spec) =>
         [
-            "Talos' firewall drops new connections to the node from boot on, except from:",
+            "Talos' firewall, which is active as soon as the node boots, accepts new connections only from:",
             .. openings
                 .GroupBy(opening => Name(spec, opening), StringComparer.Ordinal)
                 .Select(group => $"  {group.Key}: {string.Join(", ", group.SelectMany(Ports))}"),

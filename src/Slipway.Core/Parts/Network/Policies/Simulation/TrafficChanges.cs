@@ -77,11 +77,12 @@ internal static class TrafficChanges
         if (IsClosed(UnlistedName))
         {
             var open = patterns.Where(pattern => Reaches(will, pattern)).ToHashSet(StringComparer.Ordinal);
-            yield return $"closes names to {pod.Name}: all but {ShortList.Names(["those of the cluster", .. Shown(open)], MaxListed)}";
+            yield return $"blocks {pod.Name} from reaching all DNS names except: "
+                + ShortList.Names(["cluster-internal names", .. Shown(open)], MaxListed);
         }
         else if (closed.Count > 0)
         {
-            yield return $"closes names to {pod.Name}: {ShortList.Names(Shown(closed), MaxListed)}";
+            yield return $"blocks {pod.Name} from reaching these DNS names: {ShortList.Names(Shown(closed), MaxListed)}";
         }
 
         var opened = patterns.Where(IsOpened).ToHashSet(StringComparer.Ordinal);
@@ -92,7 +93,7 @@ internal static class TrafficChanges
 
         if (opened.Count > 0)
         {
-            yield return $"opens names to {pod.Name}: {ShortList.Names(Shown(opened), MaxListed)}";
+            yield return $"allows {pod.Name} to reach more DNS names: {ShortList.Names(Shown(opened), MaxListed)}";
         }
 
         // Slipway adds *.*.solana.com for each *.solana.com, so show only the latter.
