@@ -188,7 +188,7 @@ internal static class PlanView
             (
                 live[ActionKind.Execute].Count(action => action.Phase != PhaseIds.Bootstrap && !PhaseIds.IsOfValidators(action.Phase)),
                 "other action",
-                "carried out"
+                "performed"
             ),
         ];
         return string.Join(
