@@ -1,6 +1,7 @@
 using Slipway.Core.Daemon;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
+using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -161,6 +162,19 @@ public sealed class EtcdMembershipTests
 
         Assert.True(interrupted.IsUndoneBy([Runs(2, "a2", s_old)]));
         Assert.True(interrupted.IsOldMember(Runs(2, "a2", s_old)));
+    }
+
+    [Fact]
+    public void A_run_that_skips_a_stale_member_reports_its_membership()
+    {
+        var desired = Sample.Desired();
+        var observed = Sample.Converged(desired);
+        observed = observed with { Cluster = observed.Cluster with { StaleMembers = ["cp3"] } };
+
+        var error = SkippedNodes.CreateError(SkippedNodes.Find(desired, observed), desired, observed);
+
+        Assert.Equal("every control plane is a member of etcd", error.Expected);
+        Assert.StartsWith("cp3 is no longer a member of etcd", error.Found, StringComparison.Ordinal);
     }
 
     [Fact]

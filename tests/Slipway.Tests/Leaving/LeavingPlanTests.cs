@@ -194,6 +194,24 @@ public sealed class LeavingPlanTests
     }
 
     [Fact]
+    public void The_drain_of_a_node_of_a_pair_announces_the_switch()
+    {
+        var pair = new ValidatorSpec
+        {
+            Name = "main",
+            Image = "agave",
+            Nodes = ["w1", "w2"],
+        };
+        var desired = s_desired with { Spec = s_desired.Spec with { Validators = [pair] } };
+        var departure = new Departure(desired.Spec.Workers.First()) { Returns = true };
+
+        var plan = LeavingPlan.Create([departure], desired, desired, s_running, goesOn: false).Plan;
+
+        var drain = Assert.Single(plan.Actions, action => action.Phase == DeparturePlanner.DrainId);
+        Assert.EndsWith("the identity first moves to w2", Assert.Single(drain.Consequences), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_silent_machine_is_not_said_to_lack_anything()
     {
         var departure = new Departure(s_desired.Spec.Workers.First()) { Returns = true };
