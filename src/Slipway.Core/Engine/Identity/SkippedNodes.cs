@@ -69,6 +69,7 @@ internal static class SkippedNodes
         var late = skipped.Where(one => EtcdBootstrap.MayBeWaitingForBootstrap(desired.Spec, one.Node, observed)).ToList();
         var caveat = late.Count == 0 ? "" : $", but first wait for {Names(late)} to respond after the etcd bootstrap";
         var allNeedReinstall = skipped.All(one => one.State is NodeState.Wiped or NodeState.StaleMember);
+        var areAllStale = skipped.All(one => one.State == NodeState.StaleMember);
         return new(
             allNeedReinstall ? FailureReason.Unsafe : FailureReason.Unreachable,
             isPreview ? $"a run would skip {names}{caveat}" : $"{happened}; all other nodes match the spec"
@@ -76,7 +77,7 @@ internal static class SkippedNodes
         {
             Node = skipped[0].Node.Name,
             Phase = PhaseIds.Connect,
-            Expected = "every node responds on its Talos API",
+            Expected = areAllStale ? "every control plane is a member of etcd" : "every node responds on its Talos API",
             Found = ShortList.Sentences([.. skipped.Select(DescribeFound)], MaxNames),
             Step = isFirstRun
                 ? SuggestRetry(skipped[0].Node)
@@ -98,7 +99,7 @@ internal static class SkippedNodes
                 : condition.Advice!.Step;
 
         string DescribeFound(NodeCondition condition) =>
-            observed.Nodes[condition.Node.Name].Fingerprint is { } fingerprint
+            condition.State != NodeState.StaleMember && observed.Nodes[condition.Node.Name].Fingerprint is { } fingerprint
                 ? $"{condition.Node.Name}={fingerprint}"
                 : condition.Problem!;
     }

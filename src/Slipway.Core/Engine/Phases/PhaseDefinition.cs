@@ -28,21 +28,6 @@ internal sealed record PhaseDefinition(
         var inScope = Planner(desired, observed)
             .Where(action => ReachesOthers || desired.Allows(Id, action.TargetKey))
             .Where(action => desired.Steps?.Contains((Id, action.TargetKey)) != false);
-        return [.. inScope.Select(action => AnnounceSwitch(action with { Phase = Id }, desired))];
-    }
-
-    /// <summary>Adds a consequence to an action that stops a validator of a pair: its gate first moves the identity to the spare.</summary>
-    private static PlannedAction AnnounceSwitch(PlannedAction action, DesiredState desired)
-    {
-        var stopsValidator =
-            action.Cost is ActionCost.Reboot or ActionCost.Upgrade || action.Phase is PhaseIds.ValidatorRestart or PhaseIds.Drain;
-        if (!stopsValidator || desired.Spec.ValidatorOn(action.Node) is not { Nodes: [var first, var second] } validator)
-        {
-            return action;
-        }
-
-        var partner = first == action.Node ? second : first;
-        var consequence = $"if this node is the holder of {validator.Name} at that point, the identity first moves to {partner}";
-        return action with { Consequences = [.. action.Consequences, consequence] };
+        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action with { Phase = Id }, desired.Spec))];
     }
 }

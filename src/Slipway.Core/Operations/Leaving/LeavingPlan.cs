@@ -82,7 +82,8 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 var afterEarlierDepartures = DeparturePrediction.Predict(departures.Take(index), observed);
                 foreach (var step in DeparturePlanner.Steps)
                 {
-                    actions.AddRange(step.Plan(departure, afterEarlierDepartures).Select(action => action with { Phase = step.Id }));
+                    var planned = step.Plan(departure, afterEarlierDepartures).Select(action => action with { Phase = step.Id });
+                    actions.AddRange(planned.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec)));
                 }
             }
 
