@@ -80,7 +80,7 @@ public sealed class PolicyConsequencesTests
             Assert.Single(PolicyPlanner.Plan(audited, Sample.Converged(enforced))).Consequences
         );
         Assert.Contains(Assert.Single(CiliumPlanner.Plan(audited, Sample.Converged(enforced))).Consequences, change =>
-            change.Contains("opens again", StringComparison.Ordinal)
+            change.Contains("is allowed again", StringComparison.Ordinal)
         );
     }
 

@@ -201,7 +201,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         }
         else if (!spec.ControlPlanes.Select(ClusterEnds.Node).All(firewalls.MayGuard))
         {
-            context.Output.Hint("Cilium's policies leave control planes open; policies.hostFirewall: true closes them to other sources");
+            context.Output.Hint("Cilium's policies do not protect control planes; set policies.hostFirewall: true to restrict them");
         }
         else if (spec.Policies.Audit)
         {

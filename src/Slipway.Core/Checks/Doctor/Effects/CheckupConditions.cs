@@ -18,7 +18,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
 
     /// <summary>Creates the final verification of a run.</summary>
     public Verification CreateForAll() =>
-        Create(CheckStages.AfterRun, $"all checks of 'slipway doctor' pass on {desired.NodesInScope.Count} nodes", desired.NodesInScope);
+        Create(CheckStages.AfterRun, $"all checks of 'slipway doctor' pass on the nodes of this run", desired.NodesInScope);
 
     public Verification Create(CheckStages stage, string description, IReadOnlyList<NodeSpec> nodes)
     {

@@ -254,7 +254,7 @@ public static class CiliumPlanner
         }
         else if (EndsAudit(desired.CiliumValues, before))
         {
-            yield return "policies.audit: false -> true: everything that policies closed opens again, on all nodes at once";
+            yield return "policies.audit: false -> true: all traffic that network policies blocked is allowed again, on all nodes at once";
         }
     }
 

@@ -57,7 +57,7 @@ internal static class OwnerRules
             {
                 Consequences =
                 [
-                    .. audit ? ["everything that policies closed opens again, on all nodes at once"] : (string[])[],
+                    .. audit ? ["all traffic that network policies blocked is allowed again, on all nodes at once"] : (string[])[],
                     $"the mode changes for good only when you then set policyAuditMode: {(audit ? "true" : "false")} in {owner.Name}",
                 ],
             },

@@ -41,7 +41,7 @@ public sealed class EnforcementStop
                     Kind = ActionKind.Update,
                     Cost = ActionCost.Live,
                     Summary = "stop enforcing policies on all nodes",
-                    Consequences = ["everything that policies closed opens again; Talos' firewall stays as it is"],
+                    Consequences = ["all traffic that network policies blocked is allowed again; Talos' firewall stays as it is"],
                 },
             ],
             []
