@@ -152,9 +152,7 @@ internal static class LeavingProposals
             Node = node.Name,
             Expected = "etcd with a quorum",
             Found = observed.Cluster.Gaps.Etcd ?? "no members",
-            Step = isControlPlane
-                ? new NodeFixes(after, node, observed).RestoreEtcd
-                : new("see the next step with", AdvisedCommand.Status),
+            Step = isControlPlane ? new NodeFixes(after, node, observed).RestoreEtcd : new("see the next step with", AdvisedCommand.Status),
         };
     }
 
