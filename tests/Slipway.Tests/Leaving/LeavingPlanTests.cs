@@ -193,8 +193,10 @@ public sealed class LeavingPlanTests
         Assert.Single(Planner.Plan(leaving.Limit(s_desired, new Plan([pending], [])), seen).Actions);
     }
 
-    [Fact]
-    public void The_drain_of_a_node_of_a_pair_announces_the_switch()
+    [Theory]
+    [InlineData(false, DeparturePlanner.DrainId)]
+    [InlineData(true, DeparturePlanner.ResetId)]
+    public void The_step_that_stops_a_validator_of_a_pair_announces_the_switch(bool skipsDrain, string phase)
     {
         var pair = new ValidatorSpec
         {
@@ -203,12 +205,14 @@ public sealed class LeavingPlanTests
             Nodes = ["w1", "w2"],
         };
         var desired = s_desired with { Spec = s_desired.Spec with { Validators = [pair] } };
-        var departure = new Departure(desired.Spec.Workers.First()) { Returns = true };
+        var departure = new Departure(desired.Spec.Workers.First()) { Returns = true, SkipsDrain = skipsDrain };
 
         var plan = LeavingPlan.Create([departure], desired, desired, s_running, goesOn: false).Plan;
 
-        var drain = Assert.Single(plan.Actions, action => action.Phase == DeparturePlanner.DrainId);
-        Assert.EndsWith("the identity first moves to w2", Assert.Single(drain.Consequences), StringComparison.Ordinal);
+        var announcing = plan.Actions.Where(action =>
+            action.Consequences.Any(text => text.EndsWith("the identity first moves to w2", StringComparison.Ordinal))
+        );
+        Assert.Equal(phase, Assert.Single(announcing).Phase);
     }
 
     [Fact]

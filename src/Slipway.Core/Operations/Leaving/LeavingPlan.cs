@@ -83,12 +83,19 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 foreach (var step in DeparturePlanner.Steps)
                 {
                     var planned = step.Plan(departure, afterEarlierDepartures).Select(action => action with { Phase = step.Id });
-                    actions.AddRange(planned.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec)));
+                    actions.AddRange(planned.Select(action => AnnounceSwitch(action, departure)));
                 }
             }
 
             actions.AddRange(followUp.Actions.Select(action => ReinstallRules.AddChanges(action, desired, observed)));
             return actions;
+        }
+
+        /// <summary>Only the first step that stops the validator moves the identity.</summary>
+        private PlannedAction AnnounceSwitch(PlannedAction action, Departure departure)
+        {
+            var stoppingStep = departure.SkipsDrain ? DeparturePlanner.ResetId : DeparturePlanner.DrainId;
+            return action.Phase == stoppingStep ? SwitchAnnouncement.AddTo(action, desired.Spec) : action;
         }
 
         public List<string> FindWarnings(FollowUp followUp) =>
