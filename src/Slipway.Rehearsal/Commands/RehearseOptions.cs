@@ -70,8 +70,8 @@ internal sealed class RehearseOptions
     private readonly Option<string?> _agent = new("--agent")
     {
         Description =
-            $"run this real filter agent on each machine with the filter; needs root (default as root: {BuiltAgent}, "
-            + "if it exists and --verify is not given)",
+            "run this real filter agent on each machine with the filter; requires root. If you run as root without --verify, "
+            + $"the default is {BuiltAgent}, provided that it exists",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source("") },
     };

@@ -33,7 +33,7 @@ internal static class SpecReference
             page.Add($"## {key.Name}").AddTable(s_columns, Below(key.Name, key.Shape).Select(entry => Row(entry.Path, entry.Key)));
         }
 
-        var formats = Formats(ClusterKeys.Root.Shape).Select(format => (format.Name, format.Expected)).Distinct();
+        var formats = Formats(ClusterKeys.Root.Shape).Select(format => (Name: FormatName(format), format.Expected)).Distinct();
         return page.Add("## Types")
             .AddTable(
                 ["Type", "Format"],
@@ -82,8 +82,12 @@ internal static class SpecReference
             ListShape list => $"list of {list.Least} to {list.Most}: {TypeName(list.Item)}",
             MapShape map => $"{Bare(map.Key.Name)} → {TypeName(map.Value)}",
             MappingShape { ExactlyOne.Count: > 0 } mapping => $"mapping with one of {CodeList(mapping.ExactlyOne)}",
+            TextShape text => Bare(FormatName(text.Format)),
             _ => Bare(shape.Kind),
         };
+
+    /// <summary>Messages call two formats "a link name", but the table of types needs a distinct name for each.</summary>
+    private static string FormatName(TextFormat format) => format == NameFormats.DevicePattern ? "a link name or pattern" : format.Name;
 
     private static string Bare(string name) => name.Split(' ', 2) is ["a" or "an" or "the", var rest] ? rest : name;
 }

@@ -23,7 +23,7 @@ internal sealed class DrainFlags
     private readonly Option<bool> _emptyDir = new("--delete-emptydir-data")
     {
         Description =
-            "evict pods with emptyDir volumes and lose that data, which is the default; with =false, refuse to drain "
+            "evict pods with emptyDir volumes, whose data is lost (default: true); with --delete-emptydir-data=false, refuse to drain "
             + "a node that has such pods",
         DefaultValueFactory = _ => true,
     };
@@ -86,7 +86,7 @@ internal sealed class RolloutFlags
     {
         Description =
             "maximum number of workers that are down at the same time (default 1 validator, or 4 other workers); "
-            + "never more than half of all workers",
+            + "limited to half of all workers, but at least one",
         HelpName = "N",
     };
 
@@ -113,7 +113,7 @@ internal sealed class RolloutFlags
 /// <summary>Option of every command that takes nodes down: the spec's maintenance windows hold unless it is given.</summary>
 internal sealed class WindowFlag
 {
-    public Option<bool> Option { get; } = new("--ignore-windows") { Description = "do not wait for a maintenance window" };
+    public Option<bool> Option { get; } = new("--ignore-windows") { Description = "proceed even outside the maintenance windows" };
 
     public RunOptions Into(RunOptions options, CommandContext context) => options with { KeepsWindows = !context.Get(Option) };
 }

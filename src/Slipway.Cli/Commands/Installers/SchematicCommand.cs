@@ -24,7 +24,7 @@ internal sealed class SchematicCommand : SlipwayCommand
         new("slipway schematic -f cluster.yaml", "show the installer of each node, and its contents"),
         new(
             "slipway schematic -f cluster.yaml --node worker1 | curl --data-binary @- https://factory.talos.dev/schematics",
-            "register the schematic with the Image Factory (needed once)"
+            "register the schematic with the Image Factory yourself; 'slipway up' normally does this"
         ),
         new("slipway schematic -f cluster.yaml -o json", "print JSON for a pipeline"),
     ];

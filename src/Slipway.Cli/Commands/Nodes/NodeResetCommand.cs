@@ -10,8 +10,8 @@ internal sealed class NodeResetCommand : LeavingCommand
     public NodeResetCommand()
         : base(
             "reset",
-            "Drain a node and reset it to maintenance mode. Wipes its machine config and data. The node stays in "
-                + "the spec, and 'slipway up' reinstalls it"
+            "Drain a node and reset it to maintenance mode. Wipes its machine config and EPHEMERAL partition, but keeps its data "
+                + "disks. The node stays in the spec, and 'slipway up' reinstalls it"
         ) => _node = NodeChoice.One(this, "the node to reset");
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -31,7 +31,7 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
     private readonly Option<bool> _skipWindow = new("--skip-restart-window")
     {
         Description =
-            "do not wait for a long gap in the leader schedule, only for a few seconds without leader slots; the validator may miss blocks",
+            "wait only for a gap of a few seconds in the leader schedule, instead of a long gap; the validator may miss blocks",
     };
 
     public ValidatorSwitchCommand()

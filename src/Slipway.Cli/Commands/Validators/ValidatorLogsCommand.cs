@@ -15,7 +15,7 @@ internal sealed class ValidatorLogsCommand : FollowCommand
     private readonly Option<bool> _previous = new("--previous") { Description = "show the log from before the client's last crash" };
 
     public ValidatorLogsCommand()
-        : base("logs", "Show validator logs. For a stopped validator, shows the log of the program that runs on its disks", "lines")
+        : base("logs", "Show validator logs. For a stopped validator, shows the output of 'slipway validator run'", "lines")
     {
         _nodes = NodeChoice.Reading(this).OrValidators();
         AddOptions(Tail, Follow, _previous);

@@ -36,7 +36,7 @@ internal sealed class ValidatorStopCommand : WorkCommand
     private readonly Option<bool> _skipWindow = new("--skip-restart-window")
     {
         Description =
-            "move the identity without waiting for a long gap in the leader schedule, only for a few seconds without leader slots; the "
+            "before moving the identity, wait only for a gap of a few seconds in the leader schedule, instead of a long gap; the "
             + "validator may miss blocks",
     };
 

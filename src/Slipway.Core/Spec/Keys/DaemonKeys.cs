@@ -18,8 +18,9 @@ internal static class DaemonKeys
             .Key(
                 "reinstallWorkers",
                 Choice(("afterApproval", WorkerReinstall.AfterApproval), ("automatic", WorkerReinstall.Automatic)),
-                "When the repair policy manage reinstalls a wiped worker: afterApproval or automatic. Use automatic only if you trust "
-                    + "every machine on the nodes' network. Control planes always wait for approval.",
+                "Whether the daemon waits for approval before it reinstalls a wiped worker. Applies only if the repair policy is "
+                    + "manage. Use automatic only if you trust every machine on the nodes' network. Control planes always "
+                    + "wait for approval.",
                 daemon => daemon.ReinstallWorkers,
                 (daemon, when) => daemon with { ReinstallWorkers = when }
             )

@@ -27,8 +27,9 @@ internal static class PolicyKeys
             .Key(
                 "hostFirewall",
                 Flag,
-                "Talos' ingress firewall, which protects a node from boot, before Cilium has loaded its network policies. Set true "
-                    + "for all nodes, even in audit mode, or false for none. If you omit the key, only validator workers without an IPv6 "
+                "Talos' ingress firewall, which protects a node from boot, before Cilium has loaded its network policies. With true, "
+                    + "all nodes get the firewall, even in audit mode. With false, no node gets it. "
+                    + "If you omit the key, only validator workers without an IPv6 "
                     + "address get the firewall, and only while the network policies are enforced. The firewall requires "
                     + "network.operatorCIDRs, and every node's address must be an IP address rather than a DNS name. If either "
                     + "requirement is not met, true is an error, and omitting the key leaves the firewall off with a warning.",
