@@ -36,7 +36,7 @@ public static class ClusterImport
             var masquerade = draft.Draft.Masquerade.ToString().ToLowerInvariant();
             output.Note(
                 $"'slipway up' installs Cilium {draft.Draft.Cilium} (cilium.version) with the masquerading mode {masquerade} "
-                    + "(cilium.masquerade), and the network policies. Cilium cannot be downgraded later"
+                    + "(cilium.masquerade), and the network policies. It cannot downgrade Cilium later"
             );
         }
 
