@@ -17,8 +17,8 @@ internal sealed class NodeRemoveCommand : LeavingCommand
     public NodeRemoveCommand()
         : base(
             "remove",
-            "Remove nodes from the cluster. Drains each node, removes it from etcd, wipes its machine, and deletes its validator and its "
-                + "Node object. Then updates the spec and the network policies"
+            "Remove nodes from the cluster. Drains each node, removes it from etcd, wipes its machine, and deletes its Node object. "
+                + "Then updates the spec and the network policies. Refuses a node that a validator in the spec uses"
         )
     {
         _nodes = NodeChoice.Some(this, "nodes to remove, one at a time");

@@ -16,7 +16,8 @@ internal sealed class ReprovisionCommand : LeavingCommand
     public ReprovisionCommand()
         : base(
             "reprovision",
-            "Wipe a node's system disk and reinstall it from the spec. Data on its other disks is kept, and no other node is changed"
+            "Wipe a node and set it up again from the spec. Erases its machine config and EPHEMERAL partition, but not the installed "
+                + "Talos image. Data on its other disks is kept, and no other node is changed"
         )
     {
         _node = NodeChoice.One(this, "the node to reinstall");

@@ -30,7 +30,7 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
 
     private readonly Option<bool> _skipWindow = new("--skip-restart-window")
     {
-        Description = "wait only for a gap of a few seconds in the leader schedule, instead of a long gap; the validator may miss blocks",
+        Description = "wait only until the next leader slot is at least 24 slots away, instead of 48; the validator may miss blocks",
     };
 
     public ValidatorSwitchCommand()

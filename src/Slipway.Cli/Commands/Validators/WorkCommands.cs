@@ -36,7 +36,7 @@ internal sealed class ValidatorStopCommand : WorkCommand
     private readonly Option<bool> _skipWindow = new("--skip-restart-window")
     {
         Description =
-            "before moving the identity, wait only for a gap of a few seconds in the leader schedule, instead of a long gap; the "
+            "before moving the identity, wait only until the next leader slot is at least 24 slots away, instead of 48; the "
             + "validator may miss blocks",
     };
 
