@@ -17,7 +17,7 @@ internal sealed class ReprovisionCommand : LeavingCommand
         : base(
             "reprovision",
             "Wipe a node and set it up again from the spec. Erases its machine config and EPHEMERAL partition, but not the installed "
-                + "Talos image. Data on its other disks is kept, and no other node is changed"
+                + "Talos image. Data on its other disks is kept"
         )
     {
         _node = NodeChoice.One(this, "the node to reinstall");
