@@ -47,7 +47,7 @@ public sealed class InitTests
         var entry = Regex.Match(await InitAsync(lab, ^1.., "--control-planes 0"), @"(?s)\nnodes:\n(.*?\n)\n").Groups[1].Value;
         await lab.ChangeSpecAsync(spec => SwitchOn(spec.Replace("\nnodes:\n", $"\nnodes:\n{entry}", StringComparison.Ordinal)), Cancel);
 
-        Assert.Contains("  worker2\n", await PlanAsync(lab), StringComparison.Ordinal);
+        Assert.Matches("\n  worker2 +wiped .*overwritten with Talos", await PlanAsync(lab));
         Assert.Contains(
             "  # 64 CPUs of 32 cores; NUMA node 0 has CPUs 0-63; NIC enp1s0f0np0, mlx5_core, up to 63 queues\n",
             draft,
