@@ -78,7 +78,7 @@ internal sealed class HubbleUiCommand : SlipwayCommand
                 context.Output.Warn($"kubectl port-forward keeps failing; retrying until Ctrl-C: {attempt.Errors.Trim()}");
             }
 
-            // kubectl exits when the pod is replaced or the API server restarts.
+            // kubectl exits when its connection closes: the API server has restarted, or a request to a replaced pod has failed.
             await Task.Delay(s_pause, session.Time, cancellationToken);
         }
     }
