@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
 using Slipway.Core.Spec;
 using Slipway.Tests.Running;
 
@@ -23,6 +24,47 @@ public sealed class ModeRestartTests : RunTests
 
         Assert.Empty((await UpAsync()).Done);
         Assert.Equal(restarts, Fake.AgentRestarts);
+    }
+
+    [Theory]
+    [InlineData("deployed")]
+    [InlineData("failed")]
+    public async Task The_agents_restart_although_the_run_ends_once_helm_has_written_the_new_mode(string status)
+    {
+        await UpAsync(audit: true, rollsOut: null);
+        Fake.AfterUpgrade = () =>
+        {
+            Fake.Release = Fake.Release! with { Status = status };
+            throw new SlipwayException(FailureReason.Helm, "helm was killed");
+        };
+        await Assert.ThrowsAsync<SlipwayException>(() => UpAsync(audit: false, rollsOut: null));
+        Fake.AfterUpgrade = null;
+
+        await UpAsync();
+
+        Assert.Equal(1, Fake.AgentRestarts);
+    }
+
+    [Theory]
+    [InlineData("{}")]
+    [InlineData("""{"team": "network"}""")]
+    public async Task A_later_change_keeps_the_pod_annotations_and_restarts_no_agent(string annotations)
+    {
+        foreach (var (audit, mtu) in new[] { (true, 1500), (false, 1500), (false, 9000) })
+        {
+            var values = new JsonObject
+            {
+                ["policyAuditMode"] = audit,
+                ["MTU"] = mtu,
+                ["podAnnotations"] = JsonNode.Parse(annotations),
+            };
+            Fake.Desired = Fake.Desired with { CiliumValues = values };
+            await UpAsync();
+        }
+
+        Assert.Equal(1, Fake.AgentRestarts);
+        Assert.Equal($"{JsonNode.Parse(annotations)!["team"]}", $"{Fake.Release!.Values["podAnnotations"]!["team"]}");
+        Assert.Empty((await UpAsync()).Done);
     }
 
     private async Task UpAsync(bool audit, bool? rollsOut)

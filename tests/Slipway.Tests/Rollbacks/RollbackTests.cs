@@ -36,6 +36,20 @@ public sealed class RollbackTests : RunTests
     }
 
     [Fact]
+    public async Task A_rollback_of_the_audit_mode_restarts_the_agents_without_rollOutCiliumPods()
+    {
+        foreach (var audit in new[] { true, false })
+        {
+            Fake.Desired = Fake.Desired with { CiliumValues = new JsonObject { ["policyAuditMode"] = audit } };
+            await UpAsync();
+        }
+
+        await RollBackAsync(LastRun);
+
+        Assert.Equal(2, Fake.AgentRestarts);
+    }
+
+    [Fact]
     public async Task A_rollback_restores_configs_release_and_policies_and_another_one_brings_the_run_back()
     {
         await UpAsync();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
+using Slipway.Core.Cilium;
 using Slipway.Core.Draining;
 using Slipway.Core.Evidence;
 using Slipway.Core.Failures;
@@ -13,6 +14,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades.Effects;
+using Slipway.MachineConfig;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Rehearsal.Kubernetes.Containers.Cilium;
@@ -331,7 +333,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
         }
     }
 
-    /// <summary>How often a patch of the agents' pod template has restarted them.</summary>
+    /// <summary>How often a change of the annotations in the agents' pod template has restarted them.</summary>
     public int AgentRestarts { get; private set; }
 
     public Task<JsonObject> PatchAsync(ManifestId id, JsonObject patch, bool dryRun, CancellationToken cancellationToken)
@@ -387,16 +389,23 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
     {
         Upgrades++;
         OnUpgrade?.Invoke();
-        Release = new ReleaseObservation(
-            "cilium",
-            "kube-system",
-            Upgrades,
-            "deployed",
-            $"cilium-{upgrade.ChartVersion}",
-            (JsonObject)Desired.CiliumValues.DeepClone()
-        );
-        Revisions.Add(Release);
+        var values = YamlValues.Read("values", upgrade.Values.Reveal(), 0, new List<Diagnostic>()).Values;
+        Deploy(new ReleaseObservation("cilium", "kube-system", Upgrades, "deployed", $"cilium-{upgrade.ChartVersion}", values));
+        AfterUpgrade?.Invoke();
         return Task.CompletedTask;
+    }
+
+    public Action? AfterUpgrade { get; set; }
+
+    private void Deploy(ReleaseObservation revision)
+    {
+        if (Release is not null && !JsonNode.DeepEquals(Release.Values["podAnnotations"], revision.Values["podAnnotations"]))
+        {
+            AgentRestarts++;
+        }
+
+        Release = revision;
+        Revisions.Add(revision);
     }
 
     /// <summary>Every revision that the release had.</summary>
@@ -404,8 +413,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
 
     public Task RollbackAsync(HelmTarget target, int revision, CancellationToken cancellationToken)
     {
-        Release = Revisions.First(former => former.Revision == revision) with { Revision = ++Upgrades };
-        Revisions.Add(Release);
+        Deploy(Revisions.First(former => former.Revision == revision) with { Revision = ++Upgrades });
         return Task.CompletedTask;
     }
 
