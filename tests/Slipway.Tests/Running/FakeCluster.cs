@@ -338,12 +338,6 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
 
     public Task<JsonObject> PatchAsync(ManifestId id, JsonObject patch, bool dryRun, CancellationToken cancellationToken)
     {
-        if (!dryRun && id is { Kind: "DaemonSet", Name: "cilium" } && patch["spec"]?["template"] is not null)
-        {
-            AgentRestarts++;
-            return Task.FromResult(patch);
-        }
-
         var patched = MergePatch.Apply(_objects[id].DeepClone(), patch)!.AsObject();
         return Task.FromResult(dryRun ? patched : _objects[id] = patched);
     }

@@ -55,7 +55,7 @@ internal sealed class LiveCilium(JsonObject values)
     public static JsonObject OwnValues(ClusterSpec spec, ReleaseObservation release)
     {
         var generated = CiliumValues.For(spec);
-        return Beyond(generated, ChartDefaults.Complete(release.Values, generated));
+        return Beyond(generated, ChartDefaults.Complete(AuditModeAnnotation.Remove(release.Values), generated));
     }
 
     /// <summary>Says what runs beside the release, or in its place.</summary>

@@ -15,9 +15,14 @@ spec:
     metadata:
       labels:
         k8s-app: cilium
-      {{- if .Values.rollOutCiliumPods }}
+      {{- if or .Values.rollOutCiliumPods .Values.podAnnotations }}
       annotations:
+        {{- if .Values.rollOutCiliumPods }}
         checksum/config: {{ include (print $.Template.BasePath "/configmap.yaml") . | sha256sum | quote }}
+        {{- end }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- end }}
     spec:
       hostNetwork: true

@@ -197,8 +197,12 @@ public static class CiliumPlanner
     }
 
     /// <summary>Compares values, treating an explicit chart default as equal to an unset value.</summary>
-    private static IEnumerable<ConfigChange> Compare(JsonObject running, JsonObject wanted) =>
-        ValueDiff.Between(ChartDefaults.Complete(running, wanted), ChartDefaults.Complete(wanted, running));
+    private static IEnumerable<ConfigChange> Compare(JsonObject running, JsonObject wanted)
+    {
+        var before = AuditModeAnnotation.Remove(running);
+        var after = AuditModeAnnotation.Remove(wanted);
+        return ValueDiff.Between(ChartDefaults.Complete(before, after), ChartDefaults.Complete(after, before));
+    }
 
     private static IEnumerable<string> DescribeLostEdits(ReleaseObservation live, ReleaseDrift drift)
     {
@@ -227,11 +231,7 @@ public static class CiliumPlanner
     {
         // Measured: gaps of 4 to 19 s in four restarts. The agent's proxy answers for pods that have rules on names.
         var order = desired.CiliumValues["updateStrategy"]?["rollingUpdate"]?["maxUnavailable"]?.ToString() == "1" ? ", one at a time" : "";
-        if (
-            desired.Spec.Cilium.Defaults == CiliumDefaults.Chart
-            && !RollsOutAgents(desired.CiliumValues)
-            && !NeedsAgentRestart(before, desired.CiliumValues)
-        )
+        if (desired.Spec.Cilium.Defaults == CiliumDefaults.Chart && !AuditModeAnnotation.RestartsAgents(before, desired.CiliumValues))
         {
             yield return $"without rollOutCiliumPods, agents may keep their old settings until they restart: {RestartAgents}";
         }
@@ -257,12 +257,6 @@ public static class CiliumPlanner
             yield return "policies.audit: false -> true: all traffic that network policies blocked is allowed again, on all nodes at once";
         }
     }
-
-    /// <summary>True if the audit mode changes and the chart does not restart the agents, which read it only when they start.</summary>
-    internal static bool NeedsAgentRestart(JsonObject before, JsonObject after) =>
-        IsAudit(before) != IsAudit(after) && !RollsOutAgents(after);
-
-    private static bool RollsOutAgents(JsonObject values) => new ValueReader(values).Flag("rollOutCiliumPods");
 
     /// <summary>Whether policies begin to drop packets with these values.</summary>
     internal static bool EndsAudit(JsonObject before, JsonObject after) => IsAudit(before) && !IsAudit(after);

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Reporting;
 using Slipway.Core.Timing;
 
@@ -23,10 +22,10 @@ internal sealed class CiliumInstaller(
     public CiliumFacts Facts => facts;
 
     public Task UpgradeAsync(CancellationToken cancellationToken) =>
-        ChangeReleaseAsync(() => UpgradeAsync(Release, cancellationToken), cancellationToken);
+        RepeatAsync(() => UpgradeAsync(Release, cancellationToken), cancellationToken);
 
     public Task RollBackAsync(int revision, CancellationToken cancellationToken) =>
-        ChangeReleaseAsync(() => helm.RollbackAsync(Release, revision, cancellationToken), cancellationToken);
+        RepeatAsync(() => helm.RollbackAsync(Release, revision, cancellationToken), cancellationToken);
 
     /// <exception cref="SlipwayException">Unsafe: somebody else's helm may be changing the release.</exception>
     public void ThrowIfHelmRuns()
@@ -35,27 +34,6 @@ internal sealed class CiliumInstaller(
         {
             throw new SlipwayException(FailureReason.Unsafe, refusal.Message) { Hint = refusal.Hint };
         }
-    }
-
-    private async Task ChangeReleaseAsync(Func<Task> runHelm, CancellationToken cancellationToken)
-    {
-        var needsRestart = latest.Cluster.Release is { } live && CiliumPlanner.NeedsAgentRestart(live.Values, desired.CiliumValues);
-        await RepeatAsync(runHelm, cancellationToken);
-        if (needsRestart)
-        {
-            await RestartAgentsAsync(cancellationToken);
-        }
-    }
-
-    /// <summary>Starts a rolling restart as 'kubectl rollout restart' does. The annotation does not count as a manual edit.</summary>
-    private Task RestartAgentsAsync(CancellationToken cancellationToken)
-    {
-        log.Notice("restarting the Cilium agents, because the audit mode has changed");
-        var agents = new ManifestId("apps/v1", "DaemonSet", CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release);
-        var annotations = new JsonObject { ["kubectl.kubernetes.io/restartedAt"] = $"{clock.Time.GetUtcNow():O}" };
-        var template = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations } };
-        var patch = new JsonObject { ["spec"] = new JsonObject { ["template"] = template } };
-        return RepeatAsync(() => kubernetes.PatchAsync(agents, patch, dryRun: false, cancellationToken), cancellationToken);
     }
 
     /// <summary>helm gives up at once when the API goes away under it; its requests are safe to retry.</summary>
@@ -101,12 +79,15 @@ internal sealed class CiliumInstaller(
             await kubernetes.DeleteAsync(new ManifestId("v1", "Secret", target.Namespace, certificate.Name), cancellationToken);
         }
 
+        var values = latest.Cluster.Release is { } live
+            ? AuditModeAnnotation.AddIfNeeded(live.Values, desired.CiliumValues)
+            : desired.CiliumValues;
         await helm.UpgradeAsync(
             target,
             new HelmUpgrade(
                 cilium.Chart,
                 cilium.Version.ToString()[1..],
-                new Sensitive(ValuesYaml.Write(desired.CiliumValues)),
+                new Sensitive(ValuesYaml.Write(values)),
                 clock.Options.CiliumTimeout,
                 ReportProgress
             )
