@@ -75,6 +75,7 @@ public sealed class VerifyFaultsTests
         var run = await RehearsedRun.SmallAsync("--fault", "misconfig:policies-late@w1");
 
         run.AssertFailed(6, "w1", "verify", "network policies are in force on w1", "w1: policy-enabled: none");
+        Assert.Matches("expected +network policies are loaded on w1 in audit mode", run.Process.Error);
     }
 
     [Fact]

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Time.Testing;
 using Slipway.Core.Daemon;
 using Slipway.Core.Failures;
 using Slipway.Core.Planning;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Tests.Daemon;
@@ -26,6 +28,18 @@ public sealed class RunSupervisorTests : DaemonTests
 
         Assert.Equal(reason, supervisor.Reason);
         Assert.Equal(reason is not null, error is OperationCanceledException);
+    }
+
+    [Fact]
+    public void The_step_of_a_waiting_run_shows_the_display_text_of_the_condition()
+    {
+        using var supervisor = new RunSupervisor(Records, Fake.Desired, Fake.Time, _ => { });
+        supervisor.Begin(new Plan([PlannedAction.Update("w1", "change", ActionCost.Live)], []));
+        var wait = new ConditionChanged("verify", "policies are in force", ConditionState.Waiting) { DisplayText = "policies are loaded" };
+
+        supervisor.Report(wait);
+
+        Assert.Equal("waiting: policies are loaded", supervisor.Run?.Step);
     }
 
     [Fact]

@@ -39,6 +39,20 @@ public sealed class ConditionPollerTests
         );
     }
 
+    [Fact]
+    public async Task A_timeout_shows_the_display_text_and_keeps_the_description_for_JSON()
+    {
+        var condition = new Condition("policies are in force", "w1", _ => Task.FromResult(Verdict.Waiting("not yet")))
+        {
+            DisplayText = "policies are loaded",
+        };
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync([condition], TimeSpan.FromSeconds(10)));
+
+        Assert.EndsWith("waiting for: policies are loaded", error.Message, StringComparison.Ordinal);
+        Assert.Equal("policies are in force", error.Expected);
+    }
+
     /// <summary>A check that only warns does so once its own patience is over, which it judges at the beginning of a look.</summary>
     [Theory]
     [InlineData(true)]
