@@ -33,6 +33,9 @@ public sealed record FailureReport
 
     public string? Expected { get; init; }
 
+    /// <summary>Replaces <see cref="Expected"/> for people, but not in JSON.</summary>
+    internal string? DisplayText { get; init; }
+
     public string? Found { get; init; }
 
     public string? Hint { get; init; }
@@ -106,6 +109,7 @@ public sealed record FailureReport
                 Node = known.Node,
                 Phase = known.Phase,
                 Expected = known.Expected,
+                DisplayText = known.DisplayText,
                 Found = known.Found,
                 Hint = known.Hint,
                 Step = known.Step,
@@ -152,7 +156,7 @@ public sealed record FailureReport
             "red",
             $"{where}{(Message.StartsWith(said, StringComparison.Ordinal) ? Message[said.Length..] : Message)}"
         );
-        Detail("expected", Expected);
+        Detail("expected", DisplayText ?? Expected);
         Detail("found", Found is not null && Message.Contains(Found, StringComparison.Ordinal) ? null : Found);
         Detail("log", LogFile);
         if (Hint is not null)

@@ -34,7 +34,7 @@ internal static class EventText
             ),
             ConditionChanged { State: ConditionState.Waiting } condition => ($"    {Describe(condition)}", Style.Plain),
             ConditionChanged condition => (
-                $"    {Choice.Format(condition.State)}: {GetText(condition)}{InParentheses(condition.Reason)}",
+                $"    {Choice.Format(condition.State)}: {condition.Text}{InParentheses(condition.Reason)}",
                 StyleOf(condition.State)
             ),
             Notice { IsWarning: true } notice => ($"warning: {notice.Message}", new Style(Color.Yellow)),
@@ -45,7 +45,7 @@ internal static class EventText
         };
 
     public static string Describe(ConditionChanged waiting) =>
-        $"waiting until {GetText(waiting)}{InParentheses(waiting.Reason, Limit(waiting.Timeout))}";
+        $"waiting until {waiting.Text}{InParentheses(waiting.Reason, Limit(waiting.Timeout))}";
 
     public static string? Limit(TimeSpan? timeout) => timeout is { } time ? $"timeout {Durations.Format(time)}" : null;
 
@@ -80,8 +80,6 @@ internal static class EventText
             ConditionState.Skipped => new Style(Color.Blue),
             _ => Style.Plain,
         };
-
-    private static string GetText(ConditionChanged condition) => condition.DisplayText ?? condition.Description;
 
     private static string InParentheses(params string?[] parts) => Join(parts) is { Length: > 0 } text ? $" ({text})" : "";
 

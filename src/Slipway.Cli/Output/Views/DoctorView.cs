@@ -137,7 +137,7 @@ internal static class DoctorView
                 CheckOutcome.Pass => $"{line.Name}: {line.Got}",
                 CheckOutcome.NotApplicable => $"{line.Name}: does not apply: {line.Reason}",
                 CheckOutcome.Unknown => $"{line.Name}: unknown: {line.Reason}",
-                _ => $"{line.Name}: expected {line.Expected}, found {line.Got}",
+                _ => $"{line.Name}: expected {line.DisplayText ?? line.Expected}, found {line.Got}",
             }
         );
         if (line.Outcome is not (CheckOutcome.Pass or CheckOutcome.NotApplicable))

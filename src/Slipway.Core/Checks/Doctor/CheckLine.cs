@@ -19,6 +19,9 @@ public sealed record CheckLine
 
     public string? Expected { get; init; }
 
+    /// <summary>Replaces <see cref="Expected"/> for people, but not in JSON.</summary>
+    internal string? DisplayText { get; init; }
+
     public string? Got { get; init; }
 
     /// <summary>Why it does not apply, or could not be looked at; only then.</summary>
@@ -76,7 +79,7 @@ public sealed record CheckLine
         {
             CheckOutcome.NotApplicable => $"{Name}: {Reason}",
             CheckOutcome.Unknown => $"{Name}: unknown: {Reason}{(Fix is null ? "" : $"; {Fix}")}",
-            _ => $"{Name}: expected {Expected}, found {Got}{(Fix is null ? "" : $"; {Fix}")}",
+            _ => $"{Name}: expected {DisplayText ?? Expected}, found {Got}{(Fix is null ? "" : $"; {Fix}")}",
         };
 }
 

@@ -19,6 +19,9 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
 
     public string? Expected { get; init; }
 
+    /// <summary>Replaces <see cref="Expected"/> for people, but not in JSON.</summary>
+    internal string? DisplayText { get; init; }
+
     public string? Found { get; init; }
 
     /// <summary>Suggested next step.</summary>
@@ -52,6 +55,7 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
             Node = Node,
             Phase = Phase,
             Expected = Expected,
+            DisplayText = DisplayText,
             Found = found ?? Found,
             Step = step,
             Kind = Kind,

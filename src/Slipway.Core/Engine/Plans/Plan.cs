@@ -96,6 +96,9 @@ internal sealed record PlanWarning(string Text)
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnmetVerification(string Phase, string Expected, string? Node, string Found)
 {
+    /// <summary>Replaces <see cref="Expected"/> for people, but not in JSON.</summary>
+    internal string? DisplayText { get; init; }
+
     /// <summary>No answer came in time, so the condition may hold.</summary>
     internal bool IsUnknown { get; init; }
 
@@ -108,5 +111,5 @@ public sealed record UnmetVerification(string Phase, string Expected, string? No
     /// <summary>The step that fixes the problem; null if the check does not know one.</summary>
     internal NextStep? Step { get; init; }
 
-    public override string ToString() => $"expected: {Expected}; found: {Found}";
+    public override string ToString() => $"expected: {DisplayText ?? Expected}; found: {Found}";
 }

@@ -66,8 +66,11 @@ public sealed record ActionFinished(PlannedAction Action, bool Succeeded, TimeSp
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConditionChanged(string Phase, string Description, ConditionState State, string? Reason = null) : RunEvent
 {
-    /// <summary>Replaces the description in progress lines; null to print the description.</summary>
+    /// <summary>Replaces the description for people; null to show the description.</summary>
     internal string? DisplayText { get; init; }
+
+    /// <summary>The text to show to people.</summary>
+    internal string Text => DisplayText ?? Description;
 
     /// <summary>How long the run waits for the condition at most.</summary>
     internal TimeSpan? Timeout { get; init; }

@@ -123,13 +123,14 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
             reason,
             // The description reads as if it were met, so a failure is told by its reason.
             verdict.State == ConditionState.Waiting
-                ? $"timed out after {DurationText.Format(timeout)} waiting for: {condition.Description}"
+                ? $"timed out after {DurationText.Format(timeout)} waiting for: {condition.Text}"
                 : $"verification failed: {verdict.Reason}"
         )
         {
             Phase = phase,
             Node = condition.Node ?? verdict.Node,
             Expected = condition.Description,
+            DisplayText = condition.DisplayText,
             Found = verdict.Reason,
             Step = verdict.Step ?? SuggestStep(reason),
         };
@@ -158,6 +159,9 @@ public sealed record Condition(string Description, string? Node, Func<Cancellati
     /// <summary>True when one look asks every node or agent many questions. Such a condition is looked at less often.</summary>
     internal bool IsCostly { get; init; }
 
-    /// <summary>Replaces the description in progress lines. The description identifies the condition in JSON and in journals.</summary>
+    /// <summary>Replaces the description for people. The description identifies the condition in JSON and in journals.</summary>
     internal string? DisplayText { get; init; }
+
+    /// <summary>The text to show to people.</summary>
+    internal string Text => DisplayText ?? Description;
 }

@@ -150,7 +150,7 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
             NodeProgress node => run with { Step = $"{node.Node}: {node.State}{DescribeTimeout(node.Timeout)}" },
             ConditionChanged { State: ConditionState.Waiting } wait => run with
             {
-                Step = $"waiting: {wait.Description}{DescribeTimeout(wait.Timeout)}",
+                Step = $"waiting: {wait.Text}{DescribeTimeout(wait.Timeout)}",
             },
             _ => null,
         };

@@ -50,6 +50,7 @@ internal sealed class WipeRecovery(UpgradeMarks marks, ITalosFleet fleet, IFacts
             {
                 Node = error.Node,
                 Expected = error.Expected,
+                DisplayText = error.DisplayText,
                 Found = error.Found,
                 Step = NextStep.Do(
                     new ManualStep.EditSpec(node.Name, "maintenanceAddress", Value: null),

@@ -158,7 +158,10 @@ public static class ClusterExaminer
     private static CheckLine Describe(UnmetVerification problem) =>
         problem.IsUnknown
             ? CheckLine.Unknown($"cluster.{problem.Phase}", problem.Found, Why)
-            : Line($"cluster.{problem.Phase}", Verdict.Fail(problem.Expected, problem.Found, null));
+            : Line($"cluster.{problem.Phase}", Verdict.Fail(problem.Expected, problem.Found, null)) with
+            {
+                DisplayText = problem.DisplayText,
+            };
 
     private static CheckLine Line(string check, Verdict verdict) => CheckLine.From(check, Why, verdict);
 }

@@ -41,6 +41,7 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
 
             return new UnmetVerification(phase, condition.Description, condition.Node ?? verdict.Node, verdict.Reason ?? "not true")
             {
+                DisplayText = condition.DisplayText,
                 IsUnknown = verdict.Cause == FailureReason.TimedOut,
                 Step = verdict.Step?.UnlessOnlyText(),
             };
@@ -49,6 +50,7 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
         {
             return new UnmetVerification(phase, condition.Description, condition.Node ?? error.Node, LateAnswer.Describe(error))
             {
+                DisplayText = condition.DisplayText,
                 IsUnknown = error.IsLate,
             };
         }
