@@ -7,6 +7,7 @@ using Slipway.Cli.Composition;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Ports;
+using Slipway.Core.Timing;
 using Slipway.Kubernetes;
 
 namespace Slipway.Cli.Commands.Network;
@@ -15,9 +16,6 @@ namespace Slipway.Cli.Commands.Network;
 internal sealed class HubbleUiCommand : SlipwayCommand
 {
     private const string KubectlVariable = "SLIPWAY_KUBECTL";
-
-    /// <summary>A few failures in a row are normal while the UI's pod is replaced.</summary>
-    private const int FailuresBeforeWarning = 3;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
@@ -63,17 +61,16 @@ internal sealed class HubbleUiCommand : SlipwayCommand
             ])
             .WithValidation(CommandResultValidation.None);
         var announcement = new UrlAnnouncement(context, port);
-        var failuresInARow = 0;
+        var outage = new ForwardingOutage(session.Time);
         while (true)
         {
-            var attempt = await ForwardAsync(command, announcement, cancellationToken);
+            var attempt = await ForwardAsync(command, announcement, session.Time, cancellationToken);
             if (!announcement.IsPrinted)
             {
                 throw ExplainFailedForward(attempt.ExitCode, attempt.Errors);
             }
 
-            failuresInARow = attempt.HasForwarded ? 0 : failuresInARow + 1;
-            if (failuresInARow == FailuresBeforeWarning)
+            if (outage.RecordExit(attempt.ForwardingSince))
             {
                 context.Output.Warn($"kubectl port-forward keeps failing; retrying until Ctrl-C: {attempt.Errors.Trim()}");
             }
@@ -87,22 +84,23 @@ internal sealed class HubbleUiCommand : SlipwayCommand
     private static async Task<Attempt> ForwardAsync(
         CliWrap.Command command,
         UrlAnnouncement announcement,
+        TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        var hasForwarded = false;
+        Moment? forwardingSince = null;
         var errors = new StringBuilder();
         var piped = command
             .WithStandardOutputPipe(PipeTarget.ToDelegate(line => ReadLine(line)))
             .WithStandardErrorPipe(PipeTarget.ToStringBuilder(errors));
         var exitCode = await RunAsync(piped, cancellationToken);
-        return new Attempt(hasForwarded, exitCode, errors.ToString());
+        return new Attempt(forwardingSince, exitCode, errors.ToString());
 
         void ReadLine(string line)
         {
             if (line.StartsWith("Forwarding from", StringComparison.Ordinal))
             {
-                hasForwarded = true;
+                forwardingSince ??= new Moment(time);
                 announcement.PrintOnce();
             }
         }
@@ -164,7 +162,7 @@ internal sealed class HubbleUiCommand : SlipwayCommand
         }
     }
 
-    private sealed record Attempt(bool HasForwarded, int ExitCode, string Errors);
+    private sealed record Attempt(Moment? ForwardingSince, int ExitCode, string Errors);
 
     /// <summary>Prints the URL once, when kubectl first reports that it forwards the port.</summary>
     private sealed class UrlAnnouncement(CommandContext context, string port)
