@@ -17,7 +17,6 @@ public sealed partial class CommandGuessesTests
     [InlineData("node drain worker1", "slipway reboot NODE")]
     [InlineData("node upgrade", "slipway up")]
     [InlineData("get nodes", "slipway nodes")]
-    [InlineData("get nodes --help", "slipway nodes")]
     [InlineData("get nodes --talosconfig tc", "slipway nodes")]
     [InlineData("get disks", "slipway talosconfig")]
     [InlineData("cilium status", "slipway status")]
@@ -54,6 +53,40 @@ public sealed partial class CommandGuessesTests
         var run = await CliRun.StartAsync(line.Split(' '));
 
         Assert.StartsWith($"error: {error}\n", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("node list", "node", "slipway nodes")]
+    [InlineData("get nodes", "nodes", "slipway nodes")]
+    [InlineData("cilium status", "cilium", "slipway status")]
+    [InlineData("etcd backup", "etcd", "slipway etcd snapshot FILE")]
+    [InlineData("deploy", "", "slipway up")]
+    public async Task Help_after_a_guess_prints_a_help_page_and_the_hint(string guess, string page, string command)
+    {
+        var help = await CliRun.StartAsync([.. page.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--help"]);
+
+        var run = await CliRun.StartAsync([.. guess.Split(' '), "--help"]);
+
+        Assert.Equal((ExitCodes.Ok, help.Out), (run.ExitCode, run.Out));
+        Assert.StartsWith("hint: ", run.Error, StringComparison.Ordinal);
+        Assert.Equal(command, ListCommands(run.Error)[0]);
+    }
+
+    [Theory]
+    [InlineData("apply")]
+    [InlineData("config apply-config")]
+    [InlineData("node upgrade")]
+    [InlineData("cilium upgrade-k8s")]
+    [InlineData("validator upgrade-k8s")]
+    [InlineData("validator failover")]
+    [InlineData("node delete")]
+    [InlineData("get disks")]
+    [InlineData("etcd members")]
+    public async Task Help_after_a_guess_that_was_released_as_an_error_stays_an_error(string guess)
+    {
+        var run = await CliRun.StartAsync([.. guess.Split(' '), "--help"]);
+
+        Assert.Equal((ExitCodes.BadInput, ""), (run.ExitCode, run.Out));
     }
 
     /// <summary>This also fails for a guess that is listed twice, or that has become a real command.</summary>
