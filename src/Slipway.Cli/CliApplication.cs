@@ -72,7 +72,14 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         using var signals = new StopSignals(s_stopTimeout, cancellationToken);
         try
         {
-            return await parsed.InvokeAsync(invocation, signals.Token);
+            var exitCode = await parsed.InvokeAsync(invocation, signals.Token);
+            if (FindGuessInHelpRequest(parsed) is { } guess)
+            {
+                using var output = new CliOutput(environment, GlobalSettings.FromBroken(args, environment), new Redactor());
+                output.Hint($"{guess.Problem}; {guess.Hint}");
+            }
+
+            return exitCode;
         }
         catch (IOException error) when (FailureReport.IsFullDisk(error))
         {
@@ -98,8 +105,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
             return true;
         }
 
-        // Help was requested for a command that Slipway has under another name.
-        if (parsed.Action is HelpPage && CommandGuesses.Find(parsed) is not null)
+        if (FindGuessInHelpRequest(parsed) is { } guess && CommandGuesses.RejectsHelp(parsed.CommandResult.Command, guess.Word))
         {
             return true;
         }
@@ -107,6 +113,10 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         var runsCommand = parsed.Action == parsed.CommandResult.Command.Action;
         return runsCommand && MistypedOption.Find(parsed) is not null;
     }
+
+    /// <summary>Returns null unless help was requested for a command that Slipway has under another name.</summary>
+    private static CommandGuess? FindGuessInHelpRequest(ParseResult parsed) =>
+        parsed.Action is HelpPage ? CommandGuesses.Find(parsed) : null;
 
     /// <summary>The command that is called, or whose line is being completed.</summary>
     private static Command MeantCommand(ParseResult parsed) =>

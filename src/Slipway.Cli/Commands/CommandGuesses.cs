@@ -6,7 +6,10 @@ namespace Slipway.Cli.Commands;
 /// <summary>A command that does not exist, with a hint that leads to the right one.</summary>
 /// <param name="Parent">The part of the command line that does exist, such as <c>slipway node</c>.</param>
 /// <param name="Word">The first word that is not a command.</param>
-internal sealed record CommandGuess(string Parent, string Word, string Hint);
+internal sealed record CommandGuess(string Parent, string Word, string Hint)
+{
+    public string Problem => $"'{Parent}' has no command '{Word}'";
+}
 
 /// <summary>Commands that users guess, or know from talosctl, kubectl, cilium and terraform.</summary>
 internal static class CommandGuesses
@@ -22,7 +25,16 @@ internal static class CommandGuesses
             "did you mean 'slipway up'? It needs a spec, which 'slipway init --nodes ADDRESSES' or 'slipway import' generates"
         ),
         (
-            ["upgrade", "upgrade-k8s", "node upgrade", "node upgrade-k8s", "cilium upgrade", "validator upgrade"],
+            [
+                "upgrade",
+                "upgrade-k8s",
+                "node upgrade",
+                "node upgrade-k8s",
+                "cilium upgrade",
+                "cilium upgrade-k8s",
+                "validator upgrade",
+                "validator upgrade-k8s",
+            ],
             "did you mean 'slipway up'? Change the version in the spec first"
         ),
         (["lint"], "did you mean 'slipway validate'?"),
@@ -115,6 +127,23 @@ internal static class CommandGuesses
         var parents = tokens.TakeWhile(token => token.Type == TokenType.Command).Select(token => token.Value);
         return new CommandGuess(string.Join(' ', parents.Prepend("slipway")), unknown[0], hint);
     }
+
+    /// <summary>
+    /// True for the guesses that were released as usage errors even with --help. All others were released with a help page and exit
+    /// code 0, so do not add to this list.
+    /// </summary>
+    public static bool RejectsHelp(Command parent, string word) =>
+        (parent, word) switch
+        {
+            (RootCommand or { Name: "config" }, "apply" or "apply-config") => true,
+            (RootCommand or { Name: "node" or "validator" or "cilium" }, "upgrade" or "upgrade-k8s") => true,
+            (RootCommand or { Name: "validator" }, "switch" or "failover") => true,
+            (RootCommand or { Name: "node" }, "destroy" or "delete") => true,
+            (RootCommand, "reset" or "diff" or "drift" or "health" or "bootstrap" or "gen") => true,
+            (RootCommand, "machineconfig" or "patch" or "edit" or "get" or "dashboard" or "shutdown") => true,
+            ({ Name: "etcd" }, "members") => true,
+            _ => false,
+        };
 
     private static string? FindHint(IEnumerable<string> words)
     {

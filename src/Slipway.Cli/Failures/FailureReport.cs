@@ -52,7 +52,7 @@ public sealed record FailureReport
     {
         if (CommandGuesses.Find(parsed) is { } guess)
         {
-            return For(FailureReason.BadInput, $"'{guess.Parent}' has no command '{guess.Word}'") with { Hint = guess.Hint };
+            return For(FailureReason.BadInput, guess.Problem) with { Hint = guess.Hint };
         }
 
         var command = parsed.CommandResult.Command;

@@ -69,7 +69,7 @@ public sealed partial class CommandGuessesTests
 
         Assert.Equal((ExitCodes.Ok, help.Out), (run.ExitCode, run.Out));
         Assert.StartsWith("hint: ", run.Error, StringComparison.Ordinal);
-        Assert.Equal(command, ListCommands(run.Error)[0]);
+        Assert.Equal(command, ListCommands(run.Error.Split(';', 2)[1])[0]);
     }
 
     [Theory]
