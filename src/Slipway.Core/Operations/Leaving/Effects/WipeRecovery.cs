@@ -50,7 +50,6 @@ internal sealed class WipeRecovery(UpgradeMarks marks, ITalosFleet fleet, IFacts
             {
                 Node = error.Node,
                 Expected = error.Expected,
-                DisplayText = error.DisplayText,
                 Found = error.Found,
                 Step = NextStep.Do(
                     new ManualStep.EditSpec(node.Name, "maintenanceAddress", Value: null),
