@@ -4,7 +4,6 @@ using Slipway.Core.Daemon;
 using Slipway.Core.Failures;
 using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Tests.Daemon;
