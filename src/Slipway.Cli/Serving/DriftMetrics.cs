@@ -50,7 +50,7 @@ internal sealed class DriftMetrics
         Certificates = new CertificateMetrics(factory);
         Checks = factory.CreateCounter("slipway_checks_total", "Completed checks, including failed ones.");
         Failovers = factory.CreateCounter("slipway_failovers_total", "Failovers that this daemon has completed.", "pair");
-        BrokenWatches = factory.CreateGauge("slipway_broken_watches", "Watches that have failed and are being retried.");
+        BrokenWatches = factory.CreateGauge("slipway_broken_watches", "Watches on the cluster that have failed and are being retried.");
         FailedChecks = factory.CreateCounter("slipway_failed_checks_total", "Checks that failed with an error.");
     }
 

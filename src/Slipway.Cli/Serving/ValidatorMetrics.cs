@@ -40,10 +40,10 @@ internal sealed class ValidatorMetrics
             Many("next_leader_timestamp_seconds", "Estimated time of the validator's next leader slot.", [], (report, now) =>
                 [([], now.ToUnixTimeSeconds() + report.SecondsToLeaderSlot)]
             ),
-            Many("info", "Always 1. The role is holder or spare.", ["identity", "pair", "role"], (report, _) =>
+            Many("info", "Always 1. The label role is holder or spare.", ["identity", "pair", "role"], (report, _) =>
                 report.Identity is { } identity ? [([identity, report.Pair ?? "", report.Role ?? ""], 1)] : []
             ),
-            Many("lacks_own_block", "1 while stalled at its own leader slot; run 'slipway validator switch'.", ["pair"], (report, _) =>
+            Many("lacks_own_block", "1 while the validator is stalled at a missing block of its own identity.", ["pair"], (report, _) =>
                 report.LacksOwnBlock ? [([report.Pair ?? ""], 1)] : []
             ),
             One("stopped", "1 while the validator is stopped by 'slipway validator stop'.", report => report.StoppedOnPurpose ? 1 : null),

@@ -11,7 +11,7 @@ internal static partial class NameFormats
     private static readonly string[] s_taintEffects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 
     public static TextFormat DnsLabel { get; } =
-        new("a DNS label", "lower-case letters, digits and '-', at most 63, no '-' at the ends", $"^{Label}$", "sol-1")
+        new("a DNS label", "lower-case letters, digits and '-', at most 63 characters, no '-' at the ends", $"^{Label}$", "sol-1")
         {
             Hint = text => Try(LowerDashed(text), candidate => DnsLabel!.IsValid(candidate)),
         };

@@ -43,7 +43,8 @@ internal sealed class RehearseOptions
     private readonly Option<string?> _chart = new("--chart")
     {
         Description =
-            "Cilium chart as a directory or .tgz file, in the spec's version, which is 1.16.19 without -f (default: a small stub)",
+            "Cilium chart, as a directory or .tgz file; its version must match the spec's, or be 1.16.19 if you do not pass -f (default: a "
+            + "small stub)",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source(".tgz") },
     };
@@ -57,21 +58,23 @@ internal sealed class RehearseOptions
 
     private readonly Option<string[]> _faults = new("--fault")
     {
-        Description = $"fault to simulate: {FaultText.Forms}; repeatable",
+        Description =
+            $"fault to simulate; repeatable. The forms are {FaultText.Forms}. METHOD is a Talos API method, such as Bootstrap: the first K "
+            + "calls succeed, and the next N lose their connection. A suffix such as !cilium delays the fault until that phase of the run",
         HelpName = "fault",
     };
 
     private readonly Option<string[]> _kinds = new("--machine")
     {
-        Description = $"simulate rented machines: {string.Join(", ", MachineKind.All.Keys)}; NODE=KIND for one machine; repeatable",
+        Description = $"hardware variant to simulate: {string.Join(", ", MachineKind.All.Keys)}; or NODE=KIND for one machine; repeatable",
         HelpName = "kind|node=kind",
     };
 
     private readonly Option<string?> _agent = new("--agent")
     {
         Description =
-            "run this real filter agent on each machine with the filter; requires root. If you run as root without --verify, "
-            + $"the default is {BuiltAgent}, provided that it exists",
+            "path of a real XDP filter agent to run on each machine that has the filter; requires root. If you run as root without "
+            + $"--verify, the default is {BuiltAgent}, provided that it exists",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source("") },
     };

@@ -16,7 +16,7 @@ internal static partial class CommandReference
     private static readonly Dictionary<int, string> s_exitCodes = new()
     {
         [ExitCodes.Ok] = "The command succeeded, or there was nothing to do.",
-        [ExitCodes.Failure] = "The command failed for a reason that has no code of its own.",
+        [ExitCodes.Failure] = "The command failed for a reason that no other exit code covers.",
         [ExitCodes.ChangesPending] =
             "Differences were found: by `plan` or `status` with `--detailed-exitcode`, by `config diff` or by `cilium diff`. For "
             + "`talosconfig --check`, a certificate is due for renewal.",
@@ -27,7 +27,7 @@ internal static partial class CommandReference
         [ExitCodes.TimedOut] = "The command timed out.",
         [ExitCodes.Unsafe] =
             "Slipway refused an unsafe change, or the plan was not approved. For `policy simulate`, the network "
-            + "policies would block control traffic.",
+            + "policies or Talos' firewall would block traffic that runs or administers the cluster.",
         [ExitCodes.Interrupted] = "The command was interrupted, for example by Ctrl-C.",
     };
 
@@ -52,7 +52,8 @@ internal static partial class CommandReference
         var page = new Page("Commands")
             .Add(
                 "This page lists every command with its arguments, options and examples. `slipway COMMAND --help` prints the same for one "
-                    + "command. See also the [global flags](#global-flags) and the [exit codes](#exit-codes)."
+                    + "command. See also the [global flags](#global-flags) and the [exit codes](#exit-codes). The *spec* is the file "
+                    + "`cluster.yaml`, and the [glossary](../concepts/overview.md#glossary) defines Slipway's other terms."
             )
             .AddTable(
                 ["Command", "Description"],

@@ -17,7 +17,8 @@ internal static class SpecReference
         var page = new Page("Keys of cluster.yaml").Add(
             """
             This page lists every key of the spec, `cluster.yaml`. `slipway init` and `slipway import` write a spec, `slipway validate`
-            checks it, and `slipway schema` prints these keys as a JSON Schema for editors.
+            checks it, and `slipway schema` prints these keys as a JSON Schema for editors. The
+            [glossary](../concepts/overview.md#glossary) defines Slipway's terms, and [Types](#types) gives the format of each type.
 
             - A key that is not listed here is an error.
             - In a key's path, `[]` stands for each item of a list, and `NAME` for a key that you choose.

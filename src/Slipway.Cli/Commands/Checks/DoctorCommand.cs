@@ -83,7 +83,7 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
         : base(
             "network",
             "Diagnose network problems: pods that cannot connect, a Cilium agent that does not start, an XDP filter that does not attach, "
-                + "or packet loss. Changes nothing. Exits with code 4 if a check fails"
+                + "or packet loss. Changes nothing. Exits with code 4 if a check fails, or 5 if a check could not run"
         )
     {
         AddOptions(_nodes, _brief);

@@ -42,8 +42,8 @@ internal sealed class VerifyCommand : SlipwayCommand
     private readonly Option<string?> _provoke = new("--provoke-guard")
     {
         Description =
-            "also test the XDP filter on this node: arm it for about 15 s, and send up to 100,000 packets/s from a pod to exceed the rate "
-            + "limits for unknown senders",
+            "also load-test the XDP filter on this node: a pod sends up to 100,000 packets/s to exceed the rate limits for unknown "
+            + "senders. In mode guard, the filter then enforces these rate limits for about 15 s",
         HelpName = "node",
     };
 

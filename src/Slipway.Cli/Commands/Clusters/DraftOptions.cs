@@ -42,8 +42,8 @@ internal sealed class DraftOptions
         new("--operator-cidrs")
         {
             Description =
-                "networks from which you administer the cluster, as the machines see them (default: this computer's "
-                + "network, unless it is behind NAT)",
+                "networks from which you administer the cluster; if NAT hides this computer from the machines, pass the address that they "
+                + "see (default: this computer's network, if there is no NAT)",
             HelpName = "cidr,…",
         };
 

@@ -14,8 +14,8 @@ internal sealed class IdentityOption : Option<string[]>
         : base("--identity")
     {
         Description =
-            "a validator's identity keypair, in plain text or encrypted with SOPS, or - for standard input; stored in the validator's "
-            + "Secret if that Secret does not exist yet; repeatable";
+            "file with a validator's identity keypair, or - for standard input; repeatable. The file can be encrypted with SOPS. 'slipway "
+            + "up' stores the keypair in the validator's Secret, unless that Secret already exists";
         HelpName = "[validator=]file";
     }
 

@@ -43,8 +43,8 @@ internal sealed class InitCommand : SlipwayCommand
     private readonly Option<string?> _endpoint = new("--endpoint")
     {
         Description =
-            "URL of the Kubernetes API; an unused address in the control planes' subnet becomes their virtual IP "
-            + "(default: the first control plane)",
+            "URL of the Kubernetes API; if its host is an unused address in the control planes' subnet, that address becomes their virtual "
+            + "IP (default: the first control plane)",
         HelpName = "https://host:6443",
     };
 

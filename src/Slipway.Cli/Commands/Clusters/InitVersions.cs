@@ -30,8 +30,8 @@ internal sealed class InitVersions
     );
 
     private readonly Option<WantedCilium?> _cilium = WantedCilium.CreateOption(
-        "Cilium minor or exact version; a compatible Kubernetes version is selected. 'slipway up' cannot downgrade either one to an "
-            + "earlier minor version (default: the newest)"
+        "Cilium version, as a minor or an exact version; Slipway selects a compatible Kubernetes version. 'slipway up' cannot later "
+            + "downgrade Cilium or Kubernetes to an earlier minor version (default: the newest)"
     );
 
     private readonly Option<string?> _registry = ValueOption.Parsed(

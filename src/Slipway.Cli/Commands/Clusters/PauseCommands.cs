@@ -64,8 +64,9 @@ internal sealed class ResumeCommand : SlipwayCommand
     private readonly Option<bool> _all = new("--all")
     {
         Description =
-            "also end the daemon's automatic pauses, which follow a rollback, an emergency switch, an unfinished run or a run with "
-            + "a different spec; the daemon may then undo those changes",
+            "also end the daemon's automatic pauses; the daemon may then undo an operator's changes. It pauses automatically after "
+            + "commands such as 'slipway rollback' and 'slipway policy audit', after an unfinished run, and after a run with a "
+            + "different spec",
     };
 
     public ResumeCommand()

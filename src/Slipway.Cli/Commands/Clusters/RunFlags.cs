@@ -65,7 +65,7 @@ internal sealed class RestartWindowFlags
 
     private readonly Option<bool> _skipCatchUp = new("--skip-catch-up")
     {
-        Description = "do not wait for validators that are down or behind to catch up; several may then be down at the same time",
+        Description = "do not wait for validators that are down or behind to catch up; several validators may then be down at once",
     };
 
     public IEnumerable<Option> All => [_minIdleTime, _skipRestartWindow, _skipCatchUp];
@@ -85,8 +85,8 @@ internal sealed class RolloutFlags
     private readonly Option<int?> _atOnce = new("--at-once")
     {
         Description =
-            "maximum number of workers that are down at the same time (default 1 validator, or 4 other workers); "
-            + "limited to half of all workers, but at least one",
+            "maximum number of workers that are down at the same time (default 1 validator node, or 4 workers without a validator); never "
+            + "more than half of all workers, unless the cluster has only one",
         HelpName = "N",
     };
 

@@ -37,14 +37,15 @@ internal sealed class ServeCommand : SlipwayCommand
 
     private readonly Option<string[]> _runsOn = new("--runs-on")
     {
-        Description =
-            "name and addresses of the node that hosts this daemon; the daemon never reboots that node, and leaves it to another daemon",
+        Description = "name and addresses of the node that hosts this daemon; this daemon never reboots that node, but another daemon can",
         HelpName = "name,address",
     };
 
     private readonly Option<string?> _serviceAccounts = new("--service-accounts")
     {
-        Description = "only observe, using the pod's Talos and Kubernetes service accounts in this directory instead of the cluster's keys",
+        Description =
+            "directory with the pod's Talos and Kubernetes service accounts; the daemon uses them instead of the cluster's keys, and only "
+            + "observes",
         HelpName = "/var/run/secrets",
     };
 

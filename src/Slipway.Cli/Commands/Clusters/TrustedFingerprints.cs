@@ -16,8 +16,8 @@ internal sealed class TrustedFingerprints
         new(Name)
         {
             Description =
-                "trust the machine in maintenance mode that has this fingerprint as this node; first compare the fingerprint with the "
-                + "machine's console; repeatable",
+                "accept a machine in maintenance mode as this node if it has this certificate fingerprint; check the fingerprint on the "
+                + "machine's console first; repeatable",
             HelpName = "node=fingerprint",
         };
 

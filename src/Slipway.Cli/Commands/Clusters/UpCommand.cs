@@ -27,13 +27,15 @@ public sealed class UpCommand : SlipwayCommand
 
     private readonly Option<bool> _bootstrap = new("--bootstrap-etcd")
     {
-        Description = "bootstrap a new, empty etcd: after all machines were reset, or on configured machines whose cluster has never run",
+        Description =
+            "bootstrap a new, empty etcd; use it after all machines were reset, or if the machines have machine configs but the cluster "
+            + "has never run",
     };
 
     private readonly Option<TimeSpan?> _trialTime = DurationOption.Named(
         "--trial-time",
-        "before upgrading a validator's second node, wait until the upgraded node has produced a block, or has "
-            + "voted for this long (default 30s)",
+        "how long the first upgraded node of a validator must vote before its second node is upgraded; the wait ends earlier if the first "
+            + "node produces a block (default 30s)",
         TimeSpan.FromSeconds(1),
         TimeSpan.FromHours(4)
     );

@@ -13,7 +13,9 @@ internal sealed class XdpPeersCommand : XdpCommand
 
     private readonly Option<PeerClass?> _class = new("--class")
     {
-        Description = "show all peers of this class (default: on each node, the peers with the highest stake)",
+        Description =
+            "show all senders of this class: staked, known, operator, node, own or banned (default: the 40 senders with the highest stake "
+            + "on each node)",
     };
 
     public XdpPeersCommand()

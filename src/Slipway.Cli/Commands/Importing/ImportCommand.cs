@@ -37,8 +37,8 @@ internal sealed class ImportCommand : SlipwayCommand
     private readonly DraftOptions _choices = new();
 
     private readonly Option<WantedCilium?> _cilium = WantedCilium.CreateOption(
-        "Cilium minor or exact version; 'slipway up' cannot downgrade it to an earlier minor version (default: the running version, "
-            + "or the newest that is compatible with the cluster's Kubernetes)"
+        "Cilium version, as a minor or an exact version; 'slipway up' cannot later downgrade Cilium to an earlier minor version (default: "
+            + "the running version, or the newest that is compatible with the cluster's Kubernetes)"
     );
 
     public ImportCommand()

@@ -34,7 +34,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
     private readonly Option<string?> _push = new("--push")
     {
         Description =
-            "push the installers to this repository or, without a value, to the repository in the spec. Required before Talos 1.13",
+            "push the installers to this repository; without a value, push them to the repository in the spec. Required for Talos versions "
+            + "older than 1.13",
         HelpName = "registry/name",
         Arity = ArgumentArity.ZeroOrOne,
     };

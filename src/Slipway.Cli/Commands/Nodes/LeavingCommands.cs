@@ -15,7 +15,7 @@ internal abstract class LeavingCommand : OperationCommand
 
     /// <summary>Added only by the commands that can remove a dead machine.</summary>
     protected Option<bool> SwitchedOff { get; } =
-        new("--switched-off") { Description = "confirm that the validator's old machine is powered off; required with --yes" };
+        new("--switched-off") { Description = "confirm that a validator's failed machine is powered off; --yes does not confirm this" };
 
     protected LeavingCommand(string name, string description)
         : base(name, description) => AddOptions([.. _drain.All, _windows.Option]);

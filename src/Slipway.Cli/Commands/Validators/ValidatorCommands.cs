@@ -18,8 +18,8 @@ internal sealed class ValidatorStatusCommand : SlipwayCommand
         : base(
             "status",
             "Show each validator's pod, health, identity, role, free disk space and next leader slot. Exits with code 1 if a validator is "
-                + "stopped, behind or delinquent, if two nodes use the same identity, or if neither node of a pair holds its identity. "
-                + "Otherwise exits with code 5 if a validator does not respond"
+                + "stopped, starting, behind or delinquent. Also exits with code 1 if two nodes use the same identity, or if no node has a "
+                + "validator's identity. Otherwise exits with code 5 if a validator does not respond"
         ) => _nodes = NodeChoice.Reading(this).OrValidators();
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -61,7 +61,7 @@ internal sealed class ValidatorRestartCommand : OperationCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway validator restart worker1", "restart after you have applied a manifest with a new image"),
+        new("slipway validator restart worker1", "restart the validator on one node"),
         new("slipway validator restart --all --min-idle-time 20m --yes", "wait for a longer gap, for validators that start slowly"),
     ];
 

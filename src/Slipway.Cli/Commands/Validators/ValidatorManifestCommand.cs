@@ -19,7 +19,7 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
 
     private readonly Option<string> _image = new("--image")
     {
-        Description = "container image with agave-validator, bash, grep and sleep; its tag must be the Agave version",
+        Description = "container image with agave-validator, bash, grep and sleep; its tag should be the Agave version",
         HelpName = "image",
         Required = true,
     };

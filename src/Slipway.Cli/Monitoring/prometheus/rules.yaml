@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: "the validator on {{ $labels.node }} has stalled at a leader slot of its own identity"
           description: >-
-            The validator still votes, but produces no blocks, because it cannot fetch a missing block of its own identity.
+            The validator still votes, but produces no blocks. It lacks a block that its own identity produced, and cannot fetch that block.
             Run: slipway validator switch {{ $labels.pair }}
       - alert: ValidatorIdentityConflict
         expr: slipway_validator_conflict == 1
@@ -176,7 +176,7 @@ groups:
         annotations:
           summary: "the vote account of the validator on {{ $labels.node }} has {{ $value | humanize }} SOL"
           description: >-
-            A validator that cannot pay for its admission ticket is excluded from the next epoch.
+            A validator is excluded from the next epoch if its vote account cannot pay that epoch's voting fee (the admission ticket).
             Run: slipway doctor --node {{ $labels.node }} --brief
 
   - name: slipway-cilium
@@ -207,7 +207,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }}: {{ $value }} of Cilium's controllers are failing"
-          description: "Run: kubectl -n kube-system exec ds/cilium -- cilium-dbg status --all-controllers"
+          description: "In the Cilium agent's pod on {{ $labels.node }}, run: cilium-dbg status --all-controllers"
       - alert: CiliumMapAlmostFull
         expr: max by (node, map_name) (cilium_bpf_map_pressure) > 0.9
         for: 5m

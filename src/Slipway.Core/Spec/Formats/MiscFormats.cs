@@ -198,7 +198,7 @@ internal static class MiscFormats
     public static TextFormat Volume { get; } =
         new(
             "a volume name",
-            "lower-case letters, digits and '-', at most 34, no '-' at the ends",
+            "lower-case letters, digits and '-', at most 34 characters, no '-' at the ends",
             "^[a-z0-9]([-a-z0-9]{0,32}[a-z0-9])?$",
             "ledger"
         );

@@ -56,9 +56,9 @@ internal static class CiliumKeys
             .Key(
                 "hostRouting",
                 Choice(("legacy", false), ("auto", true)),
-                "How packets travel between pods and the NIC. With legacy, they pass through the kernel's network stack. With auto, "
-                    + "Cilium uses the faster eBPF host routing if masquerade is ebpf, Talos does not forward cluster DNS to the host, "
-                    + "and KubeSpan is off.",
+                "How packets travel between pods and the NIC. With legacy, they pass through the kernel's network stack. With auto, Cilium "
+                    + "uses the faster eBPF host routing if three conditions are met: cilium.masquerade is ebpf, Talos does not forward "
+                    + "cluster DNS to the host, and KubeSpan is off.",
                 cilium => cilium.PrefersEbpfHostRouting,
                 (cilium, prefers) => cilium with { PrefersEbpfHostRouting = prefers }
             )

@@ -199,9 +199,9 @@ internal static class ClusterKeys
             .Key(
                 "contract",
                 Choice<ReleaseVersion>(("v1.13", new(1, 13, 0))),
-                "Generate machine configs in the format of this Talos version even if the nodes run a newer one, like 'talosctl gen "
-                    + "config --talos-version'. 'slipway import' sets this key, so that the imported config patches stay valid after a "
-                    + "Talos upgrade.",
+                "Talos version whose format the generated machine configs use, even if the nodes run a newer version. It works like "
+                    + "'talosctl gen config --talos-version'. 'slipway import' sets this key, so that the imported config patches stay "
+                    + "valid after a Talos upgrade.",
                 (configs, version) => configs with { Contract = version }
             );
 

@@ -10,8 +10,9 @@ internal static class DaemonKeys
             .Key(
                 "policy",
                 Choice(("observe", DaemonPolicy.Observe), ("repair", DaemonPolicy.Repair), ("manage", DaemonPolicy.Manage)),
-                "The daemon's repair policy. With observe, it only reports drift. With repair, it also applies harmless changes that need "
-                    + "no reboot. With manage, it also reboots and upgrades nodes during maintenance windows, and reinstalls wiped nodes.",
+                "The daemon's repair policy. With observe, it only reports drift. With repair, it also makes the repairs and changes that "
+                    + "need no reboot and do not disturb a running validator. With manage, it also reboots and upgrades nodes during "
+                    + "maintenance windows, and reinstalls wiped nodes.",
                 daemon => daemon.Policy,
                 (daemon, policy) => daemon with { Policy = policy }
             )

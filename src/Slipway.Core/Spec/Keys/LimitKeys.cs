@@ -63,15 +63,16 @@ internal static class LimitKeys
             .Key(
                 "source",
                 Rate(),
-                "Rate limit for each sender, such as {packetsPerSecond: 5000, burst: 10000}, or none. It applies even if the shared pool "
-                    + "has spare capacity.",
+                "Rate limit for each sender, such as {packetsPerSecond: 5000, burst: 10000}, or none for no limit. The burst is the number "
+                    + "of packets that may arrive at once, by default one second's worth. This rate limit applies even if the shared rate "
+                    + "limit (total) has spare capacity.",
                 (group, rate) => group with { Source = rate }
             )
             .Key(
                 "total",
                 Rate(),
-                "Rate limit shared by all senders in this group (the pool), in the same form as source. Staked and known senders also "
-                    + "have a reserved rate each, in addition to the pool.",
+                "Rate limit that all senders of this class share on one port, called the pool. It has the same form as source. Each staked "
+                    + "or known sender also has a reserved rate in addition to the pool.",
                 (group, rate) => group with { Total = rate }
             );
 

@@ -31,10 +31,10 @@ internal static class NetworkKeys
             .Key(
                 "operatorCIDRs",
                 Networks(),
-                "Networks from which you administer the cluster. The network policies and Talos' firewall let them reach the Talos "
-                    + "API, the Kubernetes API and the kubelet. The XDP filter exempts them, except on the validator's UDP ports. If the "
-                    + "list is empty, the network policies let anyone connect to the Talos API, which still requires a client "
-                    + "certificate.",
+                "Networks from which you administer the cluster. The network policies and Talos' firewall let them reach the Talos API, "
+                    + "the Kubernetes API and the kubelet. The XDP filter passes their traffic unfiltered, except on the validator's UDP "
+                    + "ports. If the list is empty, the network policies let anyone connect to the Talos API, which still requires a "
+                    + "client certificate.",
                 network => network.OperatorCidrs,
                 (network, ranges) => network with { OperatorCidrs = ranges }
             )

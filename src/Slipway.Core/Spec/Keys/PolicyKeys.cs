@@ -27,19 +27,20 @@ internal static class PolicyKeys
             .Key(
                 "hostFirewall",
                 Flag,
-                "Talos' ingress firewall, which protects a node from boot, before Cilium has loaded its network policies. With true, "
-                    + "all nodes get the firewall, even in audit mode. With false, no node gets it. "
-                    + "If you omit the key, only validator workers without an IPv6 "
-                    + "address get the firewall, and only while the network policies are enforced. The firewall requires "
-                    + "network.operatorCIDRs, and every node's address must be an IP address rather than a DNS name. If either "
-                    + "requirement is not met, true is an error, and omitting the key leaves the firewall off with a warning.",
+                "Talos' ingress firewall, which protects a node as soon as it boots, before Cilium has loaded its network policies. With "
+                    + "true, all nodes get the firewall, even in audit mode. With false, no node gets it. If you omit the key, only "
+                    + "validator workers without an IPv6 address get the firewall, and only while the network policies are enforced. The "
+                    + "firewall requires network.operatorCIDRs, and every node's address must be an IP address rather than a DNS name. If "
+                    + "a requirement is not met, Slipway rejects the value true. If you omit the key in that case, the firewall stays off "
+                    + "and Slipway prints a warning.",
                 (policies, firewall) => policies with { HostFirewall = firewall }
             )
             .Key(
                 "gossip",
                 Ports("udp"),
-                "Port range for gossip and the validator's other peer-to-peer protocols, open to anyone over UDP and TCP. Agave "
-                    + "needs at least 27 ports, such as 8000-8030. Slipway refuses to start enforcing network policies with fewer.",
+                "Port range for gossip and the validator's other peer-to-peer protocols, open to anyone over UDP and TCP. Agave needs at "
+                    + "least 27 ports, which is more than the default, so set a range such as 8000-8030. Slipway refuses to start "
+                    + "enforcing network policies with a smaller range.",
                 policies => policies.Gossip,
                 (policies, ports) => policies with { Gossip = ports }
             )
@@ -86,9 +87,9 @@ internal static class PolicyKeys
             .Key(
                 "denyCIDRs",
                 Networks(most: 1024),
-                "Source networks to block. Enforced network policies drop their packets on all nodes and pods. The XDP filter drops "
-                    + "them on the ports that it protects: always in mode enforce, and only during a flood in mode guard. The addresses "
-                    + "of operators, nodes and pods are never blocked.",
+                "Source networks to block. Enforced network policies drop their packets on all nodes and pods. The XDP filter also drops "
+                    + "their packets on the ports that it protects. In mode guard, it does so only during a flood. The addresses of "
+                    + "operators, nodes and pods are never blocked.",
                 policies => policies.DenyCidrs,
                 (policies, ranges) => policies with { DenyCidrs = ranges }
             );

@@ -38,9 +38,9 @@ internal static class ProfileKeys
             .Key(
                 "bootloader",
                 Choice(("uki", BootLoader.Uki), ("grub", BootLoader.Grub)),
-                "Boot loader, which determines where kernel arguments are stored. With uki (UEFI), they are in the installer image. With "
-                    + "grub (BIOS, or nodes installed before Talos 1.10), they are in the machine config up to Talos 1.11, and in the "
-                    + "installer image from Talos 1.12.",
+                "Boot loader, which determines where kernel arguments are stored. Use uki for UEFI machines. Use grub for BIOS machines, "
+                    + "and for nodes that were installed before Talos 1.10. Kernel arguments are stored in the installer image, except "
+                    + "with grub on Talos 1.11 or earlier, where they are stored in the machine config.",
                 profile => profile.BootLoader,
                 (profile, bootLoader) => profile with { BootLoader = bootLoader }
             )
@@ -75,10 +75,10 @@ internal static class ProfileKeys
             .Key(
                 "xdpSlot",
                 Choice(XdpSlots.Own, XdpSlots.Follow, XdpSlots.Tcx),
-                "How the XDP filter uses the NIC's only XDP slot. With own, the filter occupies the slot. With follow, it leaves the slot "
-                    + "to the validator and runs before the validator's program, which Agave's --xdp-zero-copy requires. With tcx, it "
-                    + "runs at the tc hook, for drivers without XDP support. The default is follow for firedancer, and own for other "
-                    + "clients.",
+                "How the XDP filter uses the NIC's only XDP slot. With own, the filter occupies the slot. With follow, the validator's XDP "
+                    + "program occupies the slot, and the filter runs before that program. Agave's --xdp-zero-copy requires follow. With "
+                    + "tcx, the filter runs at the tc hook, for drivers without XDP support. The default is follow for firedancer, and own "
+                    + "for other clients.",
                 (profile, slot) => profile with { XdpSlot = slot }
             );
 

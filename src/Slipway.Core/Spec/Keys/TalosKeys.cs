@@ -25,8 +25,8 @@ internal static class TalosKeys
                 "installerArchive",
                 Text(MiscFormats.Path),
                 "Archive (.tar) of an installer image, as built by 'slipway extension installer'. Slipway sends it through the Talos API, "
-                    + "so no registry is needed. A new node is first installed from 'installer', and then upgraded to this image in the "
-                    + "same run. Requires Talos 1.13 or later.",
+                    + "so no registry is needed. A new node is first installed from talos.installer or its default, and then upgraded to "
+                    + "this image in the same run. Requires Talos 1.13 or later.",
                 (spec, path) => spec with { InstallerArchive = path }
             )
             .Key(

@@ -153,15 +153,16 @@ internal static class ValidatorKeys
             .Key(
                 "memory",
                 Text(s_memory),
-                "Memory limit of the validator. The default is the machine's memory, minus its huge pages and a reserve for the system "
-                    + "and other pods (10%, and at least 2 GiB).",
+                "Memory limit of the validator. The default is the machine's memory, minus its huge pages and a reserve for the system and "
+                    + "other pods. The reserve is 10% of the machine's memory, and at least 2 GiB.",
                 (validator, memory) => validator with { Memory = memory }
             )
             .Key(
                 "rpcService",
                 Flag,
-                "Create the Service NAME-rpc, through which Jupiter and other pods reach the RPC. Its backends are the validator's nodes "
-                    + "that have caught up. Requires enforced network policies and Talos' firewall.",
+                "Create a Service through which Jupiter and other pods reach the RPC. The Service's name is the validator's name followed "
+                    + "by -rpc. Its backends are the validator's nodes that have caught up. Requires enforced network policies and Talos' "
+                    + "firewall.",
                 validator => validator.HasRpcService,
                 (validator, isWanted) => validator with { HasRpcService = isWanted }
             )

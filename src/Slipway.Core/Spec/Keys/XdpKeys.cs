@@ -23,16 +23,16 @@ internal static class XdpKeys
             .Key(
                 "version",
                 Release,
-                "Required version of the extension slipway-xdp. 'slipway up' upgrades a node that runs a different version, using "
-                    + "the installer in the spec, which must contain this version. If you omit the key and 'slipway extension installer' "
-                    + "built the installer, the version in that installer is required. With any other installer, any version is accepted.",
+                "Version of the extension slipway-xdp that the nodes must run. 'slipway up' upgrades a node that runs a different version, "
+                    + "so the installer in the spec must contain this version. For an installer that 'slipway extension installer' built, "
+                    + "the default is the version in that installer. For other installers, the default is to accept any version.",
                 (xdp, version) => xdp with { Version = version }
             )
             .Key(
                 "stake",
                 Stake(),
-                "Source of the stake list, which tells the XDP filter which addresses belong to staked validators. Without a stake "
-                    + "source, the modes guard and enforce drop nothing, like the mode observe.",
+                "The stake source, from which the XDP filter learns the addresses of staked validators. Without a stake source, the modes "
+                    + "guard and enforce only observe, and drop nothing.",
                 (xdp, stake) => xdp with { Stake = stake }
             )
             .Key(
@@ -50,9 +50,9 @@ internal static class XdpKeys
             .Key(
                 "quarantine",
                 Flag,
-                "When unknown senders exceed their rate limits, quarantine the excess packets instead of dropping all of them. "
-                    + "Quarantined packets are processed at a limited rate on the profile's housekeeping CPUs. Requires version 0.3.1 or "
-                    + "later of the extension slipway-xdp.",
+                "When unknown senders exceed their rate limits, quarantine the excess packets instead of dropping all of them. The "
+                    + "profile's housekeeping CPUs process up to 5,000 quarantined packets per second, and the rest are dropped. Requires "
+                    + "version 0.3.1 or later of the extension slipway-xdp.",
                 xdp => xdp.Quarantine,
                 (xdp, quarantine) => xdp with { Quarantine = quarantine }
             )
@@ -101,9 +101,9 @@ internal static class XdpKeys
             .Key(
                 "file",
                 FileName,
-                "JSON file that maps IP addresses to their stake in lamports, for nodes that cannot reach an RPC. The list is "
-                    + "stored in the machine config, so update the file and run 'slipway up' regularly. If the list is more than 2 days "
-                    + "old, the mode guard drops nothing.",
+                "A stake list: a JSON file that maps IP addresses to their stake in lamports. Use it for nodes that cannot reach an RPC. "
+                    + "The list is stored in the machine config, so update the file and run 'slipway up' regularly. If the list is more "
+                    + "than 2 days old, the mode guard drops nothing.",
                 (stake, file) => stake with { File = file.Path, FileLine = file.Line }
             );
 }

@@ -9,7 +9,7 @@ internal static class KubernetesFormats
     private const string Name = "[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?";
 
     public static TextFormat Subdomain { get; } =
-        new("a Kubernetes name", "lower-case letters, digits, '-' and '.', at most 253", $@"^{Part}(\.{Part})*$", "my-manifest")
+        new("a Kubernetes name", "lower-case letters, digits, '-' and '.', at most 253 characters", $@"^{Part}(\.{Part})*$", "my-manifest")
         {
             Accepts = text => text.Length <= 253,
         };
