@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 
@@ -10,6 +11,9 @@ namespace Slipway.Core.Doctor;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeSubject
 {
+    /// <summary>Keyed by the config, because a 'with' copy would keep an instance field even when it replaces the observation.</summary>
+    private static readonly ConditionalWeakTable<Sensitive, NodeIntent> s_liveIntents = [];
+
     /// <summary>Null when nodes are looked at without a spec.</summary>
     public ClusterSpec? Spec { get; init; }
 
@@ -75,6 +79,10 @@ public sealed record NodeSubject
     /// <summary>The NICs of all the node's networks, with those of bonds and VLANs that the spec has yet to create.</summary>
     internal IEnumerable<LinkObservation> UsedNics =>
         Hops.Union(ClusterHops).Union(Seen.Links.Where(IsInSpec)).Where(link => link.IsPhysical);
+
+    /// <summary>The node's current machine config, parsed on first use; null if the node has none or it could not be read.</summary>
+    internal NodeIntent? LiveIntent =>
+        Seen.Config is { } config ? s_liveIntents.GetValue(config, live => NodeIntentReader.Read(live.Reveal())) : null;
 
     /// <summary>The image that the node shall run; null when there is no spec.</summary>
     internal NodeImage? Image => Spec is null ? null : NodeImage.Select(Spec.For(Node), Node);

@@ -44,8 +44,7 @@ internal static class DriverChecks
 
             bool Changes(Func<LinkIntent, IReadOnlyDictionary<string, int>> part)
             {
-                var running = subject.Stage == CheckStages.BeforeChange ? subject.Seen.Config?.Reveal() : null;
-                var before = running is null ? null : NodeIntentReader.Read(running).Links.GetValueOrDefault(name);
+                var before = subject.Stage == CheckStages.BeforeChange ? subject.LiveIntent?.Links.GetValueOrDefault(name) : null;
                 return part(wanted).Except(part(before ?? new())).Any();
             }
         }

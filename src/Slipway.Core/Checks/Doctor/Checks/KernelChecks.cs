@@ -294,14 +294,16 @@ internal static class KernelChecks
     /// <summary>A reboot restores the value in the node's own machine config, which may not be the one that the spec gives.</summary>
     private static string SuggestSysctlFix(NodeSubject subject, KernelSetting wanted)
     {
-        var configured = subject.Spec is not null && subject.Seen.Config is { } config ? NodeIntentReader.Read(config.Reveal()) : null;
-        if (configured?.Sysctls.Any(setting => setting.Path == wanted.Path && HasSameWords(wanted.Value, setting.Value)) == false)
+        if (subject.Spec is not null && subject.LiveIntent is { } live && !HasSysctl(live, wanted))
         {
             return "the node's machine config does not have the expected value: run 'slipway up' to apply it";
         }
 
         return "another program changed it after boot: find the pod or extension, or reboot the node to restore it";
     }
+
+    private static bool HasSysctl(NodeIntent config, KernelSetting wanted) =>
+        config.Sysctls.Any(setting => setting.Path == wanted.Path && HasSameWords(wanted.Value, setting.Value));
 
     private static Verdict JudgeSysfs(NodeSubject subject, KernelSetting setting)
     {

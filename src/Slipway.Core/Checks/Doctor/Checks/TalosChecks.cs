@@ -297,7 +297,7 @@ internal static class TalosChecks
         var next = NodeImage.Select(spec, subject.Node).Extensions.Union(running.Except(spec.DropExtensions));
         foreach (var service in ServiceDocuments.FindWaiting(next, subject.Intent.ExtensionServices))
         {
-            var documents = subject.Seen.Config is { } live ? NodeIntentReader.Read(live.Reveal()).ExtensionServices : [];
+            var documents = subject.LiveIntent?.ExtensionServices ?? [];
             // A wiped node has no config, but keeps its image and extensions.
             var isExistingNode = subject.Seen.Config is not null || !subject.GetsInstalled;
             var waitsAlready = isExistingNode && ServiceDocuments.FindWaiting(running, documents).Contains(service);
@@ -326,7 +326,7 @@ internal static class TalosChecks
 
         var image = NodeImage.Select(subject.Spec, subject.Node);
         var hasNone = image.IsStock || image.Schematic is { Extensions.Count: 0 };
-        var configured = subject.Seen.Config is { } live ? NodeIntentReader.Read(live.Reveal()).ExtensionServices : [];
+        var configured = subject.LiveIntent?.ExtensionServices ?? [];
         foreach (
             var name in services
                 .Except(image.Extensions)
