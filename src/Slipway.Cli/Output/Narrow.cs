@@ -36,11 +36,8 @@ internal static class Narrow
     /// <param name="label">Begins the first line; the text goes on beneath its own beginning.</param>
     public static void Paragraph(this IAnsiConsole console, string label, string text, string style = "default")
     {
-        text = CommandPrinter.KeepWhole(CommandPrinter.Complete(console, text));
-        foreach (var (index, line) in Wrap(text, label.Length, console.GetWidth()).Index())
-        {
-            console.Write(new Paragraph(index == 0 ? label : new string(' ', label.Length)).Append(line, Style.Parse(style)).Append("\n"));
-        }
+        console.Write(new Text(label));
+        console.EndLine(label.Length, text, style);
     }
 
     /// <summary>Keeps the words of a text on one line.</summary>
