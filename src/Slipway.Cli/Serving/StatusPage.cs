@@ -112,8 +112,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         };
 
     /// <summary>A validator's title begins with its name, which says nothing to a reader who does not know the spec.</summary>
-    private string FormatTitle(ClusterFinding finding) =>
-        Verdict.Validators.Any(validator => validator.Title == finding.Title) ? $"Validator {finding.Title}" : finding.Title;
+    private static string FormatTitle(ClusterFinding finding) => finding.IsAboutValidator ? $"Validator {finding.Title}" : finding.Title;
 
     private bool IsExplained(Drift drift) =>
         Verdict.ExplainsNode(drift.Target) || (drift.Kind == Drift.Unknown && Verdict.LacksControlPlanes);
@@ -222,8 +221,8 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             { Phase: PhaseIds.Policies } => DescribeEnforcement(),
             _ => ("good", "ok"),
         };
-        var name = part.Phase == PhaseIds.Policies ? "Network policies" : part.Name;
-        return Card(tone, name, state, Lines([part.Text]) + Lines(drifts.Select(drift => $"{drift.Target}: {drift.Text}"), "soft"));
+        var differences = drifts.Select(drift => $"{drift.Target}: {drift.Text}");
+        return Card(tone, part.LongName, state, Lines([part.Text]) + Lines(differences, "soft"));
     }
 
     private (string Tone, string State) DescribeEnforcement() =>

@@ -9,6 +9,13 @@ namespace Slipway.Cli.Output.Views;
 /// <param name="IsPresent">Null when it was not seen.</param>
 internal sealed record ClusterPart(string Name, string Phase, string Text, bool? IsPresent)
 {
+    /// <summary>The name for a heading, which has more room than a label of 'status'.</summary>
+    public string LongName
+    {
+        get => field ?? Name;
+        init;
+    }
+
     public static IReadOnlyList<ClusterPart> List(ClusterStatus status, ClusterVerdict verdict)
     {
         var policies = $"{status.PoliciesPresent} of {status.PoliciesWanted}";
@@ -31,7 +38,10 @@ internal sealed record ClusterPart(string Name, string Phase, string Text, bool?
                 status.Release ?? "not installed",
                 status is { Release: not null, IsReleaseUnfinished: false }
             ),
-            Part("Policies", PhaseIds.Policies, status.Gaps.Policies, policies, status.PoliciesPresent == status.PoliciesWanted),
+            Part("Policies", PhaseIds.Policies, status.Gaps.Policies, policies, status.PoliciesPresent == status.PoliciesWanted) with
+            {
+                LongName = "Network policies",
+            },
         ];
 
         ClusterPart Part(string name, string phase, string? gap, string text, bool isPresent) =>

@@ -18,6 +18,10 @@ internal sealed record ClusterFinding(FindingKind Kind, string Subject, string P
         init;
     }
 
+    /// <summary>True if the subject is a validator, whose name also begins the title.</summary>
+    [JsonIgnore]
+    public bool IsAboutValidator { get; init; }
+
     [JsonIgnore]
     public Urgency Urgency =>
         Kind switch

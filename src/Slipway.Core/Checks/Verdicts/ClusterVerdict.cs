@@ -146,7 +146,7 @@ internal sealed class ClusterVerdict
         };
         var fault = validator.Fault!;
         var step = validator.NeedsSwitch ? fault.Step : ChooseStep(fault, validator.Members);
-        return new(kind, validator.Name, $"{validator.Title}: {fault.Cause}", step) { Title = validator.Title! };
+        return new(kind, validator.Name, $"{validator.Title}: {fault.Cause}", step) { Title = validator.Title!, IsAboutValidator = true };
     }
 
     private ClusterFinding Describe(NodeCondition node)
