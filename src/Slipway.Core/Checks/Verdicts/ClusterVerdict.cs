@@ -123,14 +123,17 @@ internal sealed class ClusterVerdict
     private static string Describe(UnknownPart part) => $"{part}" == part.Reason ? part.Reason : $"could not check {part}";
 
     /// <summary>A spare that is starting or catching up needs no action, so it ranks below a node that needs an operator.</summary>
-    private static bool IsAwaitingSpare(ClusterFinding finding) => finding is { Kind: FindingKind.NoSpare, Step.Manual: ManualStep.Wait };
+    private static (FindingKind Level, int PlaceInLevel) GetRank(ClusterFinding finding)
+    {
+        var isAwaitingSpare = finding is { Kind: FindingKind.NoSpare, Step.Manual: ManualStep.Wait };
+        return isAwaitingSpare ? (FindingKind.NodeAway, 1) : (finding.Kind, 0);
+    }
 
     /// <summary>No advice can be followed without the secrets, and a wrong address in the spec stops the repair of other nodes.</summary>
     private IEnumerable<ClusterFinding> Sort(IEnumerable<ClusterFinding> findings) =>
         findings
             .OrderByDescending(finding => finding.Step?.Manual is ManualStep.RestoreSecrets)
-            .ThenBy(finding => IsAwaitingSpare(finding) ? FindingKind.NodeAway : finding.Kind)
-            .ThenBy(IsAwaitingSpare)
+            .ThenBy(GetRank)
             .ThenByDescending(finding => _away.Exists(away => away.Node.Name == finding.Subject && away.State == NodeState.Moved));
 
     private ClusterFinding Describe(ValidatorCondition validator)
