@@ -167,6 +167,21 @@ public sealed class ClusterVerdictTests
     }
 
     [Fact]
+    public void Status_denies_host_policies_only_if_the_policies_could_be_read()
+    {
+        const string Denial = "no node has a host policy";
+        var well = Status("well");
+        var withoutApi = well with
+        {
+            ApiReady = false,
+            Gaps = new() { Kubernetes = "no response" },
+        };
+
+        Assert.Contains(Denial, Print(well), StringComparison.Ordinal);
+        Assert.DoesNotContain(Denial, Print(withoutApi), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_wiped_node_whose_install_waits_is_mended_by_the_approval()
     {
         var request = new ReinstallRequest
