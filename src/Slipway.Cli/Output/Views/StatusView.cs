@@ -19,7 +19,12 @@ internal static class StatusView
 
         if (status.Bootstrapped)
         {
-            Modes("", node => node.Policies, "no node has a host policy");
+            // Only the spec says which nodes have a host policy. If the cluster's policies are unknown, the row above says so.
+            if (status.Gaps.Policies is null || status.Protection.Any(node => node.Policies is not null))
+            {
+                Modes("", node => node.Policies, "no node has a host policy");
+            }
+
             Modes("filter", node => node.Filter, "off");
         }
 
