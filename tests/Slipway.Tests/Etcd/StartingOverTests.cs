@@ -2,6 +2,7 @@ using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Operating;
+using Slipway.Core.Verdicts;
 using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Etcd;
@@ -67,6 +68,18 @@ public sealed class StartingOverTests : RunTests
 
         Assert.IsType<ManualStep.RestoreSecrets>(error.Step?.Options[0].Manual);
         Assert.IsType<ManualStep.RestoreSecrets>((await JudgeAsync()).Findings[0].Step!.Options[0].Manual);
+    }
+
+    [Fact]
+    public async Task Status_lists_no_pending_changes_while_it_asks_for_the_secrets_file()
+    {
+        await BuildAndResetAsync(Fake.Nodes.Keys);
+        File.Delete(Fake.Desired.SecretsPath);
+
+        var findings = (await JudgeAsync()).Findings;
+
+        Assert.IsType<ManualStep.RestoreSecrets>(findings[0].Step!.Options[0].Manual);
+        Assert.DoesNotContain(findings, finding => finding.Kind == FindingKind.Pending);
     }
 
     private async Task RunAsync(bool allowBootstrap) => await Fake.Operations().RunAsync(UpOperation.Create(allowBootstrap), Cancel);
