@@ -94,6 +94,11 @@ internal sealed class ClusterVerdict
 
     private IEnumerable<UnmetVerification> UnexplainedProblems => _facts.Pending.Problems.Where(problem => !ExplainsNode(problem.Node));
 
+    /// <summary>True if the plan would generate new secrets, while a node's fix is to restore the previous ones.</summary>
+    private bool AwaitsSecretsFile =>
+        _facts.Pending.Actions.Any(action => action.Phase == PhaseIds.Secrets)
+        && _away.Exists(node => node.Advice?.Step.Options is [{ Manual: ManualStep.RestoreSecrets }, ..]);
+
     public static ClusterVerdict Decide(VerdictFacts facts) => new(facts);
 
     /// <summary>Tells whether a finding says what has become of the node, so that its errors would only repeat that.</summary>
@@ -352,7 +357,7 @@ internal sealed class ClusterVerdict
 
         // Downgrades are left out, because this finding suggests applying the changes.
         var changes = actions.Where(action => action.Downgrade is null).Select(action => $"{action.Target}: {action.Summary}").ToList();
-        if (changes.Count > 0)
+        if (changes.Count > 0 && !AwaitsSecretsFile)
         {
             var title = $"{Count(changes.Count, "change is", "changes are")} pending";
             var text = $"{title}: {ShortList.Sentences(changes, MaxChanges)}";
