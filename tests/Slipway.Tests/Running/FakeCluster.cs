@@ -14,7 +14,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades.Effects;
-using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Rehearsal.Kubernetes.Containers.Cilium;
