@@ -1,5 +1,8 @@
 using Slipway.Core.Doctor;
+using Slipway.Core.Doctor.Effects;
+using Slipway.Core.Observing;
 using Slipway.MachineConfig;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Doctor;
 
@@ -35,5 +38,41 @@ public sealed class SuggestedFixTests
         Assert.Contains($"'slipway service {node.Name} --restart kubelet'", withSpec, StringComparison.Ordinal);
         Assert.Contains($"'talosctl -n {node.Address} service kubelet restart'", withoutSpec, StringComparison.Ordinal);
         Assert.DoesNotContain("slipway", withoutSpec, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("node.ready")]
+    [InlineData("link.addresses")]
+    [InlineData("xdp.extension")]
+    public void Without_a_spec_no_fix_names_a_command_that_needs_one(string check)
+    {
+        const string config = """
+            {apiVersion: v1alpha1, kind: LinkConfig, name: eth1, addresses: [{address: 10.7.0.5/24}],
+              routes: [{destination: 10.8.0.0/16, gateway: 10.7.0.1}]}
+            ---
+            {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: slipway-xdp}
+            """;
+        var subject = Subjects.Worker(profile: null).Intending(config) with
+        {
+            Spec = null,
+            Detail = new NodeDetail { ApiServerProblem = "kube-apiserver does not run", Routes = [] },
+        };
+
+        var failures = subject.Lines(check).Where(line => line.Outcome == CheckOutcome.Fail).ToList();
+
+        Assert.NotEmpty(failures);
+        Assert.All(failures, line => Assert.DoesNotContain("'slipway ", line.Fix, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Without_a_spec_the_fix_for_an_unreachable_node_names_no_command_that_needs_one()
+    {
+        using var fake = new FakeCluster();
+        var node = fake.Nodes["w1"];
+        node.IsDead = true;
+
+        var checkup = await new NodeExaminer(fake).ExamineAsync(desired: null, node.Spec, TestContext.Current.CancellationToken);
+
+        Assert.DoesNotContain("'slipway ", Assert.Single(checkup.Checks).Fix, StringComparison.Ordinal);
     }
 }
