@@ -104,6 +104,9 @@ public sealed record NodeSubject
     internal Verdict Unread(string path, Verdict absent) =>
         File(path).IsAbsent ? absent : Verdict.Unknown($"{path}: {File(path).Problem}", absent.Subject);
 
+    /// <summary>Chooses between two wordings of a fix, because most of Slipway's commands require a spec.</summary>
+    internal string ChooseFix(string withSpec, string withoutSpec) => Spec is null ? withoutSpec : withSpec;
+
     /// <summary>Returns the command that starts or restarts a service. Slipway's own command requires a spec.</summary>
     internal string SuggestServiceCommand(string service, string action) =>
         Spec is null ? $"talosctl -n {Node.Address} service {service} {action}" : $"slipway service {Node.Name} --{action} {service}";

@@ -47,7 +47,8 @@ internal static class AddressChecks
         var link = subject.Seen.Links.FirstOrDefault(seen => seen.Name == live.LinkWith(address.Address)?.Name);
         if (link is null)
         {
-            return Fail($"on {linkName}", "on no link", "check the link's name, and 'slipway plan'", $"{address}");
+            var fix = subject.ChooseFix("check the link's name, and 'slipway plan'", "check the link's name in the machine config");
+            return Fail($"on {linkName}", "on no link", fix, $"{address}");
         }
 
         var found = link.Up ? $"on {link.Name}" : $"on {link.Name}, which is down";
@@ -64,6 +65,7 @@ internal static class AddressChecks
 
         var via = $"via {route.Gateway}";
         var exists = live.Links.Any(link => link.Routes.Contains(route));
-        return PassIf(exists, via, exists ? via : "no such route", "the gateway must be on the link; check 'slipway plan'", name);
+        var fix = "the gateway must be on the link; " + subject.ChooseFix("check 'slipway plan'", "check the machine config");
+        return PassIf(exists, via, exists ? via : "no such route", fix, name);
     }
 }

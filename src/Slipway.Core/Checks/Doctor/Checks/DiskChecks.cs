@@ -47,7 +47,10 @@ internal static partial class DiskChecks
     {
         if (MemoryBoot.FindSign(subject.Seen) is { } sign)
         {
-            var way = MemoryBoot.DescribeWayOn(subject.Seen, subject.Node.Address);
+            var way = subject.ChooseFix(
+                MemoryBoot.DescribeWayOn(subject.Seen, subject.Node.Address),
+                "let the firmware boot the machine from its disk. If that fails, erase its system disk, and install Talos again"
+            );
             return Fail("Talos booted from the system disk", $"it {MemoryBoot.State}: {sign}", way);
         }
 

@@ -7,7 +7,8 @@ namespace Slipway.Core.Doctor.Checks;
 /// <summary>Checks of the XDP filter.</summary>
 internal static class FilterChecks
 {
-    private const string Rebuild = $"run '{InstallerTag.Command}', then 'slipway up'";
+    private const string UpgradeImage = $"upgrade the node to an image with the current extension {FilterExtension.Name}";
+    private const string AgentSettings = $"the ExtensionServiceConfig {FilterExtension.Name}";
 
     public static IReadOnlyList<Check> All { get; } =
     [
@@ -36,7 +37,7 @@ internal static class FilterChecks
             extension is not null,
             FilterExtension.Name,
             extension is null ? ListExtensions(subject) : $"{FilterExtension.Name} {extension.Version}",
-            Rebuild
+            SuggestRebuild(subject)
         );
         if (extension is not null && subject.Spec?.Xdp.Version is { } wanted)
         {
@@ -51,7 +52,8 @@ internal static class FilterChecks
 
         if (extension is not null && FilterExtension.IsOutdated(extension.Version))
         {
-            yield return Warn($"{FilterExtension.Version}, which comes with this slipway", extension.Version, Rebuild, "release");
+            var current = $"{FilterExtension.Version}, which comes with this slipway";
+            yield return Warn(current, extension.Version, SuggestRebuild(subject), "release");
         }
 
         var service = subject.Detail.Services.FirstOrDefault(service => service.Id == FilterExtension.Service);
@@ -77,28 +79,29 @@ internal static class FilterChecks
         yield return JudgeAgent(subject, extension);
         if (subject.File(FilterExtension.StatusFile).Text is { } text && FilterStatus.Read(text) is { } status)
         {
-            foreach (var verdict in CheckAgentStatus(status))
+            foreach (var verdict in CheckAgentStatus(subject, status))
             {
                 yield return verdict;
             }
         }
     }
 
-    private static IEnumerable<Verdict> CheckAgentStatus(FilterStatus status)
+    private static IEnumerable<Verdict> CheckAgentStatus(NodeSubject subject, FilterStatus status)
     {
         if (BlindFilter.Find(status) is { } blind)
         {
-            yield return Fail("the filter reads the packets of its links", blind, BlindFilter.Fix, "packets");
+            yield return Fail("the filter reads the packets of its links", blind, subject.ChooseFix(BlindFilter.Fix, UpgradeImage), "packets");
         }
 
         if (status.FindAffinityProblem() is { } unmoved)
         {
-            yield return Warn("the NIC's interrupts on cpus.network", unmoved, "change the profile, then run 'slipway up'", "interrupts");
+            var fix = subject.ChooseFix("change the profile, then run 'slipway up'", $"change the CPUs in {AgentSettings}");
+            yield return Warn("the NIC's interrupts on cpus.network", unmoved, fix, "interrupts");
         }
 
         if (status.Stake is { } stake)
         {
-            yield return JudgeStake(stake);
+            yield return JudgeStake(subject, stake);
         }
 
         // An agent that counts packets but records no observation predates the rate limits that follow the protocol.
@@ -107,7 +110,7 @@ internal static class FilterChecks
             yield return Warn(
                 "the rate limits that 'slipway xdp limits' lists",
                 "an older agent, whose rate limits drop legitimate repair requests",
-                Rebuild,
+                SuggestRebuild(subject),
                 "limits"
             );
         }
@@ -124,11 +127,11 @@ internal static class FilterChecks
             return Unknown(silence, "agent");
         }
 
-        var fix = subject.Spec?.Xdp.Mode == FilterMode.Off ? "run 'slipway xdp mode off'" : Rebuild;
+        var fix = subject.Spec?.Xdp.Mode == FilterMode.Off ? "run 'slipway xdp mode off'" : SuggestRebuild(subject);
         return FilterJudge.FindActivity(status) switch
         {
             null => Pass(expected, "off", "agent"),
-            var found when status.Summarize().MayDrop => Fail(expected, found, "run 'slipway up'", "agent"),
+            var found when status.Summarize().MayDrop => Fail(expected, found, SuggestConfiguring(subject), "agent"),
             var found => Warn(expected, found, fix, "agent"),
         };
     }
@@ -136,7 +139,7 @@ internal static class FilterChecks
     /// <summary>
     /// An agent that does not find its own node in the table takes it for another cluster's, and limits no stranger by it.
     /// </summary>
-    private static Verdict JudgeStake(FilterStake stake) =>
+    private static Verdict JudgeStake(NodeSubject subject, FilterStake stake) =>
         PassIf(
             stake.HasNode,
             "this node is in the stake table",
@@ -146,7 +149,7 @@ internal static class FilterChecks
                 { AgeSeconds: null } => "the stake source has not responded yet, so unknown senders are not rate limited",
                 _ => "this node is not in the stake table, so unknown senders are not rate limited",
             },
-            "start the validator, or add this node's address to the stake list; 'slipway xdp status' shows the state of the source",
+            $"start the validator, or add this node's address to the stake list; '{SuggestStatus(subject)}' shows the state of the source",
             "stake",
             Outcome.Warning
         );
@@ -167,10 +170,19 @@ internal static class FilterChecks
             problems.Count == 0,
             "attached, as reported by the agent",
             problems.Count == 0 ? status!.Mode.ToString().ToLowerInvariant() : string.Join("; ", problems),
-            status?.Config is { HasFile: false } ? "run 'slipway up'" : "'slipway xdp status' shows all details",
+            status?.Config is { HasFile: false } ? SuggestConfiguring(subject) : $"'{SuggestStatus(subject)}' shows all details",
             "agent"
         );
     }
+
+    private static string SuggestRebuild(NodeSubject subject) =>
+        subject.ChooseFix($"run '{InstallerTag.Command}', then 'slipway up'", UpgradeImage);
+
+    private static string SuggestConfiguring(NodeSubject subject) =>
+        subject.ChooseFix("run 'slipway up'", $"set the filter's mode in {AgentSettings}");
+
+    private static string SuggestStatus(NodeSubject subject) =>
+        subject.ChooseFix("slipway xdp status", $"talosctl -n {subject.Node.Address} read {FilterExtension.StatusFile}");
 
     private static string ListExtensions(NodeSubject subject) =>
         subject.Detail.Extensions.Count == 0

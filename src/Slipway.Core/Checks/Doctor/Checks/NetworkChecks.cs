@@ -291,7 +291,10 @@ internal static class NetworkChecks
 
         var fix = subject.Node.Layout?.Cpus is { Network.Count: 1 }
             ? "give the profile two network CPUs, and the NIC two queues or RPS"
-            : "spread the packets with RPS: add 'rpsCpus: 0-1' to the node's interface, and run 'slipway up'";
+            : subject.ChooseFix(
+                "spread the packets with RPS: add 'rpsCpus: 0-1' to the node's interface, and run 'slipway up'",
+                $"spread the packets with RPS: set {RpsOf(nic)} with machine.sysfs in the machine config"
+            );
         return PassIf(count > 1, "2 or more", $"{count}", fix, nic.Name, Outcome.Warning);
     }
 

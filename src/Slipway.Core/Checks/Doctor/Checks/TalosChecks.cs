@@ -108,7 +108,10 @@ internal static class TalosChecks
             ? Fail(
                 "running, ready",
                 problem,
-                $"fix the cause in the spec or its patches; 'slipway logs kubelet {subject.Node.Name}' shows more"
+                subject.ChooseFix(
+                    $"fix the cause in the spec or its patches; 'slipway logs kubelet {subject.Node.Name}' shows more",
+                    $"fix the cause in the machine config; 'talosctl -n {subject.Node.Address} logs kubelet' shows more"
+                )
             )
             : null;
 

@@ -18,7 +18,7 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         var seen = await port.ObserveAsync(ObservationDepth.Full, cancellationToken);
         if (seen.Mode == NodeMode.Unreachable)
         {
-            return Checkup(node, seen, [Silent(seen)]);
+            return Checkup(node, seen, [Silent(seen, hasSpec: desired is not null)]);
         }
 
         var subject = desired is null ? NodeSubjects.Create(node, seen) : NodeSubjects.Create(desired, node, seen, CheckStages.LiveNode);
@@ -44,11 +44,8 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         catch (SlipwayException error)
             when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.UntrustedPeer)
         {
-            return Checkup(
-                subject.Node,
-                subject.Seen,
-                [Silent(subject.Seen with { Failure = new NodeFailure(error.Reason, LateAnswer.Describe(error)) })]
-            );
+            var failed = subject.Seen with { Failure = new NodeFailure(error.Reason, LateAnswer.Describe(error)) };
+            return Checkup(subject.Node, subject.Seen, [Silent(failed, hasSpec: subject.Spec is not null)]);
         }
     }
 
@@ -113,16 +110,18 @@ public sealed class NodeExaminer(ITalosFleet fleet)
             Checks = lines,
         };
 
-    private static CheckLine Silent(NodeObservation seen)
+    private static CheckLine Silent(NodeObservation seen, bool hasSpec)
     {
+        const string CheckMachine = "check that the machine is on, its address is correct, and port 50000 is reachable";
         var fix = seen.Failure?.Reason switch
         {
+            null or FailureReason.Unreachable or FailureReason.TimedOut when !hasSpec => CheckMachine,
             null or FailureReason.Unreachable or FailureReason.TimedOut =>
-                "check that the machine is on, its address is correct, and port 50000 is reachable; "
-                    + "if it is gone for good, 'slipway node replace' puts another machine in its place. "
+                $"{CheckMachine}; if it is gone for good, 'slipway node replace' puts another machine in its place. "
                     + $"On a new machine, {MemoryBoot.IfHalted}",
             FailureReason.MaintenanceMode => "run the command where the machine is reachable, or through a bastion with HTTPS_PROXY",
             FailureReason.BadInput => "correct the setting that the error names",
+            _ when !hasSpec => "another machine may have this address, or the talosconfig belongs to another cluster",
             _ => "another machine may have this address, or the secrets file belongs to another cluster"
                 + (seen.Failure.IsOfOtherCluster ? $"; {CaRotation.WayOn}" : ""),
         };
