@@ -1,6 +1,5 @@
 using Slipway.Core.Doctor;
 using Slipway.Core.Doctor.Effects;
-using Slipway.Core.Observing;
 using Slipway.MachineConfig;
 using Slipway.Tests.Running;
 
