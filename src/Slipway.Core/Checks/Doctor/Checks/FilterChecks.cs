@@ -90,7 +90,8 @@ internal static class FilterChecks
     {
         if (BlindFilter.Find(status) is { } blind)
         {
-            yield return Fail("the filter reads the packets of its links", blind, subject.ChooseFix(BlindFilter.Fix, UpgradeImage), "packets");
+            var fix = subject.ChooseFix(BlindFilter.Fix, UpgradeImage);
+            yield return Fail("the filter reads the packets of its links", blind, fix, "packets");
         }
 
         if (status.FindAffinityProblem() is { } unmoved)
