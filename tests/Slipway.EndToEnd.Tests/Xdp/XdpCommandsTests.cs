@@ -78,6 +78,9 @@ public sealed class XdpCommandsTests
         var mode = await XdpAsync(lab, "mode", "enforce", "--yes", "--progress", "none");
         Assert.True(mode.ExitCode == 0, mode.Out + mode.Error);
         Assert.Contains("mode: enforce # for now", await File.ReadAllTextAsync(spec, cancellationToken), StringComparison.Ordinal);
+        // A change of mode starts a new observation.
+        var firstStart = report.Out.Split("since ")[1].Split('\n')[0];
+        Assert.DoesNotContain(firstStart, (await XdpAsync(lab, "report")).Out, StringComparison.Ordinal);
         var after = await XdpAsync(lab, "status");
         Assert.Contains("enforce", after.Out, StringComparison.Ordinal);
         Assert.Matches(@"filter +enforce on w1\n", (await lab.SlipwayAsync("status")).Out);
