@@ -49,7 +49,7 @@ internal static class FilterFiles
             ["everySeconds"] = 5,
             ["mode"] = agent.Mode,
             ["guard"] = agent.Mode == "Guard" ? new JsonObject { ["armed"] = false } : null,
-            ["observation"] = agent.Mode == "Off" ? null : Observation(node, seconds, agent),
+            ["observation"] = agent.Mode == "Off" ? null : Observation(node, now, agent),
             ["heartbeatStale"] = false,
             ["config"] = new JsonObject
             {
@@ -145,8 +145,10 @@ internal static class FilterFiles
         };
     }
 
-    private static JsonObject Observation(RehearsedNode node, long seconds, SimulatedAgent agent)
+    /// <summary>The agent starts a new observation whenever it starts, and a new config restarts it.</summary>
+    private static JsonObject Observation(RehearsedNode node, DateTimeOffset now, SimulatedAgent agent)
     {
+        var seconds = (long)Math.Max((now - agent.StartedAt).TotalSeconds, 0);
         var samples = agent.StakeAt is null ? 0 : 1 + (seconds * 10 / 64);
         var sender = new JsonObject
         {
@@ -158,7 +160,7 @@ internal static class FilterFiles
         };
         return new JsonObject
         {
-            ["since"] = node.BootedAt,
+            ["since"] = agent.StartedAt + node.ClockError,
             ["seconds"] = seconds,
             ["secondsWithStake"] = agent.StakeAt is null ? 0 : seconds,
             ["lost"] = new JsonObject(),
