@@ -49,18 +49,11 @@ internal abstract class OperationCommand : SlipwayCommand
     /// <summary>Prints the result of a dry run, and throws the error that the run would end with.</summary>
     internal static void Print(CommandContext context, Proposal proposal)
     {
-        foreach (var note in proposal.Notes)
+        var error = proposal.Refusal ?? proposal.Ending;
+        ProposalView.WriteDryRun(context.Output, proposal, error);
+        if (error is not null)
         {
-            context.Output.Message(note);
-        }
-
-        var shown = context.Output.Warnings.HoldRefusals(proposal.Plan, proposal.Refusal);
-        context.Output.Write("Plan", proposal.Plan, console =>
-            PlanView.Write(console, shown, context.Settings.Verbose, proposal.Unchanged)
-        );
-        if ((proposal.Refusal ?? proposal.Ending) is { } refusal)
-        {
-            throw refusal;
+            throw error;
         }
     }
 }

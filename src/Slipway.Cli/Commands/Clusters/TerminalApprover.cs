@@ -7,14 +7,12 @@ namespace Slipway.Cli.Commands.Clusters;
 /// <summary>Shows the plan, and asks at the terminal unless the plan is empty or <c>--yes</c> is given.</summary>
 internal sealed class TerminalApprover(CommandContext context) : IApprover
 {
-    private const string WarningLabel = "warning: ";
-
     public bool IsPerson => !context.Settings.Yes;
 
     public async Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
     {
         // Also with --yes: the log of a pipeline must show the plan.
-        Print(proposal);
+        ProposalView.WriteBeforeRun(context.Output, proposal, proposal.Refusal);
         if (proposal.Plan.IsEmpty || context.Settings.Yes)
         {
             return;
@@ -49,26 +47,4 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
             };
         }
     }
-
-    /// <summary>Warnings about the spec and the plan follow the changes, because a long plan would scroll them off the screen.</summary>
-    private void Print(Proposal proposal)
-    {
-        var output = context.Output;
-        var plan = output.Warnings.HoldRefusals(proposal.Plan, proposal.Refusal);
-        foreach (var note in proposal.Notes.Where(text => !IsWarning(text)))
-        {
-            output.Message(note);
-        }
-
-        PlanView.WriteChanges(output.Notes, plan, context.Settings.Verbose);
-        output.Warnings.PrintFindings(proposal.Refusal);
-        foreach (var note in proposal.Notes.Where(IsWarning))
-        {
-            output.Warn(note[WarningLabel.Length..]);
-        }
-
-        PlanView.WriteEnd(output.Notes, plan, proposal.Unchanged);
-    }
-
-    private static bool IsWarning(string note) => note.StartsWith(WarningLabel, StringComparison.Ordinal);
 }

@@ -17,6 +17,9 @@ public sealed record Proposal(Plan Plan, RunPhases Phases)
     /// <summary>Messages to show before the plan.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>Warnings about the command, shown with those of the plan. They are not part of the plan's JSON or of its record.</summary>
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>Message for an empty plan that covers only part of the cluster; null when it covers all.</summary>
     public string? Unchanged { get; init; }
 

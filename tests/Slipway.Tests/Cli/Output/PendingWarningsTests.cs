@@ -57,12 +57,14 @@ public sealed class PendingWarningsTests
         Assert.Equal($"{AsWarning(s_fault)}\n", text);
     }
 
-    [Fact]
-    public async Task All_warnings_stand_between_the_changes_and_the_losses()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task All_warnings_stand_between_the_changes_and_the_losses(bool isDryRun)
     {
-        var proposal = new Proposal(new Plan([s_wipe], ["of the plan"]), UpOperation.Phases) { Notes = ["warning: a note"] };
+        var proposal = new Proposal(new Plan([s_wipe], ["of the plan"]), UpOperation.Phases) { Warnings = ["a note"] };
 
-        var text = await RunAsync([s_fault], proposal, error: null);
+        var text = await RunAsync([s_fault], proposal, error: null, isDryRun);
 
         Assert.Matches(@"\nPlan: .*\n.*no ledger disk\nwarning: a note\nwarning: of the plan\n\nThis plan destroys .*\n.*ledger\n\z", text);
     }
@@ -119,14 +121,14 @@ public sealed class PendingWarningsTests
         new(new Plan([s_wipe], [warning]), UpOperation.Phases) { Refusal = s_refused };
 
     /// <summary>Acts like a command with --yes: opens the spec, shows the plan if there is one, and ends with the error if any.</summary>
-    /// <returns>Standard error.</returns>
-    private static async Task<string> RunAsync(Diagnostic[] findings, Proposal? proposal, Exception? error)
+    /// <returns>Standard output and standard error, in the order in which they were written.</returns>
+    private static async Task<string> RunAsync(Diagnostic[] findings, Proposal? proposal, Exception? error, bool isDryRun = false)
     {
         using var text = new StringWriter { NewLine = "\n" };
         var environment = new CliEnvironment
         {
             In = TextReader.Null,
-            Out = TextWriter.Null,
+            Out = text,
             Error = text,
             Variable = _ => null,
             WorkingFolder = "/",
@@ -139,7 +141,11 @@ public sealed class PendingWarningsTests
             output.Warnings.DefersFindings = true;
             var context = new CommandContext(CommandTree.Build().Parse([]), settings, output, environment);
             DiagnosticsView.Write(context, findings);
-            if (proposal is not null)
+            if (proposal is not null && isDryRun)
+            {
+                OperationCommand.Print(context, proposal);
+            }
+            else if (proposal is not null)
             {
                 await new TerminalApprover(context).ApproveAsync(proposal, cancellationToken);
             }

@@ -32,8 +32,8 @@ internal sealed class NodeRemoval(SpecSource source, IReadOnlyList<string> names
         var proposal = await LeavingProposals.ProposeAsync(readOnly, wanted, leaving, switchedOff, cancellationToken);
         if (nodesInSpec.Count > 0 && edit is null)
         {
-            var note = $"warning: {source.File} cannot be edited here: {reduced.Summary} yourself when this command has ended";
-            proposal = proposal with { Notes = [note] };
+            var warning = $"{source.File} cannot be edited here: {reduced.Summary} yourself when this command has ended";
+            proposal = proposal with { Warnings = [warning] };
         }
 
         return DepartureRecord.AddTo(proposal, names);

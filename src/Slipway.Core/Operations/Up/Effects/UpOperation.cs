@@ -11,7 +11,7 @@ namespace Slipway.Core.Operating;
 public static class UpOperation
 {
     private const string BootstrapIgnored =
-        "warning: --bootstrap-etcd has no effect, because this cluster's etcd was bootstrapped already; to build an empty cluster, first "
+        "--bootstrap-etcd has no effect, because this cluster's etcd was bootstrapped already; to build an empty cluster, first "
         + "reset all machines (see docs/how-to/start-over.md)";
 
     public static RunPhases Phases { get; } =
@@ -51,7 +51,7 @@ public static class UpOperation
             }
 
             var isIgnored = allowBootstrap && observed.Local.Bootstrap is { IsDayZero: false };
-            return isIgnored ? proposal with { Notes = [BootstrapIgnored] } : proposal;
+            return isIgnored ? proposal with { Warnings = [BootstrapIgnored] } : proposal;
         };
     }
 
@@ -89,11 +89,8 @@ public static class UpOperation
         };
         return await ProposeAsync(withoutState, cancellationToken) with
         {
-            Notes =
-            [
-                $"This builds an empty cluster. The previous cluster's journals and etcd snapshots move to {archive.Target.Path}.",
-                "warning: power off or reset every machine of the previous cluster that is not in the spec: its validator may still vote",
-            ],
+            Notes = [$"This builds an empty cluster. The previous cluster's journals and etcd snapshots move to {archive.Target.Path}."],
+            Warnings = ["power off or reset every machine of the previous cluster that is not in the spec: its validator may still vote"],
             RunRefusesItself = false,
             Begin = archive.MoveRecords,
         };
