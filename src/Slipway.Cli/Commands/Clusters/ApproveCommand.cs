@@ -2,6 +2,7 @@ using System.CommandLine;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
+using Slipway.Cli.Output.Views;
 using Slipway.Core.Daemon;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity;
@@ -107,15 +108,6 @@ internal sealed class ApproveCommand : SlipwayCommand
 
     private static void Print(CommandContext context, IReadOnlyList<ReinstallRequest> requests, bool isApproved)
     {
-        var lines = requests.SelectMany(request =>
-            (IEnumerable<string>)
-                [
-                    $"{request.Node} ({request.Address}) is in maintenance mode, and identifies itself as {request.Machine}",
-                    .. request.Plan.Select(line => $"  {line}"),
-                    isApproved ? $"Approved: plan {request.PlanId}." : $"It needs an approval, because {request.Reason}:",
-                    .. isApproved ? (string[])[] : [$"  {CommandPrinter.Line(context.Output.Result, request.ToCommand())}"],
-                ]
-        );
         var rows = requests.Select(request => new ReinstallRow(
             request.Node,
             request.Address,
@@ -124,7 +116,7 @@ internal sealed class ApproveCommand : SlipwayCommand
             isApproved,
             request.PlanId
         ));
-        context.Output.Write("Reinstalls", new ReinstallList([.. rows]), lines.DefaultIfEmpty("No plan is waiting for approval."));
+        context.Output.Write("Reinstalls", new ReinstallList([.. rows]), console => ReinstallsView.Write(console, requests, isApproved));
     }
 }
 
