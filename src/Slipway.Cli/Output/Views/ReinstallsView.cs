@@ -18,7 +18,7 @@ internal static class ReinstallsView
             console.WriteLine($"{request.Node} ({request.Address}) is in maintenance mode, and identifies itself as {request.Machine}");
             foreach (var line in request.Plan)
             {
-                console.WriteLine($"  {line}");
+                WritePlanLine(console, line);
             }
 
             if (isApproved)
@@ -30,6 +30,20 @@ internal static class ReinstallsView
                 console.WriteLine($"It needs an approval, because {request.Reason}:");
                 console.WriteLine($"  {CommandPrinter.Line(console, request.ToCommand())}");
             }
+        }
+    }
+
+    private static void WritePlanLine(IAnsiConsole console, string line)
+    {
+        const string Label = ReinstallRequest.WarningLabel;
+        if (line.StartsWith(Label, StringComparison.Ordinal))
+        {
+            console.MarkupInterpolated($"  [yellow]{Label}[/]");
+            console.EndLine(2 + Label.Length, line[Label.Length..]);
+        }
+        else
+        {
+            console.WriteLine($"  {line}");
         }
     }
 }

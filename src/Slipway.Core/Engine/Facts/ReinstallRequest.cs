@@ -8,6 +8,9 @@ namespace Slipway.Core.Daemon;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReinstallRequest
 {
+    /// <summary>Begins each warning in <see cref="Plan"/>. The daemon stores these lines, so the label must not change.</summary>
+    internal const string WarningLabel = "warning: ";
+
     public required string Node { get; init; }
 
     public required string Address { get; init; }

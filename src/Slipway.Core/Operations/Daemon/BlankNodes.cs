@@ -81,8 +81,8 @@ internal sealed class BlankNodes
         var closedUntil = reinstall.Plan.Actions.Any(RepairRules.Disturbs) ? Disruptions.ClosedUntil(spec.MaintenanceWindows, _now) : null;
         if (closedUntil is { } time)
         {
-            var warning = FormattableString.Invariant($"warning: {NeedsWindow}; approve it from {time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
-            request = request with { Plan = [.. request.Plan, warning] };
+            var warning = FormattableString.Invariant($"{NeedsWindow}; approve it from {time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
+            request = request with { Plan = [.. request.Plan, ReinstallRequest.WarningLabel + warning] };
         }
 
         if (reinstall.NeedsApproval)

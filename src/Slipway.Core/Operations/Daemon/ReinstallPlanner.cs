@@ -180,7 +180,7 @@ internal static class ReinstallPlanner
         return
         [
             .. withKeptDisks.SelectMany(Describe),
-            .. plan.Warnings.Select(warning => $"warning: {warning}"),
+            .. plan.Warnings.Select(warning => ReinstallRequest.WarningLabel + warning),
             .. plan.Actions.SelectMany(DescribeLosses),
         ];
     }
