@@ -67,7 +67,9 @@ public sealed class StoppedValidatorTests : IAsyncLifetime
         await _lab.Lab.RunAsync(new(CrashStage.Intended, 3), "validator", "empty", "main", "--yes");
         await RunAsync("validator start main", 7, "half emptied");
         await RunAsync("validator empty main", says: "/data/ledger, /data/accounts");
-        await RunAsync("up", says: "it stays stopped");
+        var up = await RunAsync("up", says: "it stays stopped");
+        Assert.Single(up.Split('\n'), line => line.Contains("main stays stopped on w1", StringComparison.Ordinal));
+        Assert.DoesNotContain("warning: main is not seen to vote", up, StringComparison.Ordinal);
         await RunAsync("validator start main");
         await ExpectAsync(pods: "w1-0 w2-0", holder: "w2");
     }
@@ -108,10 +110,11 @@ public sealed class StoppedValidatorTests : IAsyncLifetime
         Assert.Equal(pods, await _lab.KubectlAsync("get", "-n", "validators", "pods", "-o", "jsonpath={.items[*].metadata.name}"));
     }
 
-    private async Task RunAsync(string command, int exitCode = 0, string says = "")
+    private async Task<string> RunAsync(string command, int exitCode = 0, string says = "")
     {
         var run = await _lab.Lab.SlipwayAsync(["--yes", .. command.Split(' ')]);
         var text = run.Out + run.Error;
         Assert.True(run.ExitCode == exitCode && text.Contains(says, StringComparison.Ordinal), $"{command}: {run.ExitCode}\n{text}");
+        return text;
     }
 }

@@ -5,11 +5,14 @@ using Slipway.Cli.Failures;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
+using Slipway.Core.Identity;
+using Slipway.Core.Observing;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Tests.Cli.Commands;
+using Slipway.Tests.Planning;
 
 namespace Slipway.Tests.Cli.Output;
 
@@ -108,6 +111,38 @@ public sealed class PendingWarningsTests
 
         Assert.EndsWith($"warning: {Predicted}\n", text, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_stale_etcd_member_is_one_warning_in_the_plan()
+    {
+        var text = await RunAsync([], ProposeWithStaleMember() with { Ending = null }, error: null);
+
+        Assert.StartsWith("warning: ", FindOnlyLineOfStaleMember(text), StringComparison.Ordinal);
+        Assert.DoesNotContain("matches the spec", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stale_etcd_member_that_fails_the_run_is_only_in_the_error()
+    {
+        var proposal = ProposeWithStaleMember();
+
+        var text = await RunAsync([], proposal, proposal.Ending);
+
+        Assert.StartsWith("  found ", FindOnlyLineOfStaleMember(text), StringComparison.Ordinal);
+    }
+
+    private static Proposal ProposeWithStaleMember()
+    {
+        var desired = Sample.Desired();
+        var observed = Sample.Converged(desired);
+        observed = observed with { Cluster = observed.Cluster with { StaleMembers = ["cp3"] } };
+        var plan = Planner.Plan(desired, observed) with { Problems = [.. EtcdProblems.Find(desired.Spec, observed)] };
+        var ending = SkippedNodes.CreateError(SkippedNodes.Find(desired, observed), desired, observed);
+        return new(plan, UpOperation.Phases) { Ending = ending };
+    }
+
+    private static string FindOnlyLineOfStaleMember(string text) =>
+        Assert.Single(text.Split('\n'), line => line.Contains("cp3 is no longer a member of etcd", StringComparison.Ordinal));
 
     private static Diagnostic CreateFinding(string path, string message) =>
         Diagnostic.AtLine("cluster.yaml", 7, 3, message) with
