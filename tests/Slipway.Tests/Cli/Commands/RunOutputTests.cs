@@ -69,6 +69,7 @@ public sealed class RunOutputTests : IDisposable
         var spec = _world.Desired.Spec;
         var nodes = spec.Nodes.Select(node => node.Name == name ? node with { MaintenanceFingerprint = fingerprint } : node);
         _world.Desired = _world.Desired with { Spec = spec with { Nodes = [.. nodes] } };
+        _world.Nodes[name].Spec = _world.Nodes[name].Spec with { MaintenanceFingerprint = fingerprint };
     }
 
     /// <summary>Runs the operation as a command does with --yes, and returns all of its output.</summary>
