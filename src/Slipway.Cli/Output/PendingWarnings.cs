@@ -14,7 +14,7 @@ internal sealed class PendingWarnings(CliOutput output)
     private const string ListAllCommand = "'slipway validate -o json'";
 
     private List<Diagnostic> _findings = [];
-    private List<string> _refusals = [];
+    private List<PlanWarning> _held = [];
     private string? _remark;
 
     /// <summary>False prints the findings in the spec at once, for commands that show no plan and may run for a long time.</summary>
@@ -39,12 +39,15 @@ internal sealed class PendingWarnings(CliOutput output)
     /// <summary>Holds back the warnings of a plan that <paramref name="refusal"/> repeats.</summary>
     /// <param name="refusal">The error that the command is expected to end with; null if there is none.</param>
     /// <returns>The plan to print.</returns>
-    public Plan HoldRefusals(Plan plan, SlipwayException? refusal)
+    public Plan HoldRepeated(Plan plan, SlipwayException? refusal)
     {
         var error = GetPrintedText(refusal?.Message, refusal?.Hint);
-        var held = plan.Warnings.Where(warning => RepeatsRefusal(error, warning)).ToList();
-        _refusals = [.. _refusals.Union(held)];
-        return plan with { Warnings = [.. plan.Warnings.Where(warning => !held.Contains(warning))] };
+        var held = plan
+            .Warnings.Select(text => plan.ConditionWarnings.FirstOrDefault(warning => warning.Text == text) ?? new PlanWarning(text))
+            .Where(warning => RepeatsWarning(error, warning))
+            .ToList();
+        _held = [.. _held.UnionBy(held, warning => warning.Text)];
+        return plan with { Warnings = [.. plan.Warnings.Where(text => !held.Exists(warning => warning.Text == text))] };
     }
 
     /// <summary>Prints the findings, except those that <paramref name="refusal"/> repeats. Those stay pending.</summary>
@@ -83,20 +86,21 @@ internal sealed class PendingWarnings(CliOutput output)
         }
 
         // A run can fail for another reason before it reaches the check that would refuse it.
-        foreach (var refusal in _refusals.Where(warning => !RepeatsRefusal(error, warning)))
-        {
-            output.Warn(refusal);
-        }
-
-        _refusals = [];
+        _held.RemoveAll(warning => RepeatsWarning(error, warning));
+        PrintHeld();
     }
 
     /// <summary>Prints everything that is still pending, because the command ends without an error that could repeat it.</summary>
     public void PrintRemaining()
     {
         PrintFindings();
-        _refusals.ForEach(output.Warn);
-        _refusals = [];
+        PrintHeld();
+    }
+
+    private void PrintHeld()
+    {
+        _held.ForEach(warning => output.Warn(warning.Text));
+        _held = [];
     }
 
     private void PrintUnlessDeferred()
@@ -110,6 +114,9 @@ internal sealed class PendingWarnings(CliOutput output)
     /// <summary>Returns the text of an error as far as it is printed: a very long one is cut.</summary>
     private static string GetPrintedText(string? message, string? hint) =>
         ConsoleLines.Flatten(message ?? "") + "\n" + ConsoleLines.Flatten(hint ?? "");
+
+    private static bool RepeatsWarning(string error, PlanWarning warning) =>
+        RepeatsRefusal(error, warning.Text) || (Has(error, warning.Node) && Has(error, warning.Fix));
 
     /// <summary>Every clause must be repeated, because an error has room for only some of the hints.</summary>
     private static bool RepeatsRefusal(string error, string warning) =>

@@ -37,7 +37,7 @@ internal static class EventText
                 $"    {Choice.Format(condition.State)}: {condition.Text}{InParentheses(condition.Reason)}",
                 StyleOf(condition.State)
             ),
-            Notice { IsWarning: true } notice => ($"warning: {notice.Message}", new Style(Color.Yellow)),
+            Notice { PrintsAsWarning: true } notice => ($"warning: {notice.Message}", new Style(Color.Yellow)),
             Notice notice => (notice.Message, Style.Plain),
             // The command prints the result itself.
             RunFinished => null,

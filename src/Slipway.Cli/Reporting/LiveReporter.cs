@@ -117,7 +117,7 @@ internal static partial class RunView
 
         rows.AddRange(
             state.Notices.Select(notice =>
-                Line(notice.IsWarning ? "yellow" : "grey", $"{(notice.IsWarning ? "warning: " : "")}{notice.Message}")
+                notice.PrintsAsWarning ? Line("yellow", $"warning: {notice.Message}") : Line("grey", notice.Message)
             )
         );
         return new Rows(rows);

@@ -62,7 +62,7 @@ internal sealed class BriefReporter(IAnsiConsole console) : IReporter
         lock (_lock)
         {
             _state.Apply(runEvent);
-            if (runEvent is Notice { IsWarning: true } warning)
+            if (runEvent is Notice { PrintsAsWarning: true } warning)
             {
                 console.Line($"[yellow]warning:[/] {warning.Message}");
             }

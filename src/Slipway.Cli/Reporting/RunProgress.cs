@@ -73,9 +73,9 @@ internal sealed class RunProgress
             case Notice notice:
                 Notices.Add(notice);
                 // Other notices never push a warning out.
-                if (Notices.Count(other => other.IsWarning == notice.IsWarning) > KeptNotices)
+                if (Notices.Count(other => other.PrintsAsWarning == notice.PrintsAsWarning) > KeptNotices)
                 {
-                    Notices.RemoveAt(Notices.FindIndex(other => other.IsWarning == notice.IsWarning));
+                    Notices.RemoveAt(Notices.FindIndex(other => other.PrintsAsWarning == notice.PrintsAsWarning));
                 }
 
                 break;

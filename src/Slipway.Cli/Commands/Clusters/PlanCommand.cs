@@ -67,7 +67,12 @@ internal sealed class PlanCommand()
                 ? "Nothing to change on these nodes."
                 : null;
         var verdict = seen.Judge();
-        var shown = seen.Pending with { Problems = [.. seen.Pending.Problems.Where(problem => !verdict.ExplainsNode(problem.Node))] };
+
+        // A problem that a warning states is not printed, but stays in the plan so that the summary does not call the cluster healthy.
+        var problems = seen.Pending.Problems.Where(problem =>
+            FindingsView.IsInWarning(seen.Pending, problem) || !verdict.ExplainsNode(problem.Node)
+        );
+        var shown = seen.Pending with { Problems = [.. problems] };
         context.Output.Write("Plan", seen.Pending, console => PlanView.Write(console, shown, context.Settings.Verbose, unchanged));
     }
 }

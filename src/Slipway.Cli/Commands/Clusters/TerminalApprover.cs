@@ -11,9 +11,14 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
 
     public async Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
     {
+        var asks = !proposal.Plan.IsEmpty && !context.Settings.Yes;
+
+        // An operator must know before answering that the run will skip a node, although the run also ends with that error.
+        var expectedError = asks ? proposal.Refusal : proposal.Refusal ?? proposal.Ending;
+
         // Also with --yes: the log of a pipeline must show the plan.
-        ProposalView.WriteBeforeRun(context.Output, proposal, proposal.Refusal);
-        if (proposal.Plan.IsEmpty || context.Settings.Yes)
+        ProposalView.WriteBeforeRun(context.Output, proposal, expectedError);
+        if (!asks)
         {
             return;
         }

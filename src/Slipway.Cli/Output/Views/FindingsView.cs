@@ -11,11 +11,16 @@ internal static class FindingsView
     public static void Write(IAnsiConsole console, Plan plan)
     {
         WriteWarnings(console, plan.Warnings);
-        WriteAll(console, "unknown", plan.Unknown);
+        WriteAll(console, "unknown", plan.Unknown.Where(part => !IsInWarning(plan, part)));
         WriteAll(console, "leftover", plan.Leftovers);
         WriteEdits(console, plan.Edits);
-        WriteAll(console, "problem", plan.Problems);
+        WriteAll(console, "problem", plan.Problems.Where(problem => !IsInWarning(plan, problem)));
     }
+
+    /// <summary>True if a warning states the same problem of etcd, together with its fix.</summary>
+    public static bool IsInWarning(Plan plan, UnmetVerification problem) =>
+        problem.Phase == PhaseIds.Etcd
+        && plan.ConditionWarnings.Any(warning => warning.Text.Contains(problem.Found, StringComparison.Ordinal));
 
     /// <summary>Summary of a plan without changes to the cluster. Unknown state is never reported as healthy.</summary>
     public static string Verdict(Plan plan) =>
@@ -39,7 +44,11 @@ internal static class FindingsView
         }
     }
 
-    private static void WriteAll<T>(IAnsiConsole console, string label, IReadOnlyList<T> findings)
+    /// <summary>True if a warning says what has become of the node that could not be observed.</summary>
+    private static bool IsInWarning(Plan plan, UnknownPart part) =>
+        part.Node is { } node && plan.ConditionWarnings.Any(warning => warning.Node == node);
+
+    private static void WriteAll<T>(IAnsiConsole console, string label, IEnumerable<T> findings)
     {
         foreach (var finding in findings)
         {

@@ -41,7 +41,7 @@ internal static class ProposalView
 
     private static void WritePlan(CliOutput output, IAnsiConsole console, Proposal proposal, SlipwayException? error)
     {
-        var plan = output.Warnings.HoldRefusals(proposal.Plan, error);
+        var plan = output.Warnings.HoldRepeated(proposal.Plan, error);
         PlanView.WriteChanges(console, plan, output.Settings.Verbose);
 
         // In a dry run the changes are on standard output, and must appear before the warnings on standard error.

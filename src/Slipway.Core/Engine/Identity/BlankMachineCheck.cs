@@ -95,5 +95,8 @@ public sealed record UnprovenMachine(NodeSpec Node, string Fingerprint, string R
     /// <summary>Where the machine answered.</summary>
     internal string Address { get; init; } = Node.Address;
 
+    /// <summary>The option with which an operator confirms the fingerprint.</summary>
+    internal string TrustOption => $"--trust-fingerprint {Node.Name}={Fingerprint}";
+
     public override string ToString() => $"{Node.Name} ({Address}) is in maintenance mode with the fingerprint {Fingerprint}, and {Reason}";
 }

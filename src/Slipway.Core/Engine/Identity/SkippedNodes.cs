@@ -32,13 +32,14 @@ internal static class SkippedNodes
             yield return new($"{Describe(condition)}{shown}; 'slipway up' continues without it; {condition.Fix}")
             {
                 Node = condition.Node.Name,
+                Fix = condition.Fix,
             };
         }
 
         var others = desired.Without([.. skipped.Select(condition => condition.Node)]);
         foreach (var machine in BlankMachineCheck.Find(others.Spec, others.ActiveNodes, observed))
         {
-            yield return new(BlankMachineCheck.Warn(machine)) { Node = machine.Node.Name };
+            yield return new(BlankMachineCheck.Warn(machine)) { Node = machine.Node.Name, Fix = machine.TrustOption };
         }
     }
 

@@ -46,5 +46,8 @@ internal sealed class RunLog(IReporter reporter, TimeProvider time) : IReporter
 
     public void Notice(string message, bool warning = false) => Report(new Notice(warning, message) { Time = time.GetUtcNow() });
 
+    /// <summary>Records a warning that the command also prints with its plan or as its error.</summary>
+    public void RepeatWarning(string message) => Report(new Notice(true, message) { Time = time.GetUtcNow(), IsReportedElsewhere = true });
+
     public void Report(RunEvent runEvent) => reporter.Report(runEvent);
 }

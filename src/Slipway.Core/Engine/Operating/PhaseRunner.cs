@@ -265,15 +265,18 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             Talosconfig = run.Folder.Talosconfig,
             JournalFolder = run.Journal.Folder,
             Simulated = SimulationWatch.IsSimulated,
-            Warnings =
-            [
-                .. remaining.Warnings,
-                .. remaining.Unknown.Select(part => $"unknown: {part}"),
-                .. remaining.Leftovers,
-                .. remaining.Edits.Select(edit => $"edited outside helm: {edit.Document}").Distinct(),
-            ],
+            Warnings = ListWarnings(remaining),
+            PlannedWarnings = run.Approved is { } approved ? ListWarnings(approved) : [],
         };
     }
+
+    private static List<string> ListWarnings(Plan plan) =>
+        [
+            .. plan.Warnings,
+            .. plan.Unknown.Select(part => $"unknown: {part}"),
+            .. plan.Leftovers,
+            .. plan.Edits.Select(edit => $"edited outside helm: {edit.Document}").Distinct(),
+        ];
 
     internal static NodeReport Row(NodeSpec node, NodeObservation? seen) =>
         new(

@@ -34,7 +34,7 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     /// <summary>Conditions that a run would wait for or fail on, although it has nothing to change there.</summary>
     public IReadOnlyList<UnmetVerification> Problems { get; init; } = [];
 
-    /// <summary>Those of <see cref="Warnings"/> that a verdict may tell in its own words.</summary>
+    /// <summary>Those of <see cref="Warnings"/> that a verdict, an error or another finding may report in other words.</summary>
     internal IReadOnlyList<PlanWarning> ConditionWarnings { get; init; } = [];
 
     /// <summary>True when no node could be checked, so that the lack of actions says nothing.</summary>
@@ -85,6 +85,9 @@ internal sealed record PlanWarning(string Text)
     public string? Node { get; init; }
 
     public string? Validator { get; init; }
+
+    /// <summary>The fix for the <see cref="Node"/>. An error that gives the same fix replaces the warning.</summary>
+    public string? Fix { get; init; }
 
     /// <summary>Null when any fault of the <see cref="Validator"/> says as much.</summary>
     public Advice? Advice { get; init; }

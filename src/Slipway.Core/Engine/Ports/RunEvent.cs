@@ -81,6 +81,12 @@ public sealed record Notice(bool IsWarning, string Message) : RunEvent
 {
     /// <summary>True when it is of no interest once its phase has succeeded, such as a line of helm.</summary>
     internal bool IsRemark { get; init; }
+
+    /// <summary>True for a warning that the command also prints with its plan or as its error.</summary>
+    internal bool IsReportedElsewhere { get; init; }
+
+    /// <summary>False if a command prints the notice as ordinary progress. JSON and logs use <see cref="IsWarning"/>.</summary>
+    internal bool PrintsAsWarning => IsWarning && !IsReportedElsewhere;
 }
 
 [EditorBrowsable(EditorBrowsableState.Never)]

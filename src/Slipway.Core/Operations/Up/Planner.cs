@@ -73,7 +73,7 @@ public static class Planner
 
         return new Plan(RemoveDuplicates(actions), warnings)
         {
-            ConditionWarnings = conditionWarnings,
+            ConditionWarnings = [.. conditionWarnings, .. EtcdProblems.Warnings(desired, trusted).Select(text => new PlanWarning(text))],
             SawNoNode = trusted.Nodes.Values.All(node => node.Mode == NodeMode.Unreachable),
             Unknown = [.. UnknownParts.Find(desired, trusted, KubernetesCas.ExplainSilentApi(desired, trusted))],
             LeftoverAdvice = leftovers,

@@ -30,7 +30,7 @@ internal sealed class ConnectPhase(RunContext run) : Phase
         var dispensableInScope = dispensable.FindAll(condition => run.Wanted.Concerns(condition.Node.Name));
         if (dispensableInScope.Count > 0)
         {
-            run.Log.Notice(SkippedNodes.Notice(dispensableInScope), warning: true);
+            run.Log.RepeatWarning(SkippedNodes.Notice(dispensableInScope));
             run.Skipped = SkippedNodes.CreateError(dispensableInScope, run.Wanted, run.Facts.Snapshot());
         }
 

@@ -75,7 +75,7 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
 
     private NextStep SuggestConfirmation(IReadOnlyList<UnprovenMachine> unproven, IReadOnlyList<NodeCondition> conditions, string text)
     {
-        var options = string.Join(' ', unproven.Select(machine => $"--trust-fingerprint {machine.Node.Name}={machine.Fingerprint}"));
+        var options = string.Join(' ', unproven.Select(machine => machine.TrustOption));
         if (conditions is [{ State: NodeState.Wiped, CanBeSpared: true } wiped])
         {
             // Only that command takes a wiped control plane's old member out of etcd.

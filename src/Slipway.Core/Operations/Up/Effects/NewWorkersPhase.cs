@@ -37,8 +37,17 @@ internal sealed class NewWorkersPhase(RunContext run) : Phase
         }
 
         var conditions = NodeCondition.DecideAll(run.Wanted.Spec, unreachable, observed);
-        run.Log.Notice(SkippedNodes.Notice(conditions), warning: true);
-        run.Skipped ??= SkippedNodes.CreateError(conditions, run.Wanted, observed);
+        if (run.Skipped is null)
+        {
+            run.Log.RepeatWarning(SkippedNodes.Notice(conditions));
+            run.Skipped = SkippedNodes.CreateError(conditions, run.Wanted, observed);
+        }
+        else
+        {
+            // The run ends with an error about other nodes.
+            run.Log.Notice(SkippedNodes.Notice(conditions), warning: true);
+        }
+
         run.LeaveOut(unreachable);
     }
 }

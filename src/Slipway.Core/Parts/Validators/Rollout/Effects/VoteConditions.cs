@@ -10,17 +10,18 @@ internal sealed class VoteConditions(
     Func<IReadOnlyList<NodeSpec>, CancellationToken, Task<IReadOnlyList<ValidatorReport>>> survey,
     RunLog log,
     RunClock clock,
-    bool failsAnyway
+    bool failsAnyway,
+    bool planWarnsOfStops
 ) : Phase
 {
     /// <summary>This outlasts a switch beside the run, and kubelet's first restart of a container.</summary>
     private static readonly TimeSpan s_longestSilence = TimeSpan.FromSeconds(15);
 
     /// <summary>An 'up' that has left out a node fails anyway, so it does not wait for votes.</summary>
-    public static VoteConditions For(RunContext run) => Create(run, failsAnyway: run.Wanted.LeftOut.Count > 0);
+    public static VoteConditions For(RunContext run) => Create(run, failsAnyway: run.Wanted.LeftOut.Count > 0, planWarnsOfStops: true);
 
     /// <summary>A rollback succeeds without the nodes that were down when it was planned.</summary>
-    public static VoteConditions ForRollback(RunContext run) => Create(run, failsAnyway: run.Skipped is not null);
+    public static VoteConditions ForRollback(RunContext run) => Create(run, failsAnyway: run.Skipped is not null, planWarnsOfStops: false);
 
     /// <summary>The daemon and a run for some nodes change no validator.</summary>
     public override Verification Verify() =>
@@ -34,14 +35,15 @@ internal sealed class VoteConditions(
             clock.Options.ReadyTimeout
         );
 
-    private static VoteConditions Create(RunContext run, bool failsAnyway) =>
+    private static VoteConditions Create(RunContext run, bool failsAnyway, bool planWarnsOfStops) =>
         new(
             run.Wanted,
             PairAccess.For(run),
             (nodes, token) => ValidatorSurvey.AskAsync(run, nodes, token),
             run.Log,
             run.Clock,
-            failsAnyway
+            failsAnyway,
+            planWarnsOfStops
         );
 
     private async Task<Verdict> JudgeAsync(ValidatorSpec validator, Streak silence, CancellationToken cancellationToken)
@@ -82,7 +84,7 @@ internal sealed class VoteConditions(
         {
             return pair switch
             {
-                { IsStoppedOnPurpose: true } => Excuse(pair, "it was stopped on purpose"),
+                { IsStoppedOnPurpose: true } => Excuse(pair, StopMarks.Reason, isInPlan: planWarnsOfStops),
                 { HasSecret: false, HasHadHolder: false } => Verdict.Skipped("it has no Secret yet"),
                 _ => null,
             };
@@ -112,9 +114,18 @@ internal sealed class VoteConditions(
             _ => report is { State: ValidatorState.Behind, Stuck: false },
         };
 
-    private Verdict Excuse(PairObservation pair, string reason)
+    private Verdict Excuse(PairObservation pair, string reason, bool isInPlan = false)
     {
-        log.Notice($"{pair.Name} is not seen to vote: {reason}", warning: true);
+        var warning = $"{pair.Name} is not seen to vote: {reason}";
+        if (isInPlan)
+        {
+            log.RepeatWarning(warning);
+        }
+        else
+        {
+            log.Notice(warning, warning: true);
+        }
+
         return Verdict.Skipped(reason);
     }
 }
