@@ -49,7 +49,7 @@ public sealed class PendingWarningsTests
     {
         var text = await RunAsync([s_fault, s_other], proposal: null, new BadInputException([s_fault]));
 
-        Assert.Equal($"{AsWarning(s_other)}\n{s_fault}\nerror: 1 error\n", text);
+        Assert.Equal($"{AsWarning(s_other)}\n{s_fault}\n", text);
     }
 
     [Fact]
