@@ -143,6 +143,18 @@ public sealed record FailureReport
 
         output.Warnings.PrintBeforeError(Message, Hint, Findings);
         DiagnosticsView.Write(output, Findings);
+
+        // If the findings are the errors, the message only counts them.
+        if (!Findings.Any(finding => finding.Severity == Severity.Error))
+        {
+            WriteMessage(output);
+        }
+
+        return ExitCode;
+    }
+
+    private void WriteMessage(CliOutput output)
+    {
         var where = (Node, Phase) switch
         {
             (null, null) => "",
@@ -163,8 +175,6 @@ public sealed record FailureReport
         {
             output.Hint(Hint);
         }
-
-        return ExitCode;
 
         void Detail(string label, string? text)
         {
