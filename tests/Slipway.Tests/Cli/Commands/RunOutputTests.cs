@@ -64,6 +64,27 @@ public sealed class RunOutputTests : IDisposable
         Assert.DoesNotContain("warning: cp2 ", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_missing_fingerprint_reads_as_a_planned_stop()
+    {
+        SetFingerprintInSpec("cp2", null);
+
+        var text = await RunAsync(UpOperation.Create());
+
+        Assert.Matches("(?s)\nstopped: cp2 .*\nnext: nothing was sent to cp2", text);
+        Assert.DoesNotMatch("error: |failed in ", text);
+    }
+
+    [Fact]
+    public async Task A_new_machine_with_another_fingerprint_than_in_the_spec_stays_an_error()
+    {
+        SetFingerprintInSpec("cp2", NewFingerprint);
+
+        var text = await RunAsync(UpOperation.Create());
+
+        Assert.Matches("error: cp2.*its fingerprint differs", text);
+    }
+
     private void SetFingerprintInSpec(string name, string? fingerprint)
     {
         var spec = _world.Desired.Spec;
