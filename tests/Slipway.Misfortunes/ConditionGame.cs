@@ -233,7 +233,9 @@ internal sealed partial class ConditionGame
     /// <summary>Runs the first command that would change something, from the error if there is one.</summary>
     private async Task<Outcome> RunHintAsync(Outcome advice)
     {
-        var hint = Command().Match(advice.Output, Math.Max(0, advice.Output.LastIndexOf("error: ", StringComparison.Ordinal)));
+        var error = advice.Output.LastIndexOf("error: ", StringComparison.Ordinal);
+        var plannedStop = advice.Output.LastIndexOf("\nnext: ", StringComparison.Ordinal);
+        var hint = Command().Match(advice.Output, Math.Max(0, Math.Max(error, plannedStop)));
         Expect(hint.Success, "invariant 7: no command is named");
         var line = hint.Groups[1].Value.Replace("ADDRESS", _machine.Address, StringComparison.Ordinal);
         var words = line.Replace("FINGERPRINT", _machine.Fingerprint, StringComparison.Ordinal).Split(' ');

@@ -43,6 +43,9 @@ public sealed record FailureReport
     /// <inheritdoc cref="SlipwayException.Step"/>
     internal NextStep? Step { get; init; }
 
+    /// <inheritdoc cref="SlipwayException.IsPlannedStop"/>
+    internal bool IsPlannedStop { get; init; }
+
     public IReadOnlyList<Diagnostic> Findings { get; init; } = [];
 
     /// <summary>Log file with the stack trace of an unexpected error.</summary>
@@ -113,6 +116,7 @@ public sealed record FailureReport
                 Found = known.Found,
                 Hint = known.Hint,
                 Step = known.Step,
+                IsPlannedStop = known.IsPlannedStop,
             },
             IOException io when IsFullDisk(io) => FromFullDisk(io),
             _ => Unexpected(error, context),
@@ -155,25 +159,21 @@ public sealed record FailureReport
 
     private void WriteMessage(CliOutput output)
     {
-        var where = (Node, Phase) switch
+        if (IsPlannedStop)
         {
-            (null, null) => "",
-            ({ } node, null) => $"{node}: ",
-            (null, { } phase) => $"phase {phase}: ",
-            var (node, phase) => $"{node}, phase {phase}: ",
-        };
-        var said = $"{Node}: ";
-        output.Message(
-            "error: ",
-            "red",
-            $"{where}{(Message.StartsWith(said, StringComparison.Ordinal) ? Message[said.Length..] : Message)}"
-        );
+            output.Message("stopped: ", "yellow", Message);
+        }
+        else
+        {
+            output.Message("error: ", "red", DescribeWithPlace());
+        }
+
         Detail("expected", DisplayText ?? Expected);
         Detail("found", Found is not null && Message.Contains(Found, StringComparison.Ordinal) ? null : Found);
         Detail("log", LogFile);
         if (Hint is not null)
         {
-            output.Hint(Hint);
+            output.Message(IsPlannedStop ? "next: " : "hint: ", "grey", Hint);
         }
 
         void Detail(string label, string? text)
@@ -183,6 +183,19 @@ public sealed record FailureReport
                 output.Message($"  {label, -9} ", "default", text);
             }
         }
+    }
+
+    private string DescribeWithPlace()
+    {
+        var where = (Node, Phase) switch
+        {
+            (null, null) => "",
+            ({ } node, null) => $"{node}: ",
+            (null, { } phase) => $"phase {phase}: ",
+            var (node, phase) => $"{node}, phase {phase}: ",
+        };
+        var said = $"{Node}: ";
+        return $"{where}{(Message.StartsWith(said, StringComparison.Ordinal) ? Message[said.Length..] : Message)}";
     }
 
     private static FailureReport For(FailureReason reason, string message) =>

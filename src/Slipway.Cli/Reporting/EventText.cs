@@ -7,11 +7,14 @@ namespace Slipway.Cli.Reporting;
 /// <summary>Formats an event as one line; null for events that need no line.</summary>
 internal static class EventText
 {
+    public const string PlannedStop = "stopped for your confirmation";
+
     public static (string Text, Style Style)? Format(RunEvent runEvent) =>
         runEvent switch
         {
             RunStarted started => ($"{started.Cluster}: {started.Nodes} nodes; journal in {started.JournalFolder}", Bold),
             PhaseStarted phase => ($"==> [{phase.Number}/{phase.Of}] {phase.Title}", Bold),
+            PhaseFinished { IsPlannedStop: true } => ($"    {PlannedStop}", new Style(Color.Yellow)),
             PhaseFinished phase => (
                 $"    {OutcomeLabel(phase.Outcome)} in {Durations.Format(phase.Elapsed)}{After(phase.Message)}",
                 StyleOf(phase.Outcome)

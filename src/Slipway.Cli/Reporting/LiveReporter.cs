@@ -134,6 +134,7 @@ internal static partial class RunView
                     s_spinner[(int)((now - phase.Since).TotalMilliseconds / 100 % s_spinner.Length + s_spinner.Length) % s_spinner.Length],
                     "yellow"
                 ),
+                PhaseOutcome.Failed when phase.IsPlannedStop => ("!", "yellow"),
                 PhaseOutcome.Failed => ("✗", "red"),
                 PhaseOutcome.Unchanged when !phase.OnlyWaits => ("✓", "grey"),
                 _ => ("✓", "green"),

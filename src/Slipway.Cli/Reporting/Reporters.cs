@@ -68,7 +68,12 @@ internal sealed class BriefReporter(IAnsiConsole console) : IReporter
             }
             else if (runEvent is PhaseFinished && _state.Phases is [.., { WasIdle: false } phase])
             {
-                var mark = phase.Outcome == PhaseOutcome.Failed ? "✗" : "✓";
+                var mark = phase switch
+                {
+                    { IsPlannedStop: true } => "!",
+                    { Outcome: PhaseOutcome.Failed } => "✗",
+                    _ => "✓",
+                };
                 console.Line($"{mark}  {phase.Text, -TitleWidth} {Durations.Format(phase.Elapsed), 6}");
             }
         }

@@ -90,7 +90,13 @@ internal sealed class RunProgress
         var index = Phases.FindLastIndex(line => line.Phase == phase.Phase);
         if (index >= 0)
         {
-            Phases[index] = Phases[index] with { Outcome = phase.Outcome, Elapsed = phase.Elapsed, Message = phase.Message };
+            Phases[index] = Phases[index] with
+            {
+                Outcome = phase.Outcome,
+                Elapsed = phase.Elapsed,
+                Message = phase.IsPlannedStop ? EventText.PlannedStop : phase.Message,
+                IsPlannedStop = phase.IsPlannedStop,
+            };
         }
 
         Waiting.RemoveAll(waiting => waiting.Phase == phase.Phase);
@@ -126,6 +132,8 @@ internal sealed class RunProgress
         public TimeSpan Elapsed { get; init; }
 
         public string? Message { get; init; }
+
+        public bool IsPlannedStop { get; init; }
 
         public bool OnlyWaits { get; init; }
 

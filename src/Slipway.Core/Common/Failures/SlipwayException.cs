@@ -37,6 +37,9 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
     /// <summary>Another run is changing the cluster. Nothing is wrong with this one.</summary>
     internal bool IsBusy { get; init; }
 
+    /// <summary>Nothing has gone wrong: the run stops by design until an operator confirms something. Only the wording differs.</summary>
+    internal bool IsPlannedStop { get; init; }
+
     /// <summary>The case of the failure, for a part that reacts to its own failures. Each such part has an enum for it.</summary>
     internal Enum? Kind { get; init; }
 

@@ -145,11 +145,11 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             var actions = await PlanAndAuthorizeAsync(phase, executor, cancellationToken);
             await executor.ApplyAsync(actions, cancellationToken);
             await VerifyAsync(phase, executor, cancellationToken);
-            ReportPhaseEnd(phase, actions.Count > 0 ? PhaseOutcome.Changed : PhaseOutcome.Unchanged, actions.Count, started, message: null);
+            ReportPhaseEnd(phase, actions.Count > 0 ? PhaseOutcome.Changed : PhaseOutcome.Unchanged, actions.Count, started, error: null);
         }
         catch (Exception error)
         {
-            ReportPhaseEnd(phase, PhaseOutcome.Failed, run.Effects.Done.Count - effectsBefore, started, EffectRecorder.Describe(error));
+            ReportPhaseEnd(phase, PhaseOutcome.Failed, run.Effects.Done.Count - effectsBefore, started, error);
             if (error is SlipwayException failure)
             {
                 failure.Phase ??= phase.Id;
@@ -221,11 +221,17 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         return phase.Plan(run.Wanted, run.Facts.Snapshot());
     }
 
-    private void ReportPhaseEnd(PhaseDefinition phase, PhaseOutcome outcome, int effects, Moment started, string? message)
+    private void ReportPhaseEnd(PhaseDefinition phase, PhaseOutcome outcome, int effects, Moment started, Exception? error)
     {
         var elapsed = started.Age;
         _reports.Add(new PhaseReport(phase.Id, phase.Title, outcome, effects, elapsed));
-        run.Log.Report(new PhaseFinished(phase.Id, outcome, elapsed, message) { Time = run.Ports.Time.GetUtcNow() });
+        run.Log.Report(
+            new PhaseFinished(phase.Id, outcome, elapsed, error is null ? null : EffectRecorder.Describe(error))
+            {
+                Time = run.Ports.Time.GetUtcNow(),
+                IsPlannedStop = error is SlipwayException { IsPlannedStop: true },
+            }
+        );
     }
 
     /// <summary>Converts a cancellation into an error that says how far the run got. Returns any other error unchanged.</summary>

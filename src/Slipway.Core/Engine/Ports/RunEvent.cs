@@ -32,7 +32,11 @@ public sealed record PhaseStarted(string Phase, string Title, int Number, int Of
 }
 
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PhaseFinished(string Phase, PhaseOutcome Outcome, TimeSpan Elapsed, string? Message = null) : RunEvent;
+public sealed record PhaseFinished(string Phase, PhaseOutcome Outcome, TimeSpan Elapsed, string? Message = null) : RunEvent
+{
+    /// <summary>True if the phase has failed only because the run stops by design for an operator's confirmation.</summary>
+    internal bool IsPlannedStop { get; init; }
+}
 
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum PhaseOutcome

@@ -61,6 +61,8 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
             string.Join("; ", reasons.Select(group => $"{string.Join(", ", group)}: in maintenance mode, and {group.Key}"))
         )
         {
+            // A wipe always changes the fingerprint. Any other mismatch with the spec may mean that another machine responds.
+            IsPlannedStop = conditions.All(one => one.Node.MaintenanceFingerprint is null || one.State == NodeState.Wiped),
             Node = unproven[0].Node.Name,
             Expected = "a fingerprint that was compared with the machine's console",
             Found = string.Join(", ", unproven.Select(machine => $"{machine.Node.Name}={machine.Fingerprint}")),

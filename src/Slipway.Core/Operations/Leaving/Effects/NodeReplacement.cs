@@ -229,6 +229,7 @@ internal sealed class NodeReplacement(
     private SlipwayException FingerprintNotConfirmed(string address, string confirmation) =>
         new(FailureReason.Unsafe, $"the machine at {address} would get all keys of the cluster, and no one has confirmed its fingerprint")
         {
+            IsPlannedStop = true,
             Node = name,
             Expected = "a fingerprint that was compared with the machine's console",
             Found = confirmation,
