@@ -62,6 +62,23 @@ public sealed class BootScriptTests
     }
 
     [Fact]
+    public async Task Only_a_version_that_nobody_chose_is_reported()
+    {
+        using var folder = new CommandFolder();
+        File.Delete(folder.At("cluster.yaml"));
+        var newest = $"{VersionTable.Known.Talos.Last.Newest}";
+
+        var byDefault = await folder.Run("boot-script");
+        var byOption = await folder.Run("boot-script", "--talos-version", newest);
+        var bySpec = await RunAsync("", "cp1");
+
+        Assert.Contains(newest, byDefault.Error, StringComparison.Ordinal);
+        Assert.Contains("--talos-version", byDefault.Error, StringComparison.Ordinal);
+        Assert.Equal(byOption.Out, byDefault.Out);
+        Assert.DoesNotContain("--talos-version", byOption.Error + bySpec.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task With_Secure_Boot_the_address_is_built_into_a_signed_image()
     {
         var result = JsonNode.Parse((await RunAsync(Static, "203.0.113.11 -o json", ", secureBoot: true")).Out)!;
