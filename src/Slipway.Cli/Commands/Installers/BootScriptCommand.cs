@@ -104,6 +104,14 @@ internal sealed class BootScriptCommand : SlipwayCommand
                             : $"# Or run this as root in the rescue system. It writes to no disk, and ends the session:\n\n{result.Rescue}"
                     ),
             });
+        if (spec is null && context.Get(_talos) is null)
+        {
+            context.Output.Hint(
+                $"there is no spec, so this boots Talos {result.Talos}, the newest known version. If your cluster or its Cilium "
+                    + $"version needs another Talos version, add {_talos.Name} VERSION"
+            );
+        }
+
         if (result.Registration is not null && only != "rescue")
         {
             context.Output.Hint($"before iPXE loads this image, register it with the Image Factory once: {result.Registration}");
