@@ -127,6 +127,19 @@ public sealed class RollbackTests : RunTests
     }
 
     [Fact]
+    public async Task The_plan_says_that_Cilium_stays_if_the_run_installed_it()
+    {
+        await UpAsync();
+        Fake.Release = null;
+        Fake.Desired = Fake.Desired with { Policies = [Added(Fake.Desired.Policies[0]), .. Fake.Desired.Policies.Skip(1)] };
+        await UpAsync();
+
+        var warnings = (await PrepareAsync(LastRun)).Plan.Warnings;
+
+        Assert.Contains(warnings, warning => warning.StartsWith("cannot be undone: Cilium stays installed", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Nothing_is_undone_that_the_plan_did_not_show()
     {
         await UpAsync();
