@@ -69,6 +69,11 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             warnings.Add($"cannot be undone: the change of Cilium, because {ciliumOwner.Name} manages it now");
         }
 
+        if (saved.Release is null && HasInstalledCilium(runFolder))
+        {
+            warnings.Add("cannot be undone: Cilium stays installed, because there is no previous Helm revision to roll back to");
+        }
+
         var allPhases = CompletePhases(phases, now.Spec, runFolder, interrupted, warnings);
         return new Rollback(desired, allPhases, new Plan(phases.Plan(desired, seen), warnings));
     }
@@ -151,6 +156,11 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             Remaining = (_, _) => new Plan([], warnings),
         };
     }
+
+    private static bool HasInstalledCilium(string runFolder) =>
+        JournalReader
+            .Effects(runFolder)
+            .Any(effect => effect.Text?.StartsWith(CiliumPlanner.InstallSummary, StringComparison.Ordinal) == true);
 
     private static List<string> ListUpgradedNodes(IEnumerable<string> runs) =>
         [.. runs.Where(run => FormerFiles.FindContinued(run) is null).SelectMany(run => FormerFiles.Read(run).Talos.Keys)];

@@ -17,6 +17,9 @@ public static class CiliumPlanner
 
     public const string ReleaseNamespace = "kube-system";
 
+    /// <summary>Begins the summary of the first install. A rollback recognizes that action in a journal by these words.</summary>
+    internal const string InstallSummary = "install Cilium";
+
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
         var isUnknown = UnknownParts.Gaps(desired, observed).Release is not null;
@@ -53,7 +56,7 @@ public static class CiliumPlanner
         }
 
         var condition = mayExist ? ", unless it is there when the API answers" : "";
-        var install = PlannedAction.Create(Target, $"install Cilium {cilium.Version} with helm{condition}").On(TargetKind.Release);
+        var install = PlannedAction.Create(Target, $"{InstallSummary} {cilium.Version} with helm{condition}").On(TargetKind.Release);
         return install with { Consequences = consequences };
     }
 
