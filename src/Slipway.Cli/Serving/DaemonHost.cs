@@ -121,11 +121,12 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
         {
             var cluster = provider.GetRequiredService<WatchedCluster>();
             var watcher = provider.GetRequiredService<DriftWatcher>();
+            var repairs = provider.GetRequiredService<RepairService>();
             var webhook = provider.GetService<Webhook>();
             var announcer = new Announcer(webhook, _metrics.Failovers, context.Output.Redactor, _commands, GetLog<Announcer>(provider));
             return new FailoverService(cluster, CreateLoop, hasWebhook: webhook is not null, _time);
 
-            VoteLoop CreateLoop() => new(context, cluster, watcher, leadership, settings.Fence, announcer);
+            VoteLoop CreateLoop() => new(context, cluster, watcher, repairs, leadership, settings.Fence, announcer);
         });
     }
 

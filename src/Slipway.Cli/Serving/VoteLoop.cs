@@ -16,6 +16,7 @@ internal sealed class VoteLoop(
     CommandContext context,
     WatchedCluster cluster,
     DriftWatcher watcher,
+    RepairService repairs,
     Leadership leadership,
     IPowerFence? fence,
     Announcer announcer
@@ -49,7 +50,12 @@ internal sealed class VoteLoop(
 
     string ILeader.Name => leadership.State.Me;
 
-    private VoteWatch Watch => field ??= new(fence, Tell, _time) { ListReports = () => watcher.Latest?.Status.Validators ?? [] };
+    private VoteWatch Watch =>
+        field ??= new(fence, Tell, _time)
+        {
+            ListReports = () => watcher.Latest?.Status.Validators ?? [],
+            ListApprovals = () => repairs.State.Approvals,
+        };
 
     private NewsRelay Relay => field ??= new(news => announcer.Send(_clusterName, news), leadership.Pause * PausesToTakeOver, _time);
 

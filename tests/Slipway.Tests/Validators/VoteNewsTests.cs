@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Slipway.Core.Daemon;
 using Slipway.Core.Failover;
 using Slipway.Core.Failover.Effects;
 using Slipway.Core.Timing;
@@ -10,6 +11,7 @@ public sealed class VoteNewsTests
 {
     private readonly FakeTimeProvider _time = new();
     private readonly List<ValidatorNews> _heard = [];
+    private readonly List<ReinstallRequest> _approvals = [];
 
     private VoteNews News => field ??= new(_heard.Add, _time);
 
@@ -73,9 +75,36 @@ public sealed class VoteNewsTests
         Assert.Equal("NeedsPerson CuttingPower NeedsPerson ResumedVoting CuttingPower", Kinds);
     }
 
+    [Theory]
+    [InlineData("dead spare", "w2", true, true)]
+    [InlineData("wiped holder alone", "w1", false, true)]
+    [InlineData("dead spare", "w3", true, false)]
+    [InlineData("wiped holder", "w1", false, false)]
+    [InlineData("wiped holder, votes", "w1", true, false)]
+    public async Task A_waiting_approval_is_reported_if_the_install_is_the_fix(string day, string node, bool hasVotes, bool isReported)
+    {
+        await PassAsync(day, seconds: 20, hasVotes);
+        var request = new ReinstallRequest
+        {
+            Node = node,
+            Address = "",
+            Machine = "",
+            Reason = "",
+            Plan = [],
+            FingerprintHash = "",
+            Digest = "0123456789abcdef",
+            Since = default,
+        };
+        _approvals.Add(request);
+
+        await PassAsync(day, seconds: 20, hasVotes);
+
+        Assert.Equal(isReported, $"{_heard[^1].Command}" == request.ToCommand());
+    }
+
     private async Task PassAsync(string day, int seconds, bool hasVotes = true, AttemptResult? attempt = null)
     {
-        var condition = ClusterVerdictTests.Status(day).Judge().Validators[0];
+        var condition = ClusterVerdictTests.Status(day).Judge().Validators[0].WithApproval(_approvals);
         for (var second = 0; second < seconds; second += 2)
         {
             _time.Advance(TimeSpan.FromSeconds(2));

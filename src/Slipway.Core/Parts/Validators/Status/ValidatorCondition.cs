@@ -1,3 +1,5 @@
+using Slipway.Core.Daemon;
+
 namespace Slipway.Core.Validators;
 
 internal enum VotingState
@@ -70,6 +72,25 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             ),
             IsAtRisk = true,
         };
+
+    /// <summary>Returns a copy that suggests 'slipway approve' if every node at fault waits for the approval of its install.</summary>
+    public ValidatorCondition WithApproval(IReadOnlyList<ReinstallRequest> waiting)
+    {
+        // A switch restores the votes sooner. While an unseen holder votes, an install could start a second voter.
+        if (Fault is null || NeedsSwitch || IsHolderUnseen || IsAtRisk || State == VotingState.RunningTwice)
+        {
+            return this;
+        }
+
+        var requests = waiting.Where(request => Explained.Contains(request.Node)).ToList();
+        if (requests is not [var first, ..] || requests.Count < Explained.Count)
+        {
+            return this;
+        }
+
+        var cause = $"{first.Node} is in maintenance mode, and its install waits for an approval";
+        return this with { Fault = new(cause, new NextStep(NodeFixes.WithFingerprint, first.Command)) };
+    }
 
     /// <summary>The state of a validator whose nodes can tell nothing of its votes.</summary>
     public static ValidatorCondition ForUnseen(string name, Advice fault, bool isOnPurpose = false) =>

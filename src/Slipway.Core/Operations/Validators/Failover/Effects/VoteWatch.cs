@@ -1,3 +1,4 @@
+using Slipway.Core.Daemon;
 using Slipway.Core.Operating;
 using Slipway.Core.Timing;
 using Slipway.Core.Validators;
@@ -33,6 +34,9 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
 
     /// <summary>Lists the latest reports of all nodes, because a node outside the pair may run with the same identity.</summary>
     public Func<IReadOnlyList<ValidatorReport>> ListReports { get; init; } = () => [];
+
+    /// <summary>Lists the installs that wait for 'slipway approve'.</summary>
+    public Func<IReadOnlyList<ReinstallRequest>> ListApprovals { get; init; } = () => [];
 
     /// <summary>Changes when a client stops responding, lags or returns, and when the votes stop or resume.</summary>
     public ClientHealth Health => new(_tally.Pulses.Keys.Count(node => !_tally.Lags(node)), _tally.IsSuspect);
@@ -294,7 +298,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         _news.NoteState(condition, asked, context);
     }
 
-    /// <summary>Decides the condition as 'validator status' does, and adds what only the tally knows.</summary>
+    /// <summary>Decides the condition as 'validator status' does, and adds what only the daemon knows.</summary>
     private ValidatorCondition DecideCondition(ValidatorSpec validator, ValidatorReport[] reports, bool hasUnreachableNode)
     {
         var outsiders = ListReports().Where(other => reports.All(report => report.Node != other.Node));
@@ -311,7 +315,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             return condition.WithStalledHolder(holder, isLost: hasUnreachableNode);
         }
 
-        return condition;
+        return condition.WithApproval(ListApprovals());
     }
 
     private enum ObservationOutcome
