@@ -9,14 +9,15 @@ internal static class AgentMetrics
     public static string Render(AgentStatus status)
     {
         var text = new PrometheusText();
-        text.Family("slipway_xdp_info", "gauge", "The agent's version.").Sample("slipway_xdp_info", 1, ("version", status.Version));
+        text.Family("slipway_xdp_info", "gauge", "Version of the XDP filter's agent, in the version label. The value is always 1.")
+            .Sample("slipway_xdp_info", 1, ("version", status.Version));
         text.Single(
             "slipway_xdp_start_time_seconds",
             "gauge",
-            "When the agent started, in Unix time.",
+            "Start time of the agent, in seconds since the Unix epoch.",
             status.StartedAt.ToUnixTimeMilliseconds() / 1000.0
         );
-        text.Family("slipway_xdp_mode", "gauge", "1 for the mode in force.");
+        text.Family("slipway_xdp_mode", "gauge", "Current mode of the filter: 1 for the active mode, and 0 for the other modes.");
         foreach (var mode in Enum.GetValues<FilterMode>())
         {
             text.Sample("slipway_xdp_mode", mode == status.Mode ? 1 : 0, ("mode", EnumNames.Format(mode)));
@@ -25,19 +26,24 @@ internal static class AgentMetrics
         text.Single(
             "slipway_xdp_config_generation",
             "gauge",
-            "Counts the configurations that came into force since the start.",
+            "Number of configurations that the agent has loaded since it started.",
             status.Config.Generation
         );
         text.Single(
             "slipway_xdp_config_findings",
             "gauge",
-            "Findings in the configuration file; the last valid file stays in force.",
+            "Number of errors in the agent's configuration file. If there are any, the agent keeps its last valid configuration.",
             status.Config.Findings.Count
         );
-        text.Single("slipway_xdp_problems", "gauge", "Problems that the agent reports.", status.Problems.Count);
+        text.Single("slipway_xdp_problems", "gauge", "Number of problems that the agent currently reports.", status.Problems.Count);
         if (status.HeartbeatAgeSeconds is { } age)
         {
-            text.Single("slipway_xdp_heartbeat_age_seconds", "gauge", "Age of the agent's last heartbeat.", age);
+            text.Single(
+                "slipway_xdp_heartbeat_age_seconds",
+                "gauge",
+                "Seconds since the agent last sent a heartbeat to the XDP program.",
+                age
+            );
         }
 
         Guard(text, status);
@@ -54,7 +60,12 @@ internal static class AgentMetrics
         if (status.Observation?.Lost is { } lost)
         {
             const string Name = "slipway_xdp_node_lost_packets_total";
-            text.Family(Name, "counter", "Packets that the node lost for lack of buffers or CPU; they arm the guard.")
+            text.Family(
+                    Name,
+                    "counter",
+                    "Total number of incoming packets that the node lost for lack of buffer space or CPU time, by place: udp "
+                        + "(sockets), softnet (CPU queues) or nic. The guard uses packet loss to detect floods."
+                )
                 .Sample(Name, lost.UdpReceiveErrors, ("place", "udp"))
                 .Sample(Name, lost.SoftnetDrops, ("place", "softnet"))
                 .Sample(Name, lost.NicMissed, ("place", "nic"));
@@ -63,33 +74,57 @@ internal static class AgentMetrics
         text.Single(
             "slipway_xdp_pool_ratio",
             "gauge",
-            "The rate of the smallest resized pool of peers, divided by its limit.",
+            "Current rate limit of a pool of staked or known senders, divided by its configured rate limit. Reports the lowest "
+                + "ratio among the pools that were resized during a flood, or 1 if there are none.",
             (status.PoolPercent ?? 100) / 100.0
         );
         if (status.Guard is { } guard)
         {
-            text.Single("slipway_xdp_guard_armed", "gauge", "1 while the guard drops.", guard.Armed ? 1 : 0);
+            text.Single(
+                "slipway_xdp_guard_armed",
+                "gauge",
+                "Whether the guard is armed and drops packets (1) or only observes (0).",
+                guard.Armed ? 1 : 0
+            );
             text.Single(
                 "slipway_xdp_guard_spares_peers",
                 "gauge",
-                "1 while the guard drops only packets of unknown senders.",
+                "Whether the guard is armed against unknown senders only (1) or not (0).",
                 guard.SparesPeers ? 1 : 0
             );
-            text.Single("slipway_xdp_guard_ready", "gauge", "1 while the guard can arm.", status.Stake is { Stale: null } ? 1 : 0);
-            text.Single("slipway_xdp_guard_arms_total", "counter", "How often the guard armed.", guard.Arms);
-            text.Single("slipway_xdp_guard_stand_downs_total", "counter", "How often the guard stood down.", guard.StandDowns);
+            text.Single(
+                "slipway_xdp_guard_ready",
+                "gauge",
+                "Whether the guard is able to arm (1) or not (0). It requires an up-to-date stake table that includes this node.",
+                status.Stake is { Stale: null } ? 1 : 0
+            );
+            text.Single("slipway_xdp_guard_arms_total", "counter", "Total number of times that the guard has armed.", guard.Arms);
+            text.Single(
+                "slipway_xdp_guard_stand_downs_total",
+                "counter",
+                "Total number of times that the guard has disarmed.",
+                guard.StandDowns
+            );
         }
     }
 
     private static void Counters(PrometheusText text, AgentStatus status)
     {
-        text.Family("slipway_xdp_packets_total", "counter", "Packets by role of their port, group of their source, verdict and reason.");
+        text.Family(
+            "slipway_xdp_packets_total",
+            "counter",
+            "Total number of packets that the filter processed, by port role, sender class (group), verdict and reason."
+        );
         foreach (var cell in status.Counters)
         {
             text.Sample("slipway_xdp_packets_total", cell.Packets, Labels(cell));
         }
 
-        text.Family("slipway_xdp_bytes_total", "counter", "Bytes of whole frames, by role, group, verdict and reason.");
+        text.Family(
+            "slipway_xdp_bytes_total",
+            "counter",
+            "Total number of bytes that the filter processed, including headers, by port role, sender class (group), verdict and reason."
+        );
         foreach (var cell in status.Counters)
         {
             text.Sample("slipway_xdp_bytes_total", cell.Bytes, Labels(cell));
@@ -106,7 +141,12 @@ internal static class AgentMetrics
 
     private static void Interfaces(PrometheusText text, AgentStatus status)
     {
-        text.Family("slipway_xdp_interface_info", "gauge", "How the filter sits on an interface; 0 where it does not.");
+        text.Family(
+            "slipway_xdp_interface_info",
+            "gauge",
+            "Whether the filter is attached to the interface (1) or not (0). The labels show the requested attach mode (slot), the "
+                + "actual attach mode (attach), the owner of the XDP hook, and the driver."
+        );
         foreach (var nic in status.Interfaces)
         {
             text.Sample(
@@ -120,20 +160,54 @@ internal static class AgentMetrics
             );
         }
 
-        Each("slipway_xdp_interface_up", "gauge", "1 when the interface is up.", nic => nic.Up ? 1 : 0);
-        Each("slipway_xdp_interface_receive_bytes_total", "counter", "Bytes in, as the driver counts.", nic => nic.RxBytes);
-        Each("slipway_xdp_interface_transmit_bytes_total", "counter", "Bytes out, as the driver counts.", nic => nic.TxBytes);
-        Each("slipway_xdp_interface_receive_packets_total", "counter", "Packets in, as the driver counts.", nic => nic.RxPackets);
-        Each("slipway_xdp_interface_transmit_packets_total", "counter", "Packets out, as the driver counts.", nic => nic.TxPackets);
-        Each("slipway_xdp_interface_receive_errors_total", "counter", "Receive errors, drops and frames that found the ring full.", nic =>
-            nic.RxErrors
+        Each("slipway_xdp_interface_up", "gauge", "Whether the interface is up (1) or down (0).", nic => nic.Up ? 1 : 0);
+        Each(
+            "slipway_xdp_interface_receive_bytes_total",
+            "counter",
+            "Total number of bytes received on the interface, as reported by the driver.",
+            nic => nic.RxBytes
         );
-        Each("slipway_xdp_interface_transmit_errors_total", "counter", "Transmit errors and drops.", nic => nic.TxErrors);
-        Each("slipway_xdp_interface_receive_bytes_per_second", "gauge", "Bandwidth in, over the last status interval.", nic =>
-            nic.RxBitsPerSecond / 8
+        Each(
+            "slipway_xdp_interface_transmit_bytes_total",
+            "counter",
+            "Total number of bytes transmitted on the interface, as reported by the driver.",
+            nic => nic.TxBytes
         );
-        Each("slipway_xdp_interface_transmit_bytes_per_second", "gauge", "Bandwidth out, over the last status interval.", nic =>
-            nic.TxBitsPerSecond / 8
+        Each(
+            "slipway_xdp_interface_receive_packets_total",
+            "counter",
+            "Total number of packets received on the interface, as reported by the driver.",
+            nic => nic.RxPackets
+        );
+        Each(
+            "slipway_xdp_interface_transmit_packets_total",
+            "counter",
+            "Total number of packets transmitted on the interface, as reported by the driver.",
+            nic => nic.TxPackets
+        );
+        Each(
+            "slipway_xdp_interface_receive_errors_total",
+            "counter",
+            "Total number of receive errors, dropped incoming packets, and packets missed because the receive ring was full.",
+            nic => nic.RxErrors
+        );
+        Each(
+            "slipway_xdp_interface_transmit_errors_total",
+            "counter",
+            "Total number of transmit errors and dropped outgoing packets.",
+            nic => nic.TxErrors
+        );
+        Each(
+            "slipway_xdp_interface_receive_bytes_per_second",
+            "gauge",
+            "Receive rate in bytes per second, averaged between the agent's last two status updates.",
+            nic => nic.RxBitsPerSecond / 8
+        );
+        Each(
+            "slipway_xdp_interface_transmit_bytes_per_second",
+            "gauge",
+            "Transmit rate in bytes per second, averaged between the agent's last two status updates.",
+            nic => nic.TxBitsPerSecond / 8
         );
 
         void Each(string name, string type, string help, Func<InterfaceStatus, double> value)
@@ -155,14 +229,19 @@ internal static class AgentMetrics
 
         if (stake.AgeSeconds is { } age)
         {
-            text.Single("slipway_xdp_stake_age_seconds", "gauge", "Age of the stake table in force.", age);
+            text.Single("slipway_xdp_stake_age_seconds", "gauge", "Age of the current stake table, in seconds.", age);
         }
 
-        text.Family("slipway_xdp_stake_addresses", "gauge", "Addresses in the stake table.")
+        text.Family("slipway_xdp_stake_addresses", "gauge", "Number of addresses in the stake table, by sender class (group).")
             .Sample("slipway_xdp_stake_addresses", stake.Staked, ("group", "staked"))
             .Sample("slipway_xdp_stake_addresses", stake.Known, ("group", "known"));
-        text.Single("slipway_xdp_stake_refreshes_total", "counter", "Successful refreshes of the stake table.", stake.Refreshes);
-        text.Single("slipway_xdp_stake_failures_total", "counter", "Failed refreshes of the stake table.", stake.Failures);
+        text.Single(
+            "slipway_xdp_stake_refreshes_total",
+            "counter",
+            "Total number of successful refreshes of the stake table.",
+            stake.Refreshes
+        );
+        text.Single("slipway_xdp_stake_failures_total", "counter", "Total number of failed refreshes of the stake table.", stake.Failures);
     }
 
     private static void Tables(PrometheusText text, TableStatus? tables)
@@ -172,17 +251,38 @@ internal static class AgentMetrics
             return;
         }
 
-        text.Single("slipway_xdp_peers", "gauge", "Addresses in the peer table.", tables.Peers);
-        text.Single("slipway_xdp_peers_overflow", "gauge", "Peers whose set in the table was full.", tables.Overflow);
-        text.Single("slipway_xdp_peers_capacity", "gauge", "Addresses that there is room for.", tables.Capacity);
-        text.Single("slipway_xdp_prefixes", "gauge", "Networks in the prefix table.", tables.Prefixes);
-        text.Single("slipway_xdp_peers_generation", "gauge", "Counts the replacements of the peer table.", tables.Generation);
+        text.Single(
+            "slipway_xdp_peers",
+            "gauge",
+            "Number of addresses in the peer table, which the filter uses to classify senders.",
+            tables.Peers
+        );
+        text.Single(
+            "slipway_xdp_peers_overflow",
+            "gauge",
+            "Number of peer addresses that are stored in the overflow map because their hash bucket was full. Each needs an extra lookup.",
+            tables.Overflow
+        );
+        text.Single(
+            "slipway_xdp_peers_capacity",
+            "gauge",
+            "Number of address slots in the peer table at its maximum size. Hash collisions make the usable capacity lower.",
+            tables.Capacity
+        );
+        text.Single(
+            "slipway_xdp_prefixes",
+            "gauge",
+            "Number of CIDR ranges that the filter uses to classify senders, in addition to the single addresses in the peer table.",
+            tables.Prefixes
+        );
+        text.Single("slipway_xdp_peers_generation", "gauge", "Number of times that the peer table has been replaced.", tables.Generation);
         if (tables.BucketPressure is { } pressure)
         {
             text.Single(
                 "slipway_xdp_bucket_pressure_ratio",
                 "gauge",
-                "Fraction of the unknown senders' token buckets used in the last second. Near 1, only their shared rate limit applies.",
+                "Fraction of the per-sender token buckets for unknown senders that were used in the last second. At values near 1, "
+                    + "only the shared rate limit for unknown senders is effective.",
                 pressure
             );
         }
@@ -192,8 +292,18 @@ internal static class AgentMetrics
     {
         if (audit is not null)
         {
-            text.Single("slipway_xdp_audit_lines_total", "counter", "Lines of the audit log.", audit.Written);
-            text.Single("slipway_xdp_audit_suppressed_total", "counter", "Samples that the rate limit kept out.", audit.Suppressed);
+            text.Single(
+                "slipway_xdp_audit_lines_total",
+                "counter",
+                "Total number of sampled drops written to the audit log.",
+                audit.Written
+            );
+            text.Single(
+                "slipway_xdp_audit_suppressed_total",
+                "counter",
+                "Total number of sampled drops omitted from the audit log because the log's rate limit was exceeded.",
+                audit.Suppressed
+            );
         }
     }
 }
