@@ -41,7 +41,7 @@ internal static class LimitReference
             )
             .Add("## Your files")
             .AddTable(s_columns, Files())
-            .Add("The limits on characters, values and depth apply after YAML aliases are expanded.")
+            .Add("The limits on characters, YAML values and nesting depth apply after YAML aliases are expanded.")
             .Add("## The command line")
             .AddTable(s_columns, CommandLine())
             .Add("## Extension images")
@@ -58,14 +58,14 @@ internal static class LimitReference
             ["`cluster.yaml`", Yaml(Field<YamlLimits>(typeof(SpecReader), "Limits"))],
             ["a config patch or a machine config", Yaml(YamlLimits.Default)],
             ["nodes in a spec", Count(typeof(ClusterKeys), "MaxNodes")],
-            ["characters of a name, path or other text in a spec", Count(typeof(TextFormat), "LongestText")],
-            ["CPU number in a profile", Number(CpuSet.Most - 1)],
-            ["values under `cilium.values`, with aliases resolved", Count(typeof(YamlValues), "Limit")],
-            ["a chart with a `digest`", Size(typeof(PinnedChart), "Largest")],
+            ["characters in a name, path or other string in a spec", Count(typeof(TextFormat), "LongestText")],
+            ["highest CPU ID in a profile", Number(CpuSet.Most - 1)],
+            ["values under `cilium.values`, with YAML aliases expanded", Count(typeof(YamlValues), "Limit")],
+            ["a Cilium chart archive that is pinned with a `digest`", Size(typeof(PinnedChart), "Largest")],
             ["addresses in `xdp.stake.file`", Count(typeof(StakeList), "MaxEntries")],
-            ["ports in one entry of a network policy", Count(typeof(PortChecks), "MaxPorts")],
+            ["ports in one `toPorts` entry of a network policy", Count(typeof(PortChecks), "MaxPorts")],
             [
-                "characters of a CEL expression in a machine config; a longer expression is checked only by Talos",
+                "characters in a CEL expression in a machine config; a longer expression is checked only by Talos",
                 Count(typeof(CelExpressions), "LongestText"),
             ],
         ];
@@ -74,9 +74,9 @@ internal static class LimitReference
         [
             ["characters on standard input", Number(RegularFile.LargestText)],
             ["addresses in a range or network for `init` and `discover`", Number(NodeRange.Most)],
-            ["`--tail`", Count(typeof(FollowCommand), "Max")],
+            ["lines or entries requested with `--tail`", Count(typeof(FollowCommand), "Max")],
             ["`--request-timeout`, in minutes", Number((long)RequestTimeoutSetting.Max.TotalMinutes)],
-            ["bytes of a frame for `xdp explain`", Count(typeof(XdpExplainCommand), "LargestFrame")],
+            ["bytes in an Ethernet frame for `xdp explain`", Count(typeof(XdpExplainCommand), "LargestFrame")],
             ["files that `import` reads from one directory; additional files are ignored", Count(typeof(ToolFolder), "Max")],
         ];
 
@@ -84,7 +84,7 @@ internal static class LimitReference
         [
             ["all layers, unpacked", Bytes(limits.Unpacked)],
             ["files and directories in all layers", Number(limits.Entries)],
-            ["images in one layout", Number(limits.Images)],
+            ["images in one OCI image layout", Number(limits.Images)],
             ["an index, manifest or configuration of the image", Bytes(limits.Document)],
             ["a file in the image that Slipway reads, such as `manifest.yaml`", Bytes(limits.ReadFile)],
         ];
@@ -95,28 +95,28 @@ internal static class LimitReference
             ["a text file read from a node", Size(typeof(FilesApi), "LargestText")],
             ["characters in a line of a node's log; longer lines are truncated", Count(typeof(TextLines), "Longest")],
             ["the machine config that a node reports", Yaml(Field<YamlLimits>(typeof(ReportedConfig), "s_limits"))],
-            ["documents in that config", Count(typeof(ReportedConfig), "MaxDocuments")],
+            ["YAML documents in the machine config that a node reports", Count(typeof(ReportedConfig), "MaxDocuments")],
             [
-                "a machine config that Slipway sends, which must also stay within the two limits above",
+                "a machine config that Slipway sends, to which the limits for a reported machine config also apply",
                 Size(typeof(ReportedConfig), "MaxMessageBytes"),
             ],
             ["objects in one list from the Kubernetes API", Count(typeof(KubernetesCluster), "MaxObjects")],
             ["Helm's release record, uncompressed", Size(typeof(ReleaseRecord), "MaxBytes")],
-            ["the values in that record", Size(typeof(ReleaseRecord), "MaxValueBytes")],
-            ["objects of Cilium's release that are compared for manual edits", Count(typeof(ReleaseManifest), "MaxObjects")],
+            ["the Helm values in a release record", Size(typeof(ReleaseRecord), "MaxValueBytes")],
+            ["objects in Cilium's Helm release that are checked for manual edits", Count(typeof(ReleaseManifest), "MaxObjects")],
             ["output of Helm or the imager", Bytes(ProgramOutput.Most)],
         ];
 
     private static string[][] Agent() =>
         [
             ["the agent's configuration file", Bytes(ConfigText.LargestFile)],
-            ["networks in each list of that file", Count(typeof(ConfigReader), "MaxCidrs")],
+            ["CIDRs in each list in the agent's configuration file", Count(typeof(ConfigReader), "MaxCidrs")],
             [
-                "protected addresses of the node, for each of IPv4 and IPv6; additional addresses are not protected",
+                "node addresses that the filter protects, per IP family; additional addresses are not protected",
                 Count(typeof(FilterPlan), "MaxOwn"),
             ],
             ["one response from the stake source's RPC", Size(typeof(RpcStakeSource), "LongestAnswer")],
-            ["entries in that response", Count(typeof(RpcList<object>), "MaxEntries")],
+            ["entries in one list in an RPC response", Count(typeof(RpcList<object>), "MaxEntries")],
             ["addresses in the stake table", Number(StakeTable.MaxEntries)],
         ];
 

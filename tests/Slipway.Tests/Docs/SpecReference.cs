@@ -53,6 +53,7 @@ internal static class SpecReference
             ),
             ListShape list => Below($"{path}[]", list.Item),
             MapShape map => Below($"{path}.NAME", map.Value),
+            EitherShape either => Below(path, either.Mapping),
             _ => [],
         };
 
@@ -60,7 +61,7 @@ internal static class SpecReference
         shape switch
         {
             TextShape text => [text.Format],
-            EitherShape either => [either.Text.Format],
+            EitherShape either => Formats(either.Mapping).Prepend(either.Text.Format),
             MappingShape mapping => mapping.Keys.SelectMany(key => Formats(key.Shape)),
             ListShape list => Formats(list.Item),
             MapShape map => Formats(map.Value).Prepend(map.Key),

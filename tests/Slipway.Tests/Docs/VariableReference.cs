@@ -14,8 +14,7 @@ internal static partial class VariableReference
         ("SLIPWAY_STATE_DIR", "The state directory, like `--state-dir`. Defaults to `.slipway` next to the spec."),
         (
             "SLIPWAY_REQUEST_TIMEOUT",
-            "The timeout for one request to a node or to Kubernetes, like `--request-timeout`, for example `1m`. Defaults to 10 s for most "
-                + "requests. Connecting to a node may take half of this time. Requests to Kubernetes never get less than their default."
+            "The [timeout for one request](#request-timeouts) to a node or to Kubernetes, like `--request-timeout`."
         ),
         (
             "SLIPWAY_WEBHOOK_URL",
@@ -27,12 +26,14 @@ internal static partial class VariableReference
         ("SLIPWAY_CILIUM", $"The path of the Cilium CLI, for `verify --connectivity-test`. {Search}"),
         (
             "SLIPWAY_IMAGER",
-            "Talos' imager, `docker` or `podman`, like `extension installer --imager`. Defaults to the first of these that is found."
+            "The path of Talos' imager, or of `docker` or `podman` to run the imager's container, like `extension installer "
+                + "--imager`. By default, Slipway looks for `imager`, `docker` and `podman`, in that order."
         ),
         ("SLIPWAY_PROBE", "The path of `slipway-probe`, which runs in pods to take measurements. Defaults to the copy next to `slipway`."),
         (
             "SLIPWAY_REHEARSE_DEATH",
-            "For testing. With `intended:N` or `effected:N`, a rehearsal kills itself before or after the Nth change of a run."
+            "For testing crash recovery. A rehearsal kills its own process before (`intended:N`) or after (`effected:N`) the Nth "
+                + "change of a run."
         ),
         ("TALOSCONFIG", "The path of your talosconfig, as in talosctl."),
         (
@@ -50,27 +51,38 @@ internal static partial class VariableReference
             "DOCKER_CONFIG",
             "The directory of the `config.json` that contains the registry logins for `extension push`. Defaults to `~/.docker`."
         ),
-        ("REGISTRY_AUTH_FILE", "Podman's login file, which is used for registries that are not in Docker's file."),
-        ("XDG_RUNTIME_DIR", "The next directory in which Slipway looks for Podman's `containers/auth.json`, before `~/.config`."),
+        (
+            "REGISTRY_AUTH_FILE",
+            "The path of Podman's login file. Slipway reads it if Docker's `config.json` has no login for the registry."
+        ),
+        (
+            "XDG_RUNTIME_DIR",
+            "The directory that contains Podman's `containers/auth.json`. Slipway looks for a registry login there after "
+                + "`REGISTRY_AUTH_FILE`, and before `~/.config/containers/auth.json`."
+        ),
         ("HOME", "The directory that contains `.talos`, `.docker` and `.config`."),
         ("PATH", "The directories in which Slipway looks for programs. Relative entries are ignored."),
         ("NO_COLOR", "Any non-empty value disables colors, like `--no-color`."),
-        ("TERM", "If it is unset or `dumb`, Slipway prints plain lines, as it does without a terminal."),
-        ("KUBERNETES_SERVICE_HOST", "Set by Kubernetes. `serve` then omits the pod's paths from the commands that it suggests."),
+        ("TERM", "If it is unset or `dumb`, Slipway prints plain lines of text, as it does when the output is not a terminal."),
+        (
+            "KUBERNETES_SERVICE_HOST",
+            "Set by Kubernetes in every pod. If it is set, the commands that `serve` suggests omit paths that exist only in the pod."
+        ),
         ("JOURNAL_STREAM", "Set by systemd. `serve` then formats its log for the systemd journal."),
     ];
 
     public static IReadOnlyList<(string Name, string Meaning)> OfPatches { get; } =
     [
-        ("labels", "the node's labels, with the one that marks a validator's node"),
+        ("labels", "the node's labels, including `slipway/role: validator` on a worker whose profile has a Solana client"),
         ("taints", "the node's taints"),
-        ("private-subnets", "`network.privateCIDRs`, or else the networks of the node's `privateInterface`"),
+        ("private-subnets", "`network.privateCIDRs` if it is set, otherwise the networks of the node's `privateInterface`"),
         (
             "kubelet-subnets",
-            "the private subnets for each IP family of the service CIDRs, or all addresses of a family that has no private subnet"
+            "the subnets from which the kubelet picks its node IPs: the `private-subnets` of each IP family in the service CIDRs. "
+                + "A family without a private subnet gets `0.0.0.0/0` or `::/0`."
         ),
         ("interface", "name of the node's interface"),
-        ("mtu", "MTU of that interface, or else `network.mtu`"),
+        ("mtu", "the interface's `mtu` if it is set, otherwise `network.mtu`"),
         ("addresses", "the interface's static addresses"),
         ("routes", "the interface's default and static routes"),
         ("vlan", "ID of the interface's VLAN"),
@@ -83,13 +95,13 @@ internal static partial class VariableReference
         ("bond-lacp", "the bond's `lacpRate`"),
         ("bond-hash", "the bond's `xmitHashPolicy`"),
         ("bond-links", "all members of the bond, each by its name or by an alias such as `bond0-1`"),
-        ("bond-interfaces", "the members that are given by name"),
-        ("bond-selectors", "selectors for the members that are given by MAC or PCI address"),
+        ("bond-interfaces", "the bond members that the spec selects by name"),
+        ("bond-selectors", "device selectors for the bond members that the spec selects by MAC or PCI address"),
         ("member", "with `each: member`: the member's name or alias"),
         ("member-match", "with `each: member`: an expression that selects the member by MAC or PCI address"),
         ("nic", "with `each: nic`: the NIC's name"),
         ("volume", "with `each: disk`: the volume's name"),
-        ("volume-match", "with `each: disk`: an expression that selects the disk, and never the system disk"),
+        ("volume-match", "with `each: disk`: an expression that selects the data disk and excludes the system disk"),
         ("volume-filesystem", "with `each: disk`: the volume's filesystem"),
         ("sysfs", "files in /sys and their values, derived from the profile"),
         ("rings", "the profile's `rxRing` and `txRing`"),
@@ -99,20 +111,21 @@ internal static partial class VariableReference
         ("topology-policy", "policy of the kubelet's topology manager"),
         ("jit-harden", "the profile's `bpfJitHarden`"),
         ("agent-config", "configuration of the XDP filter's agent, as JSON"),
-        ("stake-list", "the stake list from `xdp.stake.file`, as the agent receives it"),
-        ("nodes", "subnets: all nodes"),
-        ("control-planes", "subnets: the control planes"),
-        ("nodes-and-pods", "subnets: nodes and `network.podCIDRs`"),
-        ("operators-and-nodes", "subnets: `network.operatorCIDRs` and nodes"),
-        ("operators-nodes-and-pods", "subnets: operators, nodes and pods"),
-        ("rpc-clients", "subnets: nodes and pods, and operators if `policies.rpcClients` names them"),
-        ("everybody", "subnets: all addresses except the denied ones"),
-        ("gossip-ports", "TCP ports of gossip"),
+        ("stake-list", "the stake list from `xdp.stake.file`, in the format that the XDP filter's agent reads"),
+        ("nodes", "the addresses of all nodes, as a list of subnets"),
+        ("control-planes", "the addresses of the control planes, as a list of subnets"),
+        ("nodes-and-pods", "the node addresses and the pod CIDRs"),
+        ("operators-and-nodes", "`network.operatorCIDRs` and the node addresses"),
+        ("operators-nodes-and-pods", "`network.operatorCIDRs`, the node addresses and the pod CIDRs"),
+        ("rpc-clients", "the node addresses and the pod CIDRs, plus `network.operatorCIDRs` if `policies.rpcClients` includes `operators`"),
+        ("everybody", "all IPv4 and IPv6 addresses, except those that `policies.denyCIDRs` blocks"),
+        ("gossip-ports", "a validator's TCP ports: `policies.gossip`, excluding `policies.rpc` and the metrics ports 9962-9967"),
         (
             "validator-ports",
-            "UDP ports of a validator: `policies.gossip`, or 8000-10000 while that has its default; excluding the tunnel ports"
+            "a validator's UDP ports: `policies.gossip`, excluding Cilium's tunnel port. If `policies.gossip` has its default "
+                + "value, 8000-8002, the range 8000-10000 is used instead."
         ),
-        ("tunnel-ports", "the UDP ports of Geneve, VXLAN and WireGuard, and `tunnelPort` of `cilium.values`"),
+        ("tunnel-ports", "the standard UDP ports of Geneve, VXLAN and WireGuard, plus a custom `tunnelPort` from `cilium.values`"),
         ("rpc-ports", "`policies.rpc`"),
     ];
 
@@ -136,6 +149,17 @@ internal static partial class VariableReference
             .Add(
                 "Slipway runs Helm with separate configuration and cache directories. Helm does not inherit your "
                     + "`HELM_*` variables or your `KUBECONFIG`."
+            )
+            .Add(
+                """
+                ### Request timeouts
+
+                `SLIPWAY_REQUEST_TIMEOUT` and `--request-timeout` accept a duration from `1s` to `1h`. The flag overrides the variable.
+
+                - For short Talos API requests, the value replaces the default timeout of 10 seconds.
+                - For Kubernetes requests, and for Talos API requests with a longer default, the value can only increase the timeout.
+                - The timeout for connecting to a node is half of the value, or 5 seconds by default.
+                """
             )
             .Add("## Variables of talos-patches")
             .Add(
