@@ -34,7 +34,11 @@ public sealed class RunSupervisorTests : DaemonTests
     {
         using var supervisor = new RunSupervisor(Records, Fake.Desired, Fake.Time, _ => { });
         supervisor.Begin(new Plan([PlannedAction.Update("w1", "change", ActionCost.Live)], []));
-        var wait = new ConditionChanged("verify", "policies are in force", ConditionState.Waiting) { DisplayText = "policies are loaded" };
+        var wait = new ConditionChanged("verify", "policies are in force", ConditionState.Waiting)
+        {
+            Time = Fake.Time.GetUtcNow(),
+            DisplayText = "policies are loaded",
+        };
 
         supervisor.Report(wait);
 
