@@ -1,4 +1,5 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig;
 using Spectre.Console;
