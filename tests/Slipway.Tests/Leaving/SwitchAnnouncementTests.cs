@@ -1,5 +1,9 @@
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Reboots;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Tests.Planning;
 
@@ -13,15 +17,8 @@ public sealed class SwitchAnnouncementTests
     [InlineData(NodeMode.Configured, false, "w2 is not ready")]
     public void A_departure_promises_no_switch_to_a_spare_that_is_down(NodeMode mode, bool isReady, string problem)
     {
-        var pair = new ValidatorSpec
-        {
-            Name = "main",
-            Image = "agave",
-            Nodes = ["w1", "w2"],
-        };
-        var sample = Sample.Desired();
-        var desired = sample with { Spec = sample.Spec with { Validators = [pair] } };
-        var converged = Sample.Converged(sample);
+        var desired = CreateDesired();
+        var converged = Sample.Converged(Sample.Desired());
         var machines = converged.Nodes.ToDictionary();
         machines["w2"] = machines["w2"] with { Mode = mode };
         var nodes = converged.Cluster.Nodes!.Select(node => node.Name == "w2" ? node with { Ready = isReady } : node);
@@ -35,5 +32,64 @@ public sealed class SwitchAnnouncementTests
         Assert.StartsWith(problem, consequences, StringComparison.Ordinal);
         Assert.Contains("the run fails without stopping the validator", consequences, StringComparison.Ordinal);
         Assert.Contains("--skip-catch-up", consequences, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_departure_promises_no_switch_to_a_spare_without_a_StatefulSet()
+    {
+        var desired = CreateDesired();
+        var departure = new Departure(desired.Spec.Workers.First()) { Returns = true };
+
+        var plan = LeavingPlan.Create([departure], desired, desired, ObserveStatefulSets(["w1"]), goesOn: false).Plan;
+
+        var drain = Assert.Single(plan.Actions, action => action.Phase == DeparturePlanner.DrainId);
+        var consequences = string.Join('\n', drain.Consequences);
+        Assert.Contains("w2 has no StatefulSet of main", consequences, StringComparison.Ordinal);
+        Assert.DoesNotContain("the identity first moves", consequences, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(RebootPlanner.Phase, "w1", false)]
+    [InlineData(RebootPlanner.Phase, "w1 w2", true)]
+    [InlineData(PhaseIds.Workers, "w1", false)]
+    [InlineData(PhaseIds.ValidatorRestart, "w1", true)]
+    public void A_phase_promises_a_switch_only_if_the_spare_has_a_StatefulSet_by_then(string id, string deployed, bool promisesSwitch)
+    {
+        var phase = new PhaseDefinition(
+            id,
+            "Stop w1",
+            (desired, observed) => RebootPlanner.Plan(["w1"], entry: null, drains: true, desired, observed),
+            _ => throw new NotSupportedException()
+        );
+
+        var action = Assert.Single(phase.Plan(CreateDesired(), ObserveStatefulSets(deployed.Split(' '))));
+
+        var consequences = string.Join('\n', action.Consequences);
+        Assert.Equal(promisesSwitch, consequences.Contains("the identity first moves to w2", StringComparison.Ordinal));
+        Assert.Equal(!promisesSwitch, consequences.Contains("no node votes while this node is down", StringComparison.Ordinal));
+    }
+
+    private static DesiredState CreateDesired()
+    {
+        var pair = new ValidatorSpec
+        {
+            Name = "main",
+            Image = "agave",
+            Nodes = ["w1", "w2"],
+        };
+        var sample = Sample.Desired();
+        return sample with { Spec = sample.Spec with { Validators = [pair] } };
+    }
+
+    private static ObservedState ObserveStatefulSets(string[] nodes)
+    {
+        var members = nodes.Select(node =>
+        {
+            var id = new ManifestId("apps/v1", "StatefulSet", "validators", node);
+            return new PairMember(node, new Manifest(id, []), PodObject: null);
+        });
+        var pair = new PairObservation("main", "validators", VoteAccount: null, [.. members]);
+        var converged = Sample.Converged(Sample.Desired());
+        return converged with { Cluster = converged.Cluster with { Pairs = [pair] } };
     }
 }
