@@ -27,7 +27,8 @@ internal sealed record PhaseDefinition(
 
         var inScope = Planner(desired, observed)
             .Where(action => ReachesOthers || desired.Allows(Id, action.TargetKey))
-            .Where(action => desired.Steps?.Contains((Id, action.TargetKey)) != false);
-        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action with { Phase = Id }, desired.Spec))];
+            .Where(action => desired.Steps?.Contains((Id, action.TargetKey)) != false)
+            .Select(action => action with { Phase = Id });
+        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec, observed, mayRepairPartner: true))];
     }
 }

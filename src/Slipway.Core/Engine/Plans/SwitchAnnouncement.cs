@@ -1,11 +1,11 @@
 namespace Slipway.Core.Planning;
 
-/// <summary>Tells the reader of a plan that the identity moves to the spare before an action stops the holder.</summary>
+/// <summary>Tells the reader of a plan whether the identity moves to the spare before an action stops the holder.</summary>
 internal static class SwitchAnnouncement
 {
     /// <summary>Adds consequences if the action stops a validator of a pair. The action's phase must be set.</summary>
-    /// <param name="observed">Shows whether the other node is down. Null for a run that may install or repair that node first.</param>
-    public static PlannedAction AddTo(PlannedAction action, ClusterSpec spec, ObservedState? observed = null)
+    /// <param name="mayRepairPartner">True for a run that may install or repair the pair's other node first.</param>
+    public static PlannedAction AddTo(PlannedAction action, ClusterSpec spec, ObservedState observed, bool mayRepairPartner)
     {
         var stopsValidator =
             action.Cost is ActionCost.Reboot or ActionCost.Upgrade || action.Phase is PhaseIds.ValidatorRestart or PhaseIds.Drain;
@@ -16,15 +16,35 @@ internal static class SwitchAnnouncement
 
         var partner = first == action.Node ? second : first;
         var ifHolder = $"if this node is the holder of {validator.Name} at that point";
-        if (observed is null || FindProblem(spec.Nodes.First(node => node.Name == partner), observed) is not { } problem)
+
+        // A run creates missing StatefulSets after its reboots and upgrades, but before it restarts validators.
+        if (action.Phase != PhaseIds.ValidatorRestart && IsOnlyMember(action.Target, validator, observed))
         {
-            return action with { Consequences = [.. action.Consequences, $"{ifHolder}, the identity first moves to {partner}"] };
+            return Add(
+                $"{partner} has no StatefulSet of {validator.Name}: {ifHolder}, the identity cannot move, "
+                    + "and no node votes while this node is down",
+                "'slipway up' creates the missing StatefulSet, but only after its own reboots and upgrades"
+            );
         }
 
-        var failure =
-            $"{partner} {problem}: {ifHolder} and {partner} cannot take the identity, the run fails without stopping the validator";
-        var advice = $"fix {partner} first; with --skip-catch-up the holder stops anyway, and no node votes meanwhile";
-        return action with { Consequences = [.. action.Consequences, failure, advice] };
+        if (!mayRepairPartner && FindProblem(spec.Nodes.First(node => node.Name == partner), observed) is { } problem)
+        {
+            return Add(
+                $"{partner} {problem}: {ifHolder} and {partner} cannot take the identity, the run fails without stopping the validator",
+                $"fix {partner} first; with --skip-catch-up the holder stops anyway, and no node votes meanwhile"
+            );
+        }
+
+        return Add($"{ifHolder}, the identity first moves to {partner}");
+
+        PlannedAction Add(params string[] consequences) => action with { Consequences = [.. action.Consequences, .. consequences] };
+    }
+
+    /// <summary>True if only this node of the pair has a StatefulSet. False if the StatefulSets have not been read.</summary>
+    private static bool IsOnlyMember(string node, ValidatorSpec validator, ObservedState observed)
+    {
+        var pair = observed.Cluster.Pairs?.FirstOrDefault(seen => seen.Name == validator.Name);
+        return pair?.On(node) is not null && validator.Nodes.Any(other => pair.On(other) is null);
     }
 
     private static string? FindProblem(NodeSpec node, ObservedState observed) =>

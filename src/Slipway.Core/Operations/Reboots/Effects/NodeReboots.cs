@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Rollbacks.Effects;
+using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Reboots.Effects;
 
@@ -14,7 +15,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
     public static async Task<NodeReboots> PrepareAsync(RunContext run, IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         await ObserveAsync(run, nodes, cancellationToken);
-        return Create(run, nodes, entry: null);
+        return await CreateAsync(run, nodes, entry: null, cancellationToken);
     }
 
     /// <summary>Plans a reboot into the system that a node ran before its last upgrade.</summary>
@@ -38,7 +39,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
             BootRollback.ThrowIfUnreadable(node, seen, former);
         }
 
-        return Create(run, [node], other);
+        return await CreateAsync(run, [node], other, cancellationToken);
     }
 
     /// <summary>Finds the Talos version before the last upgrade; null if no journal has it, or if the node already runs it.</summary>
@@ -75,7 +76,12 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         await NodeConnector.For(run).ThrowIfAnyIsOtherAsync(nodes, cancellationToken);
     }
 
-    private static NodeReboots Create(RunContext run, IReadOnlyList<NodeSpec> nodes, OtherBootEntry? entry)
+    private static async Task<NodeReboots> CreateAsync(
+        RunContext run,
+        IReadOnlyList<NodeSpec> nodes,
+        OtherBootEntry? entry,
+        CancellationToken cancellationToken
+    )
     {
         var names = nodes.Select(node => node.Name).ToHashSet();
         var phases = new RunPhases(
@@ -89,6 +95,39 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         {
             Work = entry is null ? new("reboot") : new("rollback --boot") { LeavesSpec = true },
         };
-        return new NodeReboots(phases, new Plan(phases.Plan(run.Wanted, run.Facts.Snapshot()), []));
+        var pairs = await FindPairsAsync(run, names, cancellationToken);
+        var facts = run.Facts.Snapshot();
+        var factsWithPairs = facts with { Cluster = facts.Cluster with { Pairs = pairs } };
+        return new NodeReboots(phases, new Plan(phases.Plan(run.Wanted, factsWithPairs), []));
+    }
+
+    /// <summary>Reads only the StatefulSets of the nodes' pairs, which is enough for the plan to tell whether a spare exists.</summary>
+    /// <returns>Null if no node belongs to a pair, or if the Kubernetes API does not respond.</returns>
+    private static async Task<List<PairObservation>?> FindPairsAsync(
+        RunContext run,
+        HashSet<string> nodes,
+        CancellationToken cancellationToken
+    )
+    {
+        var validators = run.Wanted.Spec.Validators.Where(one => one.Nodes.Count == 2 && nodes.Overlaps(one.Nodes)).ToList();
+        if (validators.Count == 0)
+        {
+            return null;
+        }
+
+        try
+        {
+            var sets = await run.Kubernetes.ValidatorsAsync(cancellationToken);
+            return validators.ConvertAll(validator =>
+            {
+                var members = sets.Where(set => validator.Nodes.Contains(set.Node))
+                    .Select(set => new PairMember(set.Node, set.Manifest, PodObject: null));
+                return new PairObservation(validator.Name, validator.Namespace, validator.VoteAccount, [.. members]);
+            });
+        }
+        catch (SlipwayException)
+        {
+            return null;
+        }
     }
 }
