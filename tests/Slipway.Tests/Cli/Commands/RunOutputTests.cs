@@ -29,11 +29,13 @@ public sealed class RunOutputTests : IDisposable
     {
         var phases = new RunPhases(UpOperation.Phases.All) { IsUp = true, Remaining = (_, _) => new Plan([], ["foreseen", "surprise"]) };
 
-        var text = await RunAsync(async (readOnly, token) =>
-        {
-            var up = await UpOperation.Create()(readOnly, token);
-            return up with { Plan = up.Plan with { Warnings = ["foreseen"] }, Phases = phases };
-        });
+        var text = await RunAsync(
+            async (readOnly, token) =>
+            {
+                var up = await UpOperation.Create()(readOnly, token);
+                return up with { Plan = up.Plan with { Warnings = ["foreseen"] }, Phases = phases };
+            }
+        );
 
         Assert.Single(text.Split('\n'), line => line == "warning: foreseen");
         Assert.Single(text.Split('\n'), line => line == "warning: surprise");
