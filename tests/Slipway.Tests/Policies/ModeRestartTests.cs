@@ -45,6 +45,18 @@ public sealed class ModeRestartTests : RunTests
         Assert.Equal(1, Fake.AgentRestarts);
     }
 
+    [Fact]
+    public async Task The_agents_restart_when_a_run_undoes_a_mode_that_was_set_with_helm()
+    {
+        await UpAsync(audit: true, rollsOut: null);
+        await UpAsync(audit: false, rollsOut: null);
+        Fake.Release!.Values["policyAuditMode"] = true;
+
+        await UpAsync();
+
+        Assert.Equal(2, Fake.AgentRestarts);
+    }
+
     [Theory]
     [InlineData("{}")]
     [InlineData("""{"team": "network"}""")]

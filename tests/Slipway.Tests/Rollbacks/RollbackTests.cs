@@ -8,6 +8,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reboots.Effects;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
 using Slipway.Tests.Planning;
@@ -35,18 +36,31 @@ public sealed class RollbackTests : RunTests
         Assert.Empty(plan.Warnings);
     }
 
-    [Fact]
-    public async Task A_rollback_of_the_audit_mode_restarts_the_agents_without_rollOutCiliumPods()
+    [Theory]
+    [InlineData(true, "each node's agent restarts")]
+    [InlineData(false, "without rollOutCiliumPods, agents may keep their old settings")]
+    public async Task A_rollback_of_the_audit_mode_says_whether_it_restarts_the_agents(bool isAnnotated, string consequence)
     {
+        var spec = Fake.Desired.Spec;
+        Fake.Desired = Fake.Desired with { Spec = spec with { Cilium = spec.Cilium with { Defaults = CiliumDefaults.Chart } } };
         foreach (var audit in new[] { true, false })
         {
             Fake.Desired = Fake.Desired with { CiliumValues = new JsonObject { ["policyAuditMode"] = audit } };
             await UpAsync();
         }
 
-        await RollBackAsync(LastRun);
+        if (!isAnnotated)
+        {
+            // Earlier releases of Slipway changed the mode without the annotation.
+            Fake.Release!.Values.Remove("podAnnotations");
+        }
 
-        Assert.Equal(2, Fake.AgentRestarts);
+        var restartsBefore = Fake.AgentRestarts;
+        var undone = await RollBackAsync(LastRun);
+
+        var action = Assert.Single(undone.Done, done => done.Target == "release/cilium");
+        Assert.Contains(action.Consequences, line => line.StartsWith(consequence, StringComparison.Ordinal));
+        Assert.Equal(isAnnotated, Fake.AgentRestarts > restartsBefore);
     }
 
     [Fact]
