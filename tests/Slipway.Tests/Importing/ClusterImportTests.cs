@@ -98,7 +98,7 @@ public sealed partial class ClusterImportTests
     [InlineData("{routingMode: native, ipv4NativeRoutingCIDR: 10.0.0.0/8, loadBalancer: {mode: hybrid}, hostFirewall: {enabled: true}}")]
     [InlineData("{routingMode: native, autoDirectNodeRoutes: true, enableIPv4Masquerade: false, policyAuditMode: true, devices: eth0}")]
     [InlineData("{cluster: {name: mesh, id: 3}, hubble: {enabled: false}, operator: {replicas: 9}, noSuchValue: 1, routingMode: ''}")]
-    [InlineData("{policyAuditMode: false, podAnnotations: {slipway.dev/policy-audit-mode: 'false'}}")]
+    [InlineData("{policyAuditMode: false, podAnnotations: {slipway.dev/audit-mode-changes: '1'}}")]
     public void A_release_made_by_hand_gets_none_of_Slipways_values(string yaml)
     {
         var (_, living) = Create("v1.13.9");

@@ -45,7 +45,7 @@ internal static class RollbackTarget
     public static IReadOnlyList<PlannedAction> PlanCilium(FormerRelease former, DesiredState desired, ObservedState observed) =>
         [
             .. CiliumPlanner
-                .Plan(desired, observed)
+                .Plan(desired, observed, former.Values)
                 .Where(_ => observed.Cluster.Release?.Owner is null)
                 .Select(action =>
                     action with

@@ -4,32 +4,40 @@ namespace Slipway.Core.Cilium;
 
 /// <summary>
 /// Restarts the Cilium agents when the audit mode changes. Agents read the mode only when they start, and the chart restarts them only
-/// with rollOutCiliumPods. Without that value, a pod annotation that holds the mode changes the pod template instead. The annotation is
-/// part of the same helm revision as the mode, so neither an interrupted run nor a rollback can separate the two.
+/// with rollOutCiliumPods. Without that value, a pod annotation that counts the changes of mode changes the pod template instead. The
+/// annotation is part of the same helm revision as the mode, so neither an interrupted run nor a rollback can separate the two.
 /// </summary>
 internal static class AuditModeAnnotation
 {
     private const string Section = "podAnnotations";
 
-    private const string Key = "slipway.dev/policy-audit-mode";
+    private const string Key = "slipway.dev/audit-mode-changes";
 
-    /// <summary>True if a change between these values restarts the agents, whatever else it changes.</summary>
-    public static bool RestartsAgents(JsonObject running, JsonObject wanted) => RollsOutAgents(wanted) || ChangesMode(running, wanted);
+    /// <summary>True if the agents restart when helm replaces the running values with these, whatever else changes.</summary>
+    public static bool RestartsAgents(JsonObject running, JsonObject helmValues) =>
+        RollsOutAgents(helmValues) || ReadCount(running) != ReadCount(helmValues);
 
     /// <summary>
     /// Returns the values to pass to helm. A release gets the annotation with its first change of mode, and keeps it: adding or removing
     /// the annotation at any other time would restart the agents for no reason.
     /// </summary>
-    public static JsonObject AddIfNeeded(JsonObject running, JsonObject wanted)
+    /// <param name="running">Null before the first install.</param>
+    public static JsonObject AddIfNeeded(JsonObject? running, JsonObject wanted)
     {
-        var isNeeded = ChangesMode(running, wanted) || (running[Section] as JsonObject)?[Key] is not null;
-        if (!isNeeded || RollsOutAgents(wanted))
+        if (running is null || RollsOutAgents(wanted))
+        {
+            return wanted;
+        }
+
+        var changesMode = CiliumPlanner.IsAudit(running) != CiliumPlanner.IsAudit(wanted);
+        var count = ReadCount(running) + (changesMode ? 1 : 0);
+        if (count == 0)
         {
             return wanted;
         }
 
         var annotations = wanted[Section]?.DeepClone() as JsonObject ?? [];
-        annotations[Key] = CiliumPlanner.IsAudit(wanted) ? "true" : "false";
+        annotations[Key] = $"{count}";
         var values = wanted.DeepClone().AsObject();
         values[Section] = annotations;
         return values;
@@ -49,8 +57,7 @@ internal static class AuditModeAnnotation
         return copy;
     }
 
-    private static bool ChangesMode(JsonObject running, JsonObject wanted) =>
-        CiliumPlanner.IsAudit(running) != CiliumPlanner.IsAudit(wanted);
+    private static int ReadCount(JsonObject values) => int.TryParse($"{(values[Section] as JsonObject)?[Key]}", out var count) ? count : 0;
 
     private static bool RollsOutAgents(JsonObject values) => new ValueReader(values).Flag("rollOutCiliumPods");
 }

@@ -20,7 +20,15 @@ public static class CiliumPlanner
     /// <summary>Begins the summary of the first install. A rollback recognizes that action in a journal by these words.</summary>
     internal const string InstallSummary = "install Cilium";
 
-    public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
+    public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
+        Plan(desired, observed, GetHelmValues(desired, observed.Cluster));
+
+    /// <summary>Returns the values that an install or upgrade passes to helm.</summary>
+    internal static JsonObject GetHelmValues(DesiredState desired, ClusterObservation cluster) =>
+        AuditModeAnnotation.AddIfNeeded(cluster.Release?.Values, desired.CiliumValues);
+
+    /// <param name="helmValues">The values that the release will have. A rollback restores those of a previous revision.</param>
+    internal static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed, JsonObject helmValues)
     {
         var isUnknown = UnknownParts.Gaps(desired, observed).Release is not null;
         if (isUnknown && !UnknownParts.IsApiToCome(desired, observed))
@@ -44,7 +52,9 @@ public static class CiliumPlanner
             return PlanStalled(observed.Cluster);
         }
 
-        return [PlanUpdate(desired, observed.Cluster, live, outages)];
+        var restartsAgents =
+            desired.Spec.Cilium.Defaults != CiliumDefaults.Chart || AuditModeAnnotation.RestartsAgents(live.Values, helmValues);
+        return [PlanUpdate(desired, observed.Cluster, live, outages, restartsAgents)];
     }
 
     private static PlannedAction PlanInstall(CiliumSpec cilium, List<string> outages, bool mayExist)
@@ -60,7 +70,13 @@ public static class CiliumPlanner
         return install with { Consequences = consequences };
     }
 
-    private static PlannedAction PlanUpdate(DesiredState desired, ClusterObservation cluster, ReleaseObservation live, List<string> outages)
+    private static PlannedAction PlanUpdate(
+        DesiredState desired,
+        ClusterObservation cluster,
+        ReleaseObservation live,
+        List<string> outages,
+        bool restartsAgents
+    )
     {
         var changes = FindChanges(desired, live);
         var drift = cluster.ReleaseDrift;
@@ -78,7 +94,8 @@ public static class CiliumPlanner
         List<string> consequences = [.. outages];
         if (upgrades)
         {
-            consequences.AddRange(ConsequencesOf(live.Values, desired, keepsConnections: outages.Count == 0));
+            consequences.Add(DescribeRestart(desired, restartsAgents, keepsConnections: outages.Count == 0));
+            consequences.AddRange(DescribeModeChange(live.Values, desired));
             if (ListDown(cluster) is { Length: > 0 } down)
             {
                 consequences.Add($"the change does not wait for nodes that are down ({down}): each gets its new agent when it is back");
@@ -230,20 +247,21 @@ public static class CiliumPlanner
         }
     }
 
-    private static IEnumerable<string> ConsequencesOf(JsonObject before, DesiredState desired, bool keepsConnections)
+    private static string DescribeRestart(DesiredState desired, bool restartsAgents, bool keepsConnections)
     {
-        // Measured: gaps of 4 to 19 s in four restarts. The agent's proxy answers for pods that have rules on names.
-        var order = desired.CiliumValues["updateStrategy"]?["rollingUpdate"]?["maxUnavailable"]?.ToString() == "1" ? ", one at a time" : "";
-        if (desired.Spec.Cilium.Defaults == CiliumDefaults.Chart && !AuditModeAnnotation.RestartsAgents(before, desired.CiliumValues))
+        if (!restartsAgents)
         {
-            yield return $"without rollOutCiliumPods, agents may keep their old settings until they restart: {RestartAgents}";
-        }
-        else
-        {
-            yield return $"each node's agent restarts{order}"
-                + (keepsConnections ? ": connections stay open, but Jupiter pods on that node lose DNS for up to 20 s" : "");
+            return $"without rollOutCiliumPods, agents may keep their old settings until they restart: {RestartAgents}";
         }
 
+        // Measured: gaps of 4 to 19 s in four restarts. The agent's proxy answers for pods that have rules on names.
+        var order = desired.CiliumValues["updateStrategy"]?["rollingUpdate"]?["maxUnavailable"]?.ToString() == "1" ? ", one at a time" : "";
+        return $"each node's agent restarts{order}"
+            + (keepsConnections ? ": connections stay open, but Jupiter pods on that node lose DNS for up to 20 s" : "");
+    }
+
+    private static IEnumerable<string> DescribeModeChange(JsonObject before, DesiredState desired)
+    {
         // Call out this value, because it can block a validator's traffic.
         if (EndsAudit(before, desired.CiliumValues))
         {

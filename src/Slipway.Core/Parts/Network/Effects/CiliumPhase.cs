@@ -50,7 +50,8 @@ internal sealed class CiliumPhase(
 
         installer.WarnAboutBootTimeout();
         FormerFiles.KeepRelease(effects, latest.Cluster.Release);
-        effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(desired.CiliumValues)));
+        var values = CiliumPlanner.GetHelmValues(desired, latest.Cluster);
+        effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(values)));
         await mode.PrepareUpgradeAsync(cancellationToken);
 
         var wasUnfinished = latest.Cluster.Release is { Status: not "deployed" };

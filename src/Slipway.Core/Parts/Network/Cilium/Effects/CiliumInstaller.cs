@@ -79,9 +79,7 @@ internal sealed class CiliumInstaller(
             await kubernetes.DeleteAsync(new ManifestId("v1", "Secret", target.Namespace, certificate.Name), cancellationToken);
         }
 
-        var values = latest.Cluster.Release is { } live
-            ? AuditModeAnnotation.AddIfNeeded(live.Values, desired.CiliumValues)
-            : desired.CiliumValues;
+        var values = CiliumPlanner.GetHelmValues(desired, latest.Cluster);
         await helm.UpgradeAsync(
             target,
             new HelmUpgrade(
