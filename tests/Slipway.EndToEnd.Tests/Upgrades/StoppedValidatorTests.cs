@@ -68,7 +68,9 @@ public sealed class StoppedValidatorTests : IAsyncLifetime
         await RunAsync("validator start main", 7, "half emptied");
         await RunAsync("validator empty main", says: "/data/ledger, /data/accounts");
         var up = await RunAsync("up", says: "it stays stopped");
-        Assert.Single(up.Split('\n'), line => line.Contains("main stays stopped on w1", StringComparison.Ordinal));
+
+        // The plan and the report each have the warning.
+        Assert.Equal(2, up.Split('\n').Count(line => line.Contains("main stays stopped on w1", StringComparison.Ordinal)));
         Assert.DoesNotContain("warning: main is not seen to vote", up, StringComparison.Ordinal);
         await RunAsync("validator start main");
         await ExpectAsync(pods: "w1-0 w2-0", holder: "w2");

@@ -6,14 +6,16 @@ using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Cli.Reporting;
 using Slipway.Core.Failures;
+using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Cli.Commands;
 
-/// <summary>The plan, the progress and the result of a run together report each finding once.</summary>
+/// <summary>The output of a run reports every finding, but none as both a warning and an error.</summary>
 public sealed class RunOutputTests : IDisposable
 {
     private const string NewFingerprint = "DPEVy4oUQG3rjFBbH4lYGQFFXmUXJ4tXqXIKfWfZB2c=";
@@ -25,7 +27,7 @@ public sealed class RunOutputTests : IDisposable
     public void Dispose() => _world.Dispose();
 
     [Fact]
-    public async Task A_report_adds_only_the_warnings_that_the_plan_lacked()
+    public async Task A_report_lists_all_warnings_that_still_apply()
     {
         var phases = new RunPhases(UpOperation.Phases.All) { IsUp = true, Remaining = (_, _) => new Plan([], ["foreseen", "surprise"]) };
 
@@ -37,7 +39,7 @@ public sealed class RunOutputTests : IDisposable
             }
         );
 
-        Assert.Single(text.Split('\n'), line => line == "warning: foreseen");
+        Assert.Equal(2, text.Split('\n').Count(line => line == "warning: foreseen"));
         Assert.Single(text.Split('\n'), line => line == "warning: surprise");
     }
 
@@ -45,14 +47,37 @@ public sealed class RunOutputTests : IDisposable
     public async Task A_skipped_node_is_only_an_error()
     {
         await _world.UpAsync(Cancel);
-        var node = _world.Nodes["w1"];
-        node.Config = null;
-        node.Fingerprint = NewFingerprint;
+        Wipe("w1");
 
         var text = await RunAsync(UpOperation.Create());
 
         Assert.Matches("error: w1.*was wiped, and was skipped", text);
-        Assert.DoesNotMatch("(warning|unknown): w1 ", text);
+        Assert.DoesNotContain("warning: w1 ", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_that_is_lost_after_the_plan_is_a_warning_if_the_run_ends_with_another_error()
+    {
+        await _world.UpAsync(Cancel);
+        _world.Reporter.OnEvent += _ => _world.Nodes["w1"].IsDead = true;
+        _world.Reporter.OnEvent += FailAfterConnecting;
+
+        var text = await RunAsync(UpOperation.Create());
+
+        Assert.Matches("(?s)\nwarning: w1 was skipped: .*\nerror: .*another failure", text);
+    }
+
+    [Fact]
+    public async Task A_skip_that_the_plan_predicted_is_one_warning_if_the_run_ends_with_another_error()
+    {
+        await _world.UpAsync(Cancel);
+        Wipe("w1");
+        _world.Reporter.OnEvent += FailAfterConnecting;
+
+        var text = await RunAsync(UpOperation.Create());
+
+        Assert.Single(text.Split('\n'), line => line.Contains("warning: w1 ", StringComparison.Ordinal));
+        Assert.Matches("error: .*another failure", text);
     }
 
     [Fact]
@@ -85,6 +110,51 @@ public sealed class RunOutputTests : IDisposable
         var text = await RunAsync(UpOperation.Create());
 
         Assert.Matches("error: cp2.*its fingerprint differs", text);
+    }
+
+    [Theory]
+    [InlineData("w1", null)]
+    [InlineData("w1", "connection refused")]
+    [InlineData("cp2", null)]
+    public async Task A_blank_machine_that_Slipway_has_not_wiped_stays_an_error(string name, string? apiProblem)
+    {
+        await _world.UpAsync(Cancel);
+        SetFingerprintInSpec(name, null);
+        Wipe(name);
+        _world.ApiProblem = apiProblem;
+        _world.Desired = _world.Desired with { Scope = new HashSet<string> { name } };
+
+        var text = await RunAsync(UpOperation.Create());
+
+        Assert.Matches($"(?s)\nerror: {name}.*\nhint: nothing was sent to {name}", text);
+    }
+
+    [Fact]
+    public async Task The_new_fingerprint_of_a_machine_that_Slipway_has_wiped_reads_as_a_planned_stop()
+    {
+        await _world.UpAsync(Cancel);
+        Wipe("cp2");
+        new ResetFile(_world.Folder).Note("cp2", _world.Time.GetUtcNow());
+        _world.Desired = _world.Desired with { Scope = new HashSet<string> { "cp2" } };
+
+        var text = await RunAsync(UpOperation.Create());
+
+        Assert.Matches("(?s)\nstopped: cp2 .*\nnext: nothing was sent to cp2", text);
+    }
+
+    private static void FailAfterConnecting(RunEvent runEvent)
+    {
+        if (runEvent is PhaseFinished { Phase: PhaseIds.Connect, Outcome: not PhaseOutcome.Failed })
+        {
+            throw new SlipwayException(FailureReason.Unsafe, "another failure");
+        }
+    }
+
+    private void Wipe(string name)
+    {
+        var node = _world.Nodes[name];
+        node.Config = null;
+        node.Fingerprint = NewFingerprint;
     }
 
     private void SetFingerprintInSpec(string name, string? fingerprint)
@@ -126,7 +196,7 @@ public sealed class RunOutputTests : IDisposable
             var context = new CommandContext(CommandTree.Build().Parse([]), settings, output, environment);
             try
             {
-                var report = await session.Operations(context).RunAsync(operation, Cancel);
+                var report = await session.Operations(context, _world.Reporter).RunAsync(operation, Cancel);
                 ReportView.Write(output.Result, report);
             }
             catch (SlipwayException error)

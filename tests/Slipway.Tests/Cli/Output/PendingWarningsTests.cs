@@ -131,6 +131,19 @@ public sealed class PendingWarningsTests
         Assert.StartsWith("  found ", FindOnlyLineOfStaleMember(text), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_warning_about_a_node_does_not_hide_its_connection_error(bool isDryRun)
+    {
+        var warning = new PlanWarning("w1 is down") { Node = "w1" };
+        var plan = new Plan([], [warning.Text]) { ConditionWarnings = [warning], Unknown = [new UnknownPart("w1", "no route to host")] };
+
+        var text = await RunAsync([], new Proposal(plan, UpOperation.Phases), error: null, isDryRun);
+
+        Assert.Contains("unknown: w1: no route to host\n", text, StringComparison.Ordinal);
+    }
+
     private static Proposal ProposeWithStaleMember()
     {
         var desired = Sample.Desired();
