@@ -36,7 +36,7 @@ public static class ReportView
             console.WriteLine();
         }
 
-        foreach (var warning in report.Warnings.Except(report.PlannedWarnings))
+        foreach (var warning in report.Warnings)
         {
             console.Markup("[yellow]warning:[/] ");
             console.EndLine("warning: ".Length, ConsoleLines.Flatten(warning));

@@ -272,7 +272,6 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             JournalFolder = run.Journal.Folder,
             Simulated = SimulationWatch.IsSimulated,
             Warnings = ListWarnings(remaining),
-            PlannedWarnings = run.Approved is { } approved ? ListWarnings(approved) : [],
         };
     }
 

@@ -30,9 +30,6 @@ public sealed record RunReport
     /// <summary>Things an operator should know although the run succeeded.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
 
-    /// <summary>The warnings that were shown with the approved plan, in the wording of <see cref="Warnings"/>.</summary>
-    internal IReadOnlyList<string> PlannedWarnings { get; init; } = [];
-
     /// <summary>True when simulated machines answered; left out of JSON otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Simulated { get; init; }
