@@ -1,5 +1,4 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig;
 using Spectre.Console;
@@ -12,7 +11,7 @@ internal static class FindingsView
     public static void Write(IAnsiConsole console, Plan plan)
     {
         WriteWarnings(console, plan.Warnings);
-        WriteAll(console, "unknown", plan.Unknown.Where(part => !IsInWarning(plan, part)));
+        WriteAll(console, "unknown", plan.Unknown);
         WriteAll(console, "leftover", plan.Leftovers);
         WriteEdits(console, plan.Edits);
         WriteAll(console, "problem", plan.Problems.Where(problem => !IsInWarning(plan, problem)));
@@ -44,10 +43,6 @@ internal static class FindingsView
             console.EndLine(2, ReleaseDrift.Remedy);
         }
     }
-
-    /// <summary>True if a warning says what has become of the node that could not be observed.</summary>
-    private static bool IsInWarning(Plan plan, UnknownPart part) =>
-        part.Node is { } node && plan.ConditionWarnings.Any(warning => warning.Node == node);
 
     private static void WriteAll<T>(IAnsiConsole console, string label, IEnumerable<T> findings)
     {
