@@ -92,6 +92,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
         {
             Note = text => context.Output.Note($"{text}"),
             Warn = context.Output.Warn,
+            HoldSkipWarnings = context.Output.Warnings.HoldSkipWarnings,
             Progress = () => Reporters.For(context),
             Journal = context.Environment.Journal,
             PlanJson = plan => Json.Document("Plan", plan).ToJsonString(Json.Pretty),

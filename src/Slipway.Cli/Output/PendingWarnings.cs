@@ -50,6 +50,13 @@ internal sealed class PendingWarnings(CliOutput output)
         return plan with { Warnings = [.. plan.Warnings.Where(text => !held.Exists(warning => warning.Text == text))] };
     }
 
+    /// <summary>Holds warnings about skipped nodes, except for nodes whose warning is already held back from the plan.</summary>
+    public void HoldSkipWarnings(IReadOnlyList<PlanWarning> warnings)
+    {
+        var added = warnings.Where(warning => !_held.Exists(held => held.Node == warning.Node)).ToList();
+        _held.AddRange(added);
+    }
+
     /// <summary>Prints the findings, except those that <paramref name="refusal"/> repeats. Those stay pending.</summary>
     /// <param name="refusal">The error that the command is expected to end with; null if there is none.</param>
     public void PrintFindings(SlipwayException? refusal = null)

@@ -48,6 +48,10 @@ internal static class SkippedNodes
             ? $"no response from {Names(skipped)}; continuing without {Pronoun(skipped)}"
             : $"{ShortList.Sentences([.. skipped.Select(Describe)], MaxNames)}; continuing without {Pronoun(skipped)}";
 
+    /// <summary>The warning about a skipped node, for a run that ends with another error than that of <see cref="CreateError"/>.</summary>
+    public static PlanWarning CreateWarning(NodeCondition skipped) =>
+        new($"{skipped.Node.Name} was skipped: {skipped.Advice}") { Node = skipped.Node.Name, Fix = skipped.Fix };
+
     /// <summary>The error that ends a run which has done everything else.</summary>
     public static SlipwayException CreateError(
         IReadOnlyList<NodeCondition> skipped,

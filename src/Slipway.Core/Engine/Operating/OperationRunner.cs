@@ -32,6 +32,9 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// <inheritdoc cref="Note"/>
     public Action<string> Warn { get; init; } = _ => { };
 
+    /// <summary>Receives the warnings about skipped nodes when a run ends with another error. Must not print them at once.</summary>
+    internal Action<IReadOnlyList<PlanWarning>> HoldSkipWarnings { get; init; } = _ => { };
+
     /// <summary>
     /// Creates a reporter for one run, in addition to <see cref="RunPorts.Reporter"/>. If it is an <see cref="IAsyncDisposable"/>, it is
     /// disposed when the run ends.
@@ -194,14 +197,23 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
             var approved = Approver.ApprovesUnplanned ? null : proposal.Plan;
             var reporter = new CompositeReporter(progress, Ports.Reporter);
             var run = CreateContext(proposal.Desired ?? Desired, journal, reporter, approved, isLocked);
-            return await new PhaseRunner(run, proposal.Phases).RunAsync(cancellationToken);
+            try
+            {
+                return await new PhaseRunner(run, proposal.Phases).RunAsync(cancellationToken);
+            }
+            catch (Exception error) when (!ReferenceEquals(error, run.Skipped) && !IsStopForNewPlan(error))
+            {
+                HoldSkipWarnings(run.SkipWarnings);
+                throw;
+            }
         }
     }
 
+    private static bool IsStopForNewPlan(Exception error) => error is SlipwayException { Reason: FailureReason.NotApproved };
+
     private static bool ShouldSuggestRollback(Exception error, string runFolder)
     {
-        var stoppedForNewPlan = error is SlipwayException { Reason: FailureReason.NotApproved };
-        if (stoppedForNewPlan || JournalReader.Effects(runFolder).Count == 0)
+        if (IsStopForNewPlan(error) || JournalReader.Effects(runFolder).Count == 0)
         {
             return false;
         }

@@ -46,6 +46,9 @@ public sealed class RunContext
     /// <summary>The error that ends a run which has done all that it can without some nodes; null when it has them all.</summary>
     internal SlipwayException? Skipped { get; set; }
 
+    /// <summary>The warnings that replace <see cref="Skipped"/> if the run ends with another error.</summary>
+    internal IReadOnlyList<PlanWarning> SkipWarnings { get; set; } = [];
+
     /// <summary>Workers that were unreachable when the run began, and are skipped only if they stay so after the bootstrap.</summary>
     internal IReadOnlyList<NodeSpec> LateWorkers { get; set; } = [];
 

@@ -32,6 +32,7 @@ internal sealed class ConnectPhase(RunContext run) : Phase
         {
             run.Log.RepeatWarning(SkippedNodes.Notice(dispensableInScope));
             run.Skipped = SkippedNodes.CreateError(dispensableInScope, run.Wanted, run.Facts.Snapshot());
+            run.SkipWarnings = [.. dispensableInScope.Select(SkippedNodes.CreateWarning)];
         }
 
         // A run that is limited to some nodes does not wait for other nodes to be installed.

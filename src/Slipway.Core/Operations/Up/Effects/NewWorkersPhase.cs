@@ -41,6 +41,7 @@ internal sealed class NewWorkersPhase(RunContext run) : Phase
         {
             run.Log.RepeatWarning(SkippedNodes.Notice(conditions));
             run.Skipped = SkippedNodes.CreateError(conditions, run.Wanted, observed);
+            run.SkipWarnings = [.. conditions.Select(SkippedNodes.CreateWarning)];
         }
         else
         {
