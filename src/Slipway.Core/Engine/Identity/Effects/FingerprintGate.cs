@@ -61,8 +61,7 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
             string.Join("; ", reasons.Select(group => $"{string.Join(", ", group)}: in maintenance mode, and {group.Key}"))
         )
         {
-            // A wipe always changes the fingerprint. Any other mismatch with the spec may mean that another machine responds.
-            IsPlannedStop = conditions.All(one => one.Node.MaintenanceFingerprint is null || one.State == NodeState.Wiped),
+            IsPlannedStop = conditions.All(condition => IsConfirmationExpected(condition, observed)),
             Node = unproven[0].Node.Name,
             Expected = "a fingerprint that was compared with the machine's console",
             Found = string.Join(", ", unproven.Select(machine => $"{machine.Node.Name}={machine.Fingerprint}")),
@@ -74,6 +73,14 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
             ),
         };
     }
+
+    /// <summary>
+    /// True for a machine that Slipway has wiped, and for a new control plane without a fingerprint in the spec. In any other case,
+    /// another machine may have taken the node's address.
+    /// </summary>
+    private static bool IsConfirmationExpected(NodeCondition condition, ObservedState observed) =>
+        observed.Local.Wiped.Contains(condition.Node.Name)
+        || condition is { State: NodeState.New, Node: { Role: NodeRole.ControlPlane, MaintenanceFingerprint: null } };
 
     private NextStep SuggestConfirmation(IReadOnlyList<UnprovenMachine> unproven, IReadOnlyList<NodeCondition> conditions, string text)
     {
