@@ -61,6 +61,7 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
             DisplayText = DisplayText,
             Found = found ?? Found,
             Step = step,
+            IsPlannedStop = IsPlannedStop,
             Kind = Kind,
         };
 }

@@ -33,6 +33,7 @@ internal static class NodeTasks
         {
             Node = first.Node,
             Expected = first.Expected,
+            DisplayText = first.DisplayText,
             Found = first.Found,
             Step = first.Step,
         };
