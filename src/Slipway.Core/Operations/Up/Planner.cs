@@ -42,7 +42,6 @@ public static class Planner
         HubbleCertificates.Warnings,
         FilterSettings.Warnings,
         BootstrapPlanner.Warnings,
-        EtcdProblems.Warnings,
         ArrayRules.Warnings,
         ImageRefusals.Warnings,
         UpgradeWarnings.Find,
@@ -57,7 +56,12 @@ public static class Planner
         var trusted = WrongMachines.Exclude(desired, observed);
         var leftovers = desired.Scope is null ? Leftovers.Describe(desired.Spec, trusted.Cluster).Distinct().ToList() : [];
         List<PlannedAction> actions = [.. DayZero.Phases.SelectMany(phase => phase.Plan(desired, trusted))];
-        List<PlanWarning> conditionWarnings = [.. SkippedNodes.Warnings(desired, trusted), .. ValidatorRefusals.Warnings(desired, trusted)];
+        List<PlanWarning> conditionWarnings =
+        [
+            .. SkippedNodes.Warnings(desired, trusted),
+            .. ValidatorRefusals.Warnings(desired, trusted),
+            .. EtcdProblems.Warnings(desired, trusted).Select(text => new PlanWarning(text)),
+        ];
         List<string> warnings =
         [
             .. conditionWarnings.Select(warning => warning.Text),
@@ -73,7 +77,7 @@ public static class Planner
 
         return new Plan(RemoveDuplicates(actions), warnings)
         {
-            ConditionWarnings = [.. conditionWarnings, .. EtcdProblems.Warnings(desired, trusted).Select(text => new PlanWarning(text))],
+            ConditionWarnings = conditionWarnings,
             SawNoNode = trusted.Nodes.Values.All(node => node.Mode == NodeMode.Unreachable),
             Unknown = [.. UnknownParts.Find(desired, trusted, KubernetesCas.ExplainSilentApi(desired, trusted))],
             LeftoverAdvice = leftovers,
