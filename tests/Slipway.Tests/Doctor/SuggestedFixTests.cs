@@ -39,6 +39,18 @@ public sealed class SuggestedFixTests
         Assert.DoesNotContain("slipway", withoutSpec, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Without_a_spec_the_fix_for_a_single_queue_gives_the_key_and_value_for_machine_sysfs()
+    {
+        const string queues = "/sys/class/net/eth0/queues";
+        var detail = NodeDetail.Nothing with { Folders = new Dictionary<string, IReadOnlyList<string>> { [queues] = ["rx-0"] } };
+        var subject = Subjects.Worker() with { Spec = null, Detail = detail };
+
+        var fix = subject.Line("link.queues", "eth0").Fix;
+
+        Assert.Contains("add class.net.eth0.queues.rx-0.rps_cpus: \"3\"", fix, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("node.ready")]
     [InlineData("link.addresses")]

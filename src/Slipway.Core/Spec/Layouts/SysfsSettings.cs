@@ -90,7 +90,7 @@ internal static class SysfsSettings
         }
     }
 
-    private static string RpsKey(string link) => Key(link, "queues", "rx-0", "rps_cpus");
+    internal static string RpsKey(string link) => Key(link, "queues", "rx-0", "rps_cpus");
 
     /// <summary>Talos turns dots into slashes, unless a slash comes first (Talos: pkg/machinery/kernel/kernel.go, Path).</summary>
     private static string Key(string link, params IEnumerable<string> below)

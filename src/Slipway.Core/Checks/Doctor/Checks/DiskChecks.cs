@@ -49,7 +49,8 @@ internal static partial class DiskChecks
         {
             var way = subject.ChooseFix(
                 MemoryBoot.DescribeWayOn(subject.Seen, subject.Node.Address),
-                "let the firmware boot the machine from its disk. If that fails, erase its system disk, and install Talos again"
+                "let the firmware boot the machine from its disk. If that fails, erase its system disk: choose 'Reset' in the ISO's boot "
+                    + "menu, or boot once with the kernel argument talos.experimental.wipe=system. Then install Talos again"
             );
             return Fail("Talos booted from the system disk", $"it {MemoryBoot.State}: {sign}", way);
         }

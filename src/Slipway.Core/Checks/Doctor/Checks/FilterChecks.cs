@@ -8,7 +8,7 @@ namespace Slipway.Core.Doctor.Checks;
 internal static class FilterChecks
 {
     private const string UpgradeImage = $"upgrade the node to an image with the current extension {FilterExtension.Name}";
-    private const string AgentSettings = $"the ExtensionServiceConfig {FilterExtension.Name}";
+    private const string AgentSettings = $"the file {FilterExtension.ConfigFile} of the ExtensionServiceConfig {FilterExtension.Name}";
 
     public static IReadOnlyList<Check> All { get; } =
     [
@@ -90,7 +90,11 @@ internal static class FilterChecks
     {
         if (BlindFilter.Find(status) is { } blind)
         {
-            var fix = subject.ChooseFix(BlindFilter.Fix, UpgradeImage);
+            var fix = subject.ChooseFix(
+                BlindFilter.Fix,
+                $"{UpgradeImage}. Without a reboot, or if the filter is up to date, set \"slot\": \"tcx\" for each entry of "
+                    + $"\"interfaces\" in {AgentSettings}"
+            );
             yield return Fail("the filter reads the packets of its links", blind, fix, "packets");
         }
 

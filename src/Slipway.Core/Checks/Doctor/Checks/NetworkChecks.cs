@@ -1,4 +1,5 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Layouts;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
@@ -293,7 +294,8 @@ internal static class NetworkChecks
             ? "give the profile two network CPUs, and the NIC two queues or RPS"
             : subject.ChooseFix(
                 "spread the packets with RPS: add 'rpsCpus: 0-1' to the node's interface, and run 'slipway up'",
-                $"spread the packets with RPS: set {RpsOf(nic)} with machine.sysfs in the machine config"
+                $"spread the packets with RPS: add {SysfsSettings.RpsKey(nic.Name)}: \"3\" (a hexadecimal CPU mask) to machine.sysfs "
+                    + "in the machine config"
             );
         return PassIf(count > 1, "2 or more", $"{count}", fix, nic.Name, Outcome.Warning);
     }
