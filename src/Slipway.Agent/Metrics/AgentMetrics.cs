@@ -74,8 +74,8 @@ internal static class AgentMetrics
         text.Single(
             "slipway_xdp_pool_ratio",
             "gauge",
-            "Current rate limit of a pool of staked or known senders, divided by its configured rate limit. Reports the lowest "
-                + "ratio among the pools that were resized during a flood, or 1 if there are none.",
+            "Lowest ratio of current to configured rate limit among the pools of staked and known senders that were resized during a "
+                + "flood, or 1 if there are none.",
             (status.PoolPercent ?? 100) / 100.0
         );
         if (status.Guard is { } guard)

@@ -43,8 +43,8 @@ internal sealed class RehearseOptions
     private readonly Option<string?> _chart = new("--chart")
     {
         Description =
-            "Cilium chart, as a directory or .tgz file; its version must match the spec's, or be 1.16.19 if you do not pass -f (default: a "
-            + "small stub)",
+            "Cilium chart, as a directory or .tgz file; with -f, its version must match the spec's; without -f, it must be 1.16.19 "
+            + "(default: a small stub)",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source(".tgz") },
     };
@@ -59,8 +59,9 @@ internal sealed class RehearseOptions
     private readonly Option<string[]> _faults = new("--fault")
     {
         Description =
-            $"fault to simulate; repeatable. The forms are {FaultText.Forms}. METHOD is a Talos API method, such as Bootstrap: the first K "
-            + "calls succeed, and the next N lose their connection. A suffix such as !cilium delays the fault until that phase of the run",
+            $"fault to simulate; repeatable. The forms are {FaultText.Forms}. In cut-before and cut-after, METHOD is a Talos API method, "
+            + "such as Bootstrap. Its first K calls succeed, and the next N lose their connection. A suffix such as !cilium delays the "
+            + "fault until that phase of the run",
         HelpName = "fault",
     };
 
@@ -73,8 +74,8 @@ internal sealed class RehearseOptions
     private readonly Option<string?> _agent = new("--agent")
     {
         Description =
-            "path of a real XDP filter agent to run on each machine that has the filter; requires root. If you run as root without "
-            + $"--verify, the default is {BuiltAgent}, provided that it exists",
+            $"path of a real XDP filter agent to run on each machine that has the filter; requires root. The default is {BuiltAgent} if "
+            + "that file and the compiled filter exist, you are root, and you do not pass --verify",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source("") },
     };

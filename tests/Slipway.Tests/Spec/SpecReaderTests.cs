@@ -155,7 +155,7 @@ public sealed class SpecReaderTests
         Assert.Equal(
             [
                 "cluster.yaml:1:7: error: name: 'Prod_1' is not a DNS label; expected lower-case letters, digits and '-', at most "
-                    + "63, no '-' at the ends; hint: try 'prod-1'",
+                    + "63 characters, no '-' at the ends; hint: try 'prod-1'",
                 "cluster.yaml:2:11: error: endpoint: 'http://10.0.0.10:6443' is not an API endpoint; expected https://host:port; "
                     + "hint: the Kubernetes API supports only https",
                 "cluster.yaml:3:8: error: talos: key 'version' is missing; expected a version; hint: such as version: v1.13.9",

@@ -28,7 +28,8 @@ internal sealed class TalosconfigCommand : SlipwayCommand
     private readonly Option<string?> _context = new("--context")
     {
         Description =
-            "name of the context (default: the cluster name; with --renew, all of the cluster's contexts; with --check, all contexts)",
+            "name of the new context; with --renew or --check, the context to renew or check (default: the cluster name; with --renew, "
+            + "all of the cluster's contexts; with --check, all contexts)",
         HelpName = "name",
     };
 

@@ -64,9 +64,9 @@ internal sealed class ResumeCommand : SlipwayCommand
     private readonly Option<bool> _all = new("--all")
     {
         Description =
-            "also end the daemon's automatic pauses; the daemon may then undo an operator's changes. It pauses automatically after "
-            + "commands such as 'slipway rollback' and 'slipway policy audit', after an unfinished run, and after a run with a "
-            + "different spec",
+            "also end the daemon's waits for an operator; the daemon may then undo that operator's changes. The daemon waits after "
+            + "commands such as 'slipway rollback' and 'slipway policy audit', after an unfinished run, and after a run with a different "
+            + "spec",
     };
 
     public ResumeCommand()

@@ -85,8 +85,8 @@ internal sealed class RolloutFlags
     private readonly Option<int?> _atOnce = new("--at-once")
     {
         Description =
-            "maximum number of workers that are down at the same time (default 1 validator node, or 4 workers without a validator); never "
-            + "more than half of all workers, unless the cluster has only one",
+            "maximum number of workers that are down at the same time (default 1 for validator nodes, 4 for other workers); never more "
+            + "than half of all workers, unless the cluster has only one",
         HelpName = "N",
     };
 

@@ -62,7 +62,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         ),
         new(
             "slipway serve manifest --image registry.example/slipway:1 --node cp1,worker3",
-            "run two replicas in a cluster with one control plane; this prints no keys"
+            "run two replicas in a cluster with one control plane; add --with-secrets to also print the Secret with the keys"
         ),
     ];
 

@@ -62,6 +62,7 @@ internal sealed class NodeChoice
     public NodeChoice OrValidators()
     {
         _acceptsValidators = true;
+        _all.Description = "all validators";
         _nodes.Description = _nodes.Description?.Replace(Named, $"names of validators, or {Named}", StringComparison.Ordinal);
         return this;
     }

@@ -122,10 +122,10 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "the validator on {{ $labels.node }} has stalled at a leader slot of its own identity"
+          summary: "the validator on {{ $labels.node }} lacks a block that its identity produced"
           description: >-
-            The validator still votes, but produces no blocks. It lacks a block that its own identity produced, and cannot fetch that block.
-            Run: slipway validator switch {{ $labels.pair }}
+            The validator still votes, but produces no blocks. It cannot fetch the missing block, and stays in this state until it runs with
+            another identity. Run: slipway validator switch {{ $labels.pair }}
       - alert: ValidatorIdentityConflict
         expr: slipway_validator_conflict == 1
         for: 1m
@@ -207,7 +207,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }}: {{ $value }} of Cilium's controllers are failing"
-          description: "In the Cilium agent's pod on {{ $labels.node }}, run: cilium-dbg status --all-controllers"
+          description: >-
+            Find the Cilium agent's pod: kubectl -n kube-system get pod -l k8s-app=cilium --field-selector spec.nodeName={{ $labels.node }}
+            and then run, with that pod's name: kubectl -n kube-system exec POD -c cilium-agent -- cilium-dbg status --all-controllers
       - alert: CiliumMapAlmostFull
         expr: max by (node, map_name) (cilium_bpf_map_pressure) > 0.9
         for: 5m

@@ -14,6 +14,14 @@ internal static class LimitKeys
 
     private const int HighestRate = 250 * HighestBurst;
 
+    private const string SourceLimit =
+        "Rate limit for each sender, such as {packetsPerSecond: 5000, burst: 10000}, or none for no limit. The burst is the number of "
+        + "packets that may arrive at once. It defaults to one second's worth, but at most 1,000,000.";
+
+    private const string SoftByDefault =
+        "By default, an unknown sender may exceed its own rate limit while the pool (total) has spare capacity. If you set this key, the "
+        + "rate limit always applies.";
+
     /// <summary>The roles of ports, as the agent names them.</summary>
     public static IReadOnlyList<string> Roles { get; } =
     ["gossip", "tvu", "tpu", "tpu-quic", "vote", "repair", "serve-repair", "rpc", "quic", "guarded", "fragment"];
@@ -43,14 +51,14 @@ internal static class LimitKeys
             )
             .Key(
                 "known",
-                Group(),
+                Group(SourceLimit),
                 "Rate limits for known senders, such as unstaked nodes in gossip and the networks in xdp.known.",
                 (limits, group) => limits with { Known = group }
             )
-            .Key("staked", Group(), "Rate limits for staked validators.", (limits, group) => limits with { Staked = group });
+            .Key("staked", Group(SourceLimit), "Rate limits for staked validators.", (limits, group) => limits with { Staked = group });
 
     private static Mapping<GroupLimitsSpec> Strangers() =>
-        Group()
+        Group($"{SourceLimit} {SoftByDefault}")
             .Key("newcomers", Rate(), "Rate limit shared by all unknown senders that the filter has not seen before.", (group, rate) =>
                 group with
                 {
@@ -58,16 +66,9 @@ internal static class LimitKeys
                 }
             );
 
-    private static Mapping<GroupLimitsSpec> Group() =>
+    private static Mapping<GroupLimitsSpec> Group(string sourceDescription) =>
         new Mapping<GroupLimitsSpec>()
-            .Key(
-                "source",
-                Rate(),
-                "Rate limit for each sender, such as {packetsPerSecond: 5000, burst: 10000}, or none for no limit. The burst is the number "
-                    + "of packets that may arrive at once, by default one second's worth. This rate limit applies even if the shared rate "
-                    + "limit (total) has spare capacity.",
-                (group, rate) => group with { Source = rate }
-            )
+            .Key("source", Rate(), sourceDescription, (group, rate) => group with { Source = rate })
             .Key(
                 "total",
                 Rate(),
@@ -88,7 +89,7 @@ internal static class LimitKeys
             .Key(
                 "burst",
                 Integer(1, HighestBurst),
-                "Number of packets that may arrive at once. The default is one second's worth.",
+                "Number of packets that may arrive at once. The default is one second's worth, but at most 1,000,000.",
                 (rate, count) => rate with { Burst = count }
             );
         var none = new TextFormat("a rate limit", "a mapping such as {packetsPerSecond: 5000}, or none", "^none$", "none")

@@ -31,8 +31,7 @@ internal static class PolicyKeys
                     + "true, all nodes get the firewall, even in audit mode. With false, no node gets it. If you omit the key, only "
                     + "validator workers without an IPv6 address get the firewall, and only while the network policies are enforced. The "
                     + "firewall requires network.operatorCIDRs, and every node's address must be an IP address rather than a DNS name. If "
-                    + "a requirement is not met, Slipway rejects the value true. If you omit the key in that case, the firewall stays off "
-                    + "and Slipway prints a warning.",
+                    + "these requirements are not met, true is an error, and an omitted key leaves the firewall off with a warning.",
                 (policies, firewall) => policies with { HostFirewall = firewall }
             )
             .Key(
@@ -62,10 +61,10 @@ internal static class PolicyKeys
             .Key(
                 "open",
                 Map(NameFormats.DnsLabel, OpeningKeys.All),
-                "Additional ports to open on validator nodes, as named entries. Each entry applies to the network policies and "
-                    + "Talos' firewall. The XDP filter treats the addresses and networks in 'from' as known senders, except networks "
-                    + "larger than a /8. An entry named doublezero, exporter, geyser or relayer is a preset, which has default ports and "
-                    + "sources.",
+                "Additional ports to open on validator nodes, as named entries. Each entry applies to the network policies and Talos' "
+                    + "firewall. The XDP filter treats the addresses and networks in 'from' as known senders, except those with a prefix "
+                    + "shorter than /8 (other than fc00::/7). An entry named doublezero, exporter, geyser or relayer is a preset, which "
+                    + "has default ports and sources.",
                 (policies, open) => policies with { Open = open }
             )
             .Key(
