@@ -131,14 +131,21 @@ public static class JournalReader
     public static IReadOnlyList<JournalLine> Effects(string runFolder) =>
         [.. Lines(runFolder).Where(line => line.Kind == JournalLineKind.Intend)];
 
-    /// <summary>Nodes whose installation the run began. Its events carry the action in every format.</summary>
+    /// <summary>Nodes whose installation the run began.</summary>
     internal static IEnumerable<string> Installed(string runFolder) =>
-        from line in Lines(runFolder)
-        let action = line.Payload is JsonElement { ValueKind: JsonValueKind.Object } payload
-            ? JsonObject.Create(payload)!["action"] as JsonObject
-            : null
-        where $"{action?["cost"]}" == "install"
-        select $"{action["target"]}";
+        ReadActions(runFolder).Where(action => $"{action["cost"]}" == "install").Select(action => $"{action["target"]}");
+
+    /// <summary>True if the run began an action that creates the target.</summary>
+    internal static bool HasCreated(string runFolder, string target) =>
+        ReadActions(runFolder).Any(action => $"{action["kind"]}" == "create" && $"{action["target"]}" == target);
+
+    /// <summary>Reads the actions that the run began. Its events carry the action in every journal format.</summary>
+    private static IEnumerable<JsonObject> ReadActions(string runFolder) =>
+        Lines(runFolder)
+            .Select(line =>
+                line.Payload is JsonElement { ValueKind: JsonValueKind.Object } payload ? JsonObject.Create(payload)!["action"] : null
+            )
+            .OfType<JsonObject>();
 
     private static IEnumerable<JournalLine> Lines(string runFolder)
     {

@@ -69,7 +69,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             warnings.Add($"cannot be undone: the change of Cilium, because {ciliumOwner.Name} manages it now");
         }
 
-        if (saved.Release is null && HasInstalledCilium(runFolder))
+        if (saved.Release is null && JournalReader.HasCreated(runFolder, CiliumPlanner.Target))
         {
             warnings.Add("cannot be undone: Cilium stays installed, because there is no previous Helm revision to roll back to");
         }
@@ -156,11 +156,6 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             Remaining = (_, _) => new Plan([], warnings),
         };
     }
-
-    private static bool HasInstalledCilium(string runFolder) =>
-        JournalReader
-            .Effects(runFolder)
-            .Any(effect => effect.Text?.StartsWith(CiliumPlanner.InstallSummary, StringComparison.Ordinal) == true);
 
     private static List<string> ListUpgradedNodes(IEnumerable<string> runs) =>
         [.. runs.Where(run => FormerFiles.FindContinued(run) is null).SelectMany(run => FormerFiles.Read(run).Talos.Keys)];

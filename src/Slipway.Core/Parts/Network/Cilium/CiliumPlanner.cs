@@ -17,9 +17,6 @@ public static class CiliumPlanner
 
     public const string ReleaseNamespace = "kube-system";
 
-    /// <summary>Begins the summary of the first install. A rollback recognizes that action in a journal by these words.</summary>
-    internal const string InstallSummary = "install Cilium";
-
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
         Plan(desired, observed, GetHelmValues(desired, observed.Cluster));
 
@@ -66,7 +63,7 @@ public static class CiliumPlanner
         }
 
         var condition = mayExist ? ", unless it is there when the API answers" : "";
-        var install = PlannedAction.Create(Target, $"{InstallSummary} {cilium.Version} with helm{condition}").On(TargetKind.Release);
+        var install = PlannedAction.Create(Target, $"install Cilium {cilium.Version} with helm{condition}").On(TargetKind.Release);
         return install with { Consequences = consequences };
     }
 
