@@ -69,6 +69,45 @@ public sealed class SwitchAnnouncementTests
         Assert.Equal(!promisesSwitch, consequences.Contains("no node votes while this node is down", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(NodeMode.Unreachable, "w2 is unreachable now")]
+    [InlineData(NodeMode.Maintenance, "w2 is in maintenance mode now")]
+    [InlineData(null, "the identity first moves to w2")]
+    public void A_phase_reports_a_spare_as_down_only_if_it_was_observed_to_be(NodeMode? spareMode, string expected)
+    {
+        var observed = ObserveStatefulSets(["w1", "w2"]);
+        var machines = observed.Nodes.ToDictionary();
+        if (spareMode is { } mode)
+        {
+            machines["w2"] = machines["w2"] with { Mode = mode };
+        }
+        else
+        {
+            machines.Remove("w2");
+        }
+
+        var action = PlanPhase(PlannedAction.Update("w1", "upgrade", ActionCost.Upgrade), observed with { Nodes = machines });
+
+        Assert.Contains(expected, action.Consequences[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_upgrade_of_a_blank_machine_does_not_warn_about_its_blank_spare()
+    {
+        var machines = CreateDesired().Spec.Nodes.ToDictionary(node => node.Name, node => Sample.Maintenance(node));
+        var observed = ObserveStatefulSets([]) with { Nodes = machines };
+
+        var action = PlanPhase(PlannedAction.Update("w1", "upgrade", ActionCost.Upgrade), observed);
+
+        Assert.EndsWith("the identity first moves to w2", Assert.Single(action.Consequences), StringComparison.Ordinal);
+    }
+
+    private static PlannedAction PlanPhase(PlannedAction action, ObservedState observed)
+    {
+        var phase = new PhaseDefinition(PhaseIds.Workers, "Stop w1", (_, _) => [action], _ => throw new NotSupportedException());
+        return Assert.Single(phase.Plan(CreateDesired(), observed));
+    }
+
     private static DesiredState CreateDesired()
     {
         var pair = new ValidatorSpec

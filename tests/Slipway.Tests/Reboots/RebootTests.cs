@@ -6,6 +6,7 @@ using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Tests.Running;
+using Slipway.Tests.Validators;
 
 namespace Slipway.Tests.Reboots;
 
@@ -217,6 +218,26 @@ public sealed class RebootTests : RunTests
         var error = await Assert.ThrowsAsync<SlipwayException>(() => NodeReboots.PrepareOtherEntryAsync(Look, Find("w1"), Cancel));
 
         Assert.EndsWith("cannot read its machine config", error.Message);
+    }
+
+    [Theory]
+    [InlineData(2, false, "the identity first moves to w2")]
+    [InlineData(2, true, "w2 is not ready now")]
+    [InlineData(1, false, "w2 has no StatefulSet of main")]
+    public async Task The_plan_says_whether_the_spare_can_take_the_identity(int statefulSets, bool isSpareDead, string expected)
+    {
+        await UpAsync();
+        Fake.Desired = Fake.Desired with { Spec = Fake.Desired.Spec with { Validators = [PairBench.Validator] } };
+        foreach (var set in PairBench.Sets.Take(statefulSets))
+        {
+            await Fake.ApplyAsync(set, Cancel);
+        }
+
+        Fake.Nodes["w2"].IsDead = isSpareDead;
+
+        var reboots = await NodeReboots.PrepareAsync(Look, [Find("w1")], Cancel);
+
+        Assert.Contains(expected, string.Join('\n', Assert.Single(reboots.Plan.Actions).Consequences), StringComparison.Ordinal);
     }
 
     private NodeSpec Find(string name) => Fake.Desired.Spec.Nodes.First(node => node.Name == name);
