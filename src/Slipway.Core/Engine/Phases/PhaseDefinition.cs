@@ -29,6 +29,6 @@ internal sealed record PhaseDefinition(
             .Where(action => ReachesOthers || desired.Allows(Id, action.TargetKey))
             .Where(action => desired.Steps?.Contains((Id, action.TargetKey)) != false)
             .Select(action => action with { Phase = Id });
-        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec, observed, mayRepairPartner: true))];
+        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec, observed))];
     }
 }

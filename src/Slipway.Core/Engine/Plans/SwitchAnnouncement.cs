@@ -4,8 +4,7 @@ namespace Slipway.Core.Planning;
 internal static class SwitchAnnouncement
 {
     /// <summary>Adds consequences if the action stops a validator of a pair. The action's phase must be set.</summary>
-    /// <param name="mayRepairPartner">True for a run that may install or repair the pair's other node first.</param>
-    public static PlannedAction AddTo(PlannedAction action, ClusterSpec spec, ObservedState observed, bool mayRepairPartner)
+    public static PlannedAction AddTo(PlannedAction action, ClusterSpec spec, ObservedState observed)
     {
         var stopsValidator =
             action.Cost is ActionCost.Reboot or ActionCost.Upgrade || action.Phase is PhaseIds.ValidatorRestart or PhaseIds.Drain;
@@ -27,11 +26,14 @@ internal static class SwitchAnnouncement
             );
         }
 
-        if (!mayRepairPartner && FindProblem(spec.Nodes.First(node => node.Name == partner), observed) is { } problem)
+        // The upgrade of a blank machine completes its install, so no validator runs there yet.
+        var completesInstall = action.Cost == ActionCost.Upgrade && observed.Nodes.GetValueOrDefault(action.Target) is { IsBlank: true };
+        if (!completesInstall && FindProblem(spec.Nodes.First(node => node.Name == partner), observed) is { } problem)
         {
             return Add(
-                $"{partner} {problem}: {ifHolder} and {partner} cannot take the identity, the run fails without stopping the validator",
-                $"fix {partner} first; with --skip-catch-up the holder stops anyway, and no node votes meanwhile"
+                $"{partner} {problem} now: {ifHolder} and {partner} still cannot take the identity, "
+                    + "the run fails without stopping the validator",
+                $"unless this run fixes {partner}, fix it first; with --skip-catch-up the holder stops anyway, and no node votes meanwhile"
             );
         }
 

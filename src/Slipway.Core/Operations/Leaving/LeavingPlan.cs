@@ -95,9 +95,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         private PlannedAction AnnounceSwitch(PlannedAction action, Departure departure)
         {
             var stoppingStep = departure.SkipsDrain ? DeparturePlanner.ResetId : DeparturePlanner.DrainId;
-            return action.Phase == stoppingStep
-                ? SwitchAnnouncement.AddTo(action, desired.Spec, observed, mayRepairPartner: false)
-                : action;
+            return action.Phase == stoppingStep ? SwitchAnnouncement.AddTo(action, desired.Spec, observed) : action;
         }
 
         public List<string> FindWarnings(FollowUp followUp) =>
