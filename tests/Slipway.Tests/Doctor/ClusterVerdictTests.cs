@@ -236,6 +236,7 @@ public sealed class ClusterVerdictTests
             "wiped holder" => Status([Lost("w1"), s_lonelySpare], wiped: "w1"),
             "wiped holder alone" => Status([Lost("w1")], wiped: "w1"),
             "wiped holder, votes" => Status([Lost("w1"), s_spare], wiped: "w1"),
+            "lost pair" => Status([Lost("w1"), Lost("w2")], dead: "w2", wiped: "w1"),
             "crashed holder" => Status([Member("w1", ValidatorState.Stopped), s_lonelySpare]),
             "unseen holder" => Status([Member("w1", ValidatorState.Silent), s_spare]),
             "no holder" => Status([s_lonelySpare with { Node = "w1", Identity = "Unstaked1" }, s_lonelySpare]),

@@ -84,7 +84,43 @@ public sealed class VoteNewsTests
     public async Task A_waiting_approval_is_reported_if_the_install_is_the_fix(string day, string node, bool hasVotes, bool isReported)
     {
         await PassAsync(day, seconds: 20, hasVotes);
-        var request = new ReinstallRequest
+        var request = CreateRequest(node);
+        _approvals.Add(request);
+
+        await PassAsync(day, seconds: 20, hasVotes);
+
+        Assert.Equal(isReported, $"{_heard[^1].Command}" == request.ToCommand());
+    }
+
+    [Fact]
+    public void Both_nodes_are_named_if_both_wait_for_an_approval()
+    {
+        var condition = ClusterVerdictTests.Status("lost pair").Judge().Validators[0];
+
+        var fault = condition.WithApproval([CreateRequest("w1"), CreateRequest("w2")]).Fault!;
+
+        Assert.Equal("w1 and w2 are in maintenance mode, and their installs wait for an approval", fault.Cause);
+        Assert.Equal(CreateRequest("w1").Command, fault.Step.Command);
+    }
+
+    [Fact]
+    public async Task The_watch_reports_the_approval_that_the_spare_waits_for()
+    {
+        using var bench = PairBench.Create("w2 off");
+        var request = CreateRequest("w2");
+        var watch = new VoteWatch(null, _heard.Add, bench.Runner.Ports.Time) { ListApprovals = () => [request] };
+
+        while (bench.Slot < 1300)
+        {
+            var pause = await watch.StepAsync(PairBench.Validator, bench.Runner, leads: true, TestContext.Current.CancellationToken);
+            await bench.WaitAsync(pause.TotalSeconds);
+        }
+
+        Assert.Contains(_heard, news => $"{news.Command}" == request.ToCommand());
+    }
+
+    private static ReinstallRequest CreateRequest(string node) =>
+        new()
         {
             Node = node,
             Address = "",
@@ -95,12 +131,6 @@ public sealed class VoteNewsTests
             Digest = "0123456789abcdef",
             Since = default,
         };
-        _approvals.Add(request);
-
-        await PassAsync(day, seconds: 20, hasVotes);
-
-        Assert.Equal(isReported, $"{_heard[^1].Command}" == request.ToCommand());
-    }
 
     private async Task PassAsync(string day, int seconds, bool hasVotes = true, AttemptResult? attempt = null)
     {
