@@ -88,8 +88,15 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             return this;
         }
 
-        var cause = $"{first.Node} is in maintenance mode, and its install waits for an approval";
-        return this with { Fault = new(cause, new NextStep(NodeFixes.WithFingerprint, first.Command)) };
+        var step = new NextStep(NodeFixes.WithFingerprint, first.Command);
+        if (requests.Count == 1)
+        {
+            return this with { Fault = new($"{first.Node} is in maintenance mode, and its install waits for an approval", step) };
+        }
+
+        var names = string.Join(" and ", requests.Select(request => request.Node));
+        var cause = $"{names} are in maintenance mode, and their installs wait for an approval";
+        return this with { Fault = new(cause, step.After($"approve each node separately, starting with {first.Node}")) };
     }
 
     /// <summary>The state of a validator whose nodes can tell nothing of its votes.</summary>
