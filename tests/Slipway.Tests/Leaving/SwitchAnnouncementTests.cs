@@ -20,7 +20,7 @@ public sealed class SwitchAnnouncementTests
         var desired = CreateDesired();
         var converged = Sample.Converged(Sample.Desired());
         var machines = converged.Nodes.ToDictionary();
-        machines["w2"] = machines["w2"] with { Mode = mode };
+        machines["w2"] = machines["w2"] with { Mode = mode, Fingerprint = null };
         var nodes = converged.Cluster.Nodes!.Select(node => node.Name == "w2" ? node with { Ready = isReady } : node);
         var observed = converged with { Nodes = machines, Cluster = converged.Cluster with { Nodes = [.. nodes] } };
         var departure = new Departure(desired.Spec.Workers.First()) { Returns = true };
@@ -79,7 +79,7 @@ public sealed class SwitchAnnouncementTests
         var machines = observed.Nodes.ToDictionary();
         if (spareMode is { } mode)
         {
-            machines["w2"] = machines["w2"] with { Mode = mode };
+            machines["w2"] = machines["w2"] with { Mode = mode, Fingerprint = null };
         }
         else
         {
