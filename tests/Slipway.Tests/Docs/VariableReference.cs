@@ -125,7 +125,11 @@ internal static partial class VariableReference
             "a validator's UDP ports: `policies.gossip`, excluding Cilium's tunnel port. If `policies.gossip` has its default "
                 + "value, 8000-8002, the range 8000-10000 is used instead."
         ),
-        ("tunnel-ports", "the standard UDP ports of Geneve, VXLAN and WireGuard, plus a custom `tunnelPort` from `cilium.values`"),
+        (
+            "tunnel-ports",
+            "the standard UDP ports of Geneve, VXLAN and Cilium's WireGuard, plus a custom `tunnelPort` from `cilium.values`, and "
+                + "KubeSpan's port if a node uses KubeSpan"
+        ),
         ("rpc-ports", "`policies.rpc`"),
     ];
 

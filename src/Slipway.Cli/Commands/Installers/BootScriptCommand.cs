@@ -41,13 +41,13 @@ internal sealed class BootScriptCommand : SlipwayCommand
 
     private readonly Option<string> _architecture = new("--arch")
     {
-        Description = "CPU architecture of the machine",
+        Description = "CPU architecture of the machine: amd64 or arm64",
         DefaultValueFactory = _ => "amd64",
     };
 
     private readonly Option<string?> _only = new("--only")
     {
-        Description = "print only the iPXE script or only the rescue script, for a file or a pipe",
+        Description = "print only one of the scripts, for a file or a pipe: ipxe or rescue",
     };
 
     public BootScriptCommand()

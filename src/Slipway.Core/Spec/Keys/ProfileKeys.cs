@@ -145,8 +145,9 @@ internal static class CpuKeys
             .Required(
                 "workload",
                 Cpus(),
-                "CPUs that pods can use exclusively. The validator gets all but two of them, because other pods, such as Cilium's, "
-                    + "need one core (two CPUs). If the list has fewer than four CPUs, the validator gets all but one.",
+                "CPUs that pods can use exclusively. The validator gets all but two of them, because the scheduler also counts the CPU "
+                    + "requests of other pods, such as Cilium's, against these CPUs. If the list has fewer than four CPUs, the validator "
+                    + "gets all but one.",
                 (layout, cpus) => layout with { Workload = cpus }
             )
             .Key(

@@ -52,7 +52,7 @@ internal static class XdpKeys
                 Flag,
                 "When unknown senders exceed their rate limits, quarantine the excess packets instead of dropping all of them. The "
                     + "profile's housekeeping CPUs process up to 5,000 quarantined packets per second, and the rest are dropped. Requires "
-                    + "version 0.3.1 or later of the extension slipway-xdp.",
+                    + "a housekeeping CPU that is not also a network CPU, and version 0.3.1 or later of the extension slipway-xdp.",
                 xdp => xdp.Quarantine,
                 (xdp, quarantine) => xdp with { Quarantine = quarantine }
             )
