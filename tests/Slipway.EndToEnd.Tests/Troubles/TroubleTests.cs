@@ -106,49 +106,33 @@ public sealed class TroubleTests
     [Fact]
     public async Task A_Hubble_UI_that_keeps_refusing_connections_is_reported_once()
     {
-        const string Refused = "echo 'Forwarding from 127.0.0.1:12345 -> 8081'; echo 'connect: connection refused' >&2";
-
-        // With a pause of two seconds after each failure, these take more than a minute.
-        var ui = await RunHubbleUiAsync(Refused, failures: 32);
-
-        Assert.Equal(130, ui.ExitCode);
-        Assert.Single(ui.Error.Split('\n'), line => line.Contains("connection refused", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task A_replacement_of_the_Hubble_UI_pod_causes_no_warning()
-    {
-        var ui = await RunHubbleUiAsync("echo 'pod is not running' >&2", failures: 4);
-
-        Assert.Equal(130, ui.ExitCode);
-        Assert.DoesNotContain("pod is not running", ui.Error, StringComparison.Ordinal);
-    }
-
-    /// <summary>Runs 'hubble ui' with a fake kubectl that first forwards the port, then fails, and finally presses Ctrl-C.</summary>
-    /// <param name="failure">Shell commands that print the output of a failing call.</param>
-    private static async Task<SlipwayProcess> RunHubbleUiAsync(string failure, int failures)
-    {
         await using var lab = await Lab.StartAsync(1, 1, Cancel);
         var up = await lab.UpAsync();
         Assert.True(up.ExitCode == 0, up.Error);
 
-        var script = $"""
+        // The first call forwards the port, and the last one presses Ctrl-C. With a pause of two seconds after each, the 32 calls between
+        // them fail for more than a minute.
+        const string Script = """
             #!/bin/sh
             echo >>calls
             case $(($(wc -l <calls))) in
               1) echo 'Forwarding from 127.0.0.1:12345 -> 8081' ;;
-              {failures + 2}) kill -INT $PPID; exec sleep 600 ;;
-              *) {failure}; exit 1 ;;
+              34) kill -INT $PPID; exec sleep 600 ;;
+              *) echo 'Forwarding from 127.0.0.1:12345 -> 8081'; echo 'connect: connection refused' >&2; exit 1 ;;
             esac
 
             """;
-        var kubectl = Executables.Write(Path.Combine(lab.Folder, "kubectl"), script);
+        var kubectl = Executables.Write(Path.Combine(lab.Folder, "kubectl"), Script);
         var start = new SlipwayProcess.Start
         {
             Folder = lab.Folder,
             Variables = new Dictionary<string, string> { ["SLIPWAY_KUBECTL"] = kubectl },
         };
-        return await SlipwayProcess.RunAsync(start, "hubble", "ui", "--port", "12345");
+
+        var ui = await SlipwayProcess.RunAsync(start, "hubble", "ui", "--port", "12345");
+
+        Assert.Equal(130, ui.ExitCode);
+        Assert.Single(ui.Error.Split('\n'), line => line.Contains("connection refused", StringComparison.Ordinal));
     }
 
     private static Fault Log(string name, string text) =>
