@@ -70,6 +70,8 @@ public sealed class XdpCommandsTests
         var guard = await XdpAsync(lab, "mode", "guard", "--yes", "--progress", "plain");
         Assert.Contains("ok w1: change the filter's settings", guard.Error, StringComparison.Ordinal);
         Assert.Contains("guard ready; it has not armed yet", (await XdpAsync(lab, "status")).Out, StringComparison.Ordinal);
+        // The change of mode has restarted the observation, which must last as long as the report requires.
+        await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
         var report = await XdpAsync(lab, "report", "--min-observed", "1s");
         Assert.True(report.ExitCode == 0, report.Out + report.Error);
         Assert.Contains("w1: safe to arm", report.Out, StringComparison.Ordinal);
