@@ -1,3 +1,4 @@
+using Slipway.Core;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -60,7 +61,10 @@ public sealed class SwitchAnnouncementTests
             "Stop w1",
             (desired, observed) => RebootPlanner.Plan(["w1"], entry: null, drains: true, desired, observed),
             _ => throw new NotSupportedException()
-        );
+        )
+        {
+            HasAllStatefulSets = DayZero.Phases.Any(phase => phase.Id == id && phase.HasAllStatefulSets),
+        };
 
         var action = Assert.Single(phase.Plan(CreateDesired(), ObserveStatefulSets(deployed.Split(' '))));
 

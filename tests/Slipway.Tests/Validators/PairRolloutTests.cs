@@ -346,6 +346,31 @@ public sealed class PairRolloutTests
         Assert.Equal(StakedKey.PublicKey, run.Facts.Cluster.StoredIdentities["main"]);
     }
 
+    [Fact]
+    public async Task A_restart_promises_no_switch_to_a_spare_without_a_StatefulSet()
+    {
+        using var pair = new DeployedPair();
+        await pair.World.DeleteAsync((await pair.ReadSetAsync("w2")).Id, Cancel);
+
+        var restart = Assert.Single((await pair.PlanAsync(Restart(W1))).Plan.Actions);
+
+        Assert.Contains(restart.Consequences, line => line.StartsWith("w2 has no StatefulSet of main", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_restart_promises_no_switch_to_a_spare_that_is_stopped_on_purpose()
+    {
+        using var pair = new DeployedPair();
+        var spare = (await pair.ReadSetAsync("w2")).Manifest;
+        spare.Content["spec"]!["replicas"] = 0;
+        spare.Content["metadata"]!["annotations"] = new JsonObject { [StopMarks.Annotation] = StopMarks.Stopped };
+        await pair.World.ApplyAsync(spare, Cancel);
+
+        var restart = Assert.Single((await pair.PlanAsync(Restart(W1))).Plan.Actions);
+
+        Assert.Contains(restart.Consequences, line => line.StartsWith("w2 is stopped on purpose", StringComparison.Ordinal));
+    }
+
     private static Operation Restart(params NodeSpec[] nodes) => ValidatorRestart.Create(nodes, mustHave: true);
 
     private static Task WriteStatefulSetsAsync(DeployedPair pair)

@@ -18,6 +18,9 @@ internal sealed record PhaseDefinition(
     /// <summary>True when a run for some nodes may change others here.</summary>
     public bool ReachesOthers { get; init; }
 
+    /// <summary>True if an earlier phase of the run creates the validators' missing StatefulSets.</summary>
+    public bool HasAllStatefulSets { get; init; }
+
     public IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
         if (Planner is null)
@@ -29,6 +32,6 @@ internal sealed record PhaseDefinition(
             .Where(action => ReachesOthers || desired.Allows(Id, action.TargetKey))
             .Where(action => desired.Steps?.Contains((Id, action.TargetKey)) != false)
             .Select(action => action with { Phase = Id });
-        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec, observed))];
+        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec, observed, HasAllStatefulSets))];
     }
 }

@@ -4,7 +4,8 @@ namespace Slipway.Core.Planning;
 internal static class SwitchAnnouncement
 {
     /// <summary>Adds consequences if the action stops a validator of a pair. The action's phase must be set.</summary>
-    public static PlannedAction AddTo(PlannedAction action, ClusterSpec spec, ObservedState observed)
+    /// <param name="hasAllStatefulSets">True if the run creates missing StatefulSets before this action.</param>
+    public static PlannedAction AddTo(PlannedAction action, ClusterSpec spec, ObservedState observed, bool hasAllStatefulSets = false)
     {
         var stopsValidator =
             action.Cost is ActionCost.Reboot or ActionCost.Upgrade || action.Phase is PhaseIds.ValidatorRestart or PhaseIds.Drain;
@@ -15,9 +16,8 @@ internal static class SwitchAnnouncement
 
         var partner = first == action.Node ? second : first;
         var ifHolder = $"if this node is the holder of {validator.Name} at that point";
-
-        // A run creates missing StatefulSets after its reboots and upgrades, but before it restarts validators.
-        if (action.Phase != PhaseIds.ValidatorRestart && IsOnlyMember(action.Target, validator, observed))
+        var pair = observed.Cluster.Pairs?.FirstOrDefault(seen => seen.Name == validator.Name);
+        if (!hasAllStatefulSets && pair?.On(action.Target) is not null && pair.On(partner) is null)
         {
             return Add(
                 $"{partner} has no StatefulSet of {validator.Name}: {ifHolder}, the identity cannot move, "
@@ -28,7 +28,7 @@ internal static class SwitchAnnouncement
 
         // The upgrade of a blank machine completes its install, so no validator runs there yet.
         var completesInstall = action.Cost == ActionCost.Upgrade && observed.Nodes.GetValueOrDefault(action.Target) is { IsBlank: true };
-        if (!completesInstall && FindProblem(spec.Nodes.First(node => node.Name == partner), observed) is { } problem)
+        if (!completesInstall && FindProblem(spec.Nodes.First(node => node.Name == partner), pair, observed) is { } problem)
         {
             return Add(
                 $"{partner} {problem} now: {ifHolder} and {partner} still cannot take the identity, "
@@ -42,19 +42,13 @@ internal static class SwitchAnnouncement
         PlannedAction Add(params string[] consequences) => action with { Consequences = [.. action.Consequences, .. consequences] };
     }
 
-    /// <summary>True if only this node of the pair has a StatefulSet. False if the StatefulSets have not been read.</summary>
-    private static bool IsOnlyMember(string node, ValidatorSpec validator, ObservedState observed)
-    {
-        var pair = observed.Cluster.Pairs?.FirstOrDefault(seen => seen.Name == validator.Name);
-        return pair?.On(node) is not null && validator.Nodes.Any(other => pair.On(other) is null);
-    }
-
-    private static string? FindProblem(NodeSpec node, ObservedState observed) =>
+    private static string? FindProblem(NodeSpec node, PairObservation? pair, ObservedState observed) =>
         observed.Nodes.GetValueOrDefault(node.Name) switch
         {
             { IsBlank: true } => "is in maintenance mode",
             { Mode: NodeMode.Unreachable } => "is unreachable",
             _ when observed.Cluster.NodeFor(node) is { Ready: false } => "is not ready",
+            _ when pair?.On(node.Name) is { IsStopped: true } => "is stopped on purpose",
             _ => null,
         };
 }

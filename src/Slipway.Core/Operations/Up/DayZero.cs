@@ -78,7 +78,10 @@ internal static class DayZero
         new(PhaseIds.Validators, "Start validators", ValidatorPlanner.Create, run => ValidatorsPhase.For(run, ValidatorStage.Objects)),
         new(PhaseIds.ValidatorRestart, "Restart validators", ValidatorPlanner.Restart, run =>
             ValidatorRestartPhase.For(run, isAsked: false)
-        ),
+        )
+        {
+            HasAllStatefulSets = true,
+        },
         new(PhaseIds.Identities, "Give staked identities a holder", IdentitySecrets.PlanHolders, run =>
             ValidatorsPhase.For(run, ValidatorStage.Identities)
         ),

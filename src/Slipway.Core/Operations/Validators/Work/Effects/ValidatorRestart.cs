@@ -46,7 +46,8 @@ public static class ValidatorRestart
                 (pair, token) => successors.FindRefusalAsync(pair.Node, StartMoment.Now, token),
                 cancellationToken
             );
-            return new Proposal(new Plan(phases.Plan(readOnly.Wanted, readOnly.Facts.Snapshot()), []), phases)
+            var observed = await SpareFacts.ObserveAsync(readOnly, [.. validators.Select(pair => pair.Node.Name)], cancellationToken);
+            return new Proposal(new Plan(phases.Plan(readOnly.Wanted, observed), []), phases)
             {
                 Unchanged = "No validator to restart.",
                 Refusal = refusals.FirstOrDefault(refusal => refusal is not null),
