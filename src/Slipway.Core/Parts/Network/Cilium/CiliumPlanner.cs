@@ -49,8 +49,11 @@ public static class CiliumPlanner
             return PlanStalled(observed.Cluster);
         }
 
+        // After an interrupted upgrade, some agents may still run the last deployed revision.
         var restartsAgents =
-            desired.Spec.Cilium.Defaults != CiliumDefaults.Chart || AuditModeAnnotation.RestartsAgents(live.Values, helmValues);
+            desired.Spec.Cilium.Defaults != CiliumDefaults.Chart
+            || AuditModeAnnotation.RestartsAgents(live.Values, helmValues)
+            || (live.LastDeployed is { } deployed && AuditModeAnnotation.RestartsAgents(deployed.Values, helmValues));
         return [PlanUpdate(desired, observed.Cluster, live, outages, restartsAgents)];
     }
 
