@@ -141,6 +141,22 @@ public sealed class RollbackTests : RunTests
     }
 
     [Fact]
+    public async Task The_rollback_of_an_upgrade_does_not_call_the_cluster_ahead_of_the_spec()
+    {
+        var spec = Fake.Desired.Spec;
+        foreach (var version in new[] { "1.16.18", "1.16.19" })
+        {
+            Fake.Desired = Fake.Desired with { Spec = spec with { Cilium = spec.Cilium with { Version = ReleaseVersion.Parse(version) } } };
+            await UpAsync();
+        }
+
+        var plan = (await PrepareAsync(LastRun)).Plan;
+
+        var action = Assert.Single(plan.Actions, action => action.Target == "release/cilium");
+        Assert.DoesNotContain(action.Consequences, line => line.Contains("ahead of the spec", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_plan_says_that_Cilium_stays_if_the_run_installed_it()
     {
         await UpAsync();

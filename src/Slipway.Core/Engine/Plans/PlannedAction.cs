@@ -135,6 +135,13 @@ public sealed record PlannedAction
     internal PlannedAction As(Downgrade? downgrade) =>
         downgrade is null ? this : this with { Downgrade = downgrade, Consequences = [.. Consequences, downgrade.Consequence] };
 
+    /// <summary>Returns a copy without the advice to keep the newer version, for a run that is meant to leave that version.</summary>
+    internal PlannedAction WithoutDowngradeAdvice() =>
+        this with
+        {
+            Consequences = [.. Consequences.Where(consequence => consequence != Downgrade?.Consequence)],
+        };
+
     /// <summary>The same action for a target that is no node.</summary>
     internal PlannedAction On(TargetKind kind) => this with { TargetKind = kind };
 

@@ -75,7 +75,8 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         }
 
         var allPhases = CompletePhases(phases, now.Spec, runFolder, interrupted, warnings);
-        return new Rollback(desired, allPhases, new Plan(phases.Plan(desired, seen), warnings));
+        var actions = phases.Plan(desired, seen).Select(action => action.WithoutDowngradeAdvice());
+        return new Rollback(desired, allPhases, new Plan([.. actions], warnings));
     }
 
     /// <summary>
