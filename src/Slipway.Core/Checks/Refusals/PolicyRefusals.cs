@@ -7,11 +7,14 @@ namespace Slipway.Core.Refusals;
 /// <summary>Policies that would cut a running cluster off, once Cilium drops packets and does not only report them.</summary>
 internal static class PolicyRefusals
 {
+    public const string EndAuditOverride =
+        "first end the override by 'slipway policy audit': run 'slipway policy enforce', or set policies.audit: true and run 'slipway up'";
+
     /// <summary>The rest would say the same again.</summary>
     private const int Named = 3;
 
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        desired.Spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues)
+        WantsEnforcement(desired)
             ? (
                 (ChangeRefusal?[])
                     [
@@ -32,6 +35,13 @@ internal static class PolicyRefusals
     /// <param name="values">Those of Cilium's chart.</param>
     public static bool Enforces(JsonObject values) =>
         new ValueReader(values).Flag("hostFirewall/enabled") && !CiliumPlanner.IsAudit(values);
+
+    /// <summary>True if 'slipway up' is refused, because 'slipway policy audit' overrides a spec that enforces policies.</summary>
+    public static bool HasAuditOverride(DesiredState desired, ObservedState observed) =>
+        WantsEnforcement(desired) && SwitchedToAudit(desired, observed) is not null;
+
+    private static bool WantsEnforcement(DesiredState desired) =>
+        desired.Spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues);
 
     /// <summary>A cluster that enforces such a range already has a warning: refusing all its runs would mend nothing.</summary>
     private static ChangeRefusal? TooFewPorts(DesiredState desired, ObservedState observed)

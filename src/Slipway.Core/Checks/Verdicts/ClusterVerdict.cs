@@ -1,5 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
+using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Validators;
 
@@ -21,6 +22,9 @@ internal sealed record VerdictFacts(string Cluster)
 
     /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
     public bool HasOtherKubernetesCa { get; init; }
+
+    /// <inheritdoc cref="PolicyRefusals.HasAuditOverride"/>
+    public bool HasAuditOverride { get; init; }
 
     /// <summary>Says that the cluster has no Cilium; null when it has one, or that is not known.</summary>
     public Advice? MissingNetwork { get; init; }
@@ -280,6 +284,11 @@ internal sealed class ClusterVerdict
         if (_facts.HasOtherKubernetesCa)
         {
             return "update the secrets file first";
+        }
+
+        if (_facts.HasAuditOverride)
+        {
+            return PolicyRefusals.EndAuditOverride;
         }
 
         return LacksControlPlanes

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Refusals;
 using Slipway.Core.Verdicts;
 
 namespace Slipway.Core.Doctor.Effects;
@@ -143,7 +144,12 @@ public static class ClusterExaminer
     {
         var changes = seen.Pending.Actions.Select(action => $"{action.Target}: {action.Summary}").ToList();
         var found = $"{changes.Count} pending: {string.Join("; ", changes.Take(3))}";
-        var fix = seen.HasOtherKubernetesCa ? CaRotation.WayOn : "'slipway plan' shows all changes; 'slipway up' applies them";
+        var fix = seen switch
+        {
+            { HasOtherKubernetesCa: true } => CaRotation.WayOn,
+            { HasAuditOverride: true } => PolicyRefusals.EndAuditOverride,
+            _ => "'slipway plan' shows all changes; 'slipway up' applies them",
+        };
         var line = Line("cluster.plan", Verdict.Warn("nothing to change", found, fix));
         return line with { IsExplained = verdict.Findings.All(finding => finding.Kind != FindingKind.Pending) };
     }

@@ -96,6 +96,9 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.HasOtherKubernetesCa"/>
     internal bool HasOtherKubernetesCa { get; init; }
 
+    /// <inheritdoc cref="VerdictFacts.HasAuditOverride"/>
+    internal bool HasAuditOverride { get; init; }
+
     /// <summary>What is wrong, worst first.</summary>
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings => Judge().Findings;
@@ -111,6 +114,7 @@ public sealed record ClusterStatus
             UpgradeFindings = UpgradeFindings,
             MissingNetwork = MissingNetwork,
             HasOtherKubernetesCa = HasOtherKubernetesCa,
+            HasAuditOverride = HasAuditOverride,
             Validators = WantedValidators,
             Reports = Validators,
             Pending = Pending with { Actions = [.. Pending.Actions.Where(action => action.Phase != PhaseIds.Access), .. FileRenewals] },
@@ -232,6 +236,7 @@ public sealed record ClusterStatus
                 observed.Cluster is { Etcd: null, EtcdNodes: { } answers } && answers.Any(answer => answer.Status is { LeaderId: null }),
             UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
+            HasAuditOverride = PolicyRefusals.HasAuditOverride(desired, observed),
             Nodes = [.. desired.ActiveNodes.Select(node => DescribeNode(node, conditions[node.Name], observed))],
             Etcd = voters?.Select(member => member.Hostname).Order(StringComparer.Ordinal).ToList(),
             ApiReady = observed.Cluster.ApiReady,
