@@ -54,7 +54,7 @@ internal static class EnforceOperation
                 var profile = ValidatorNodes.SuggestProfile(readOnly.Desired.Spec);
                 throw CreateSpecError(
                     source,
-                    "no host policy selects a node, so enforcement cannot be tested",
+                    $"{PolicySet.NoValidatorNode}, and enforcement cannot be tested",
                     $"give a worker 'profile: {profile}', run 'slipway up', and then run 'slipway policy enforce'"
                 );
             }

@@ -8,6 +8,8 @@ namespace Slipway.Core.Policies;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicySet
 {
+    internal const string NoValidatorNode = "the spec has no validator node, so host policies protect nothing";
+
     /// <summary>Kinds of the policies that are made here. The namespace is none of them: it holds other people's work, and stays.</summary>
     public static IReadOnlyList<(string ApiVersion, string Kind)> Kinds { get; } =
     [(PolicyJson.CiliumApi, "CiliumClusterwideNetworkPolicy"), (PolicyJson.CiliumApi, "CiliumNetworkPolicy")];
@@ -65,7 +67,7 @@ public static class PolicySet
                     Severity.Warning,
                     file,
                     "policies",
-                    "the spec has no validator node, so host policies protect nothing",
+                    NoValidatorNode,
                     $"a worker with `profile: {ValidatorNodes.SuggestProfile(spec)}`, or a node with the label "
                         + $"{ValidatorNodes.LabelKey}: {ValidatorNodes.LabelValue}"
                 )
