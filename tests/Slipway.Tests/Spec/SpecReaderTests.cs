@@ -6,6 +6,15 @@ namespace Slipway.Tests.Spec;
 public sealed class SpecReaderTests
 {
     [Fact]
+    public void The_example_for_a_validator_image_is_not_a_Talos_installer()
+    {
+        var result = SpecReader.Read("cluster.yaml", GoodSpecs.Minimal + "\nvalidators: [{name: main}]\n");
+
+        var missing = Assert.Single(result.Findings, finding => finding.Message == "key 'image' is missing");
+        Assert.Contains("/agave:", missing.Hint, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_minimal_spec_is_filled_with_defaults()
     {
         var spec = Good(GoodSpecs.Minimal);

@@ -88,13 +88,17 @@ internal static class MiscFormats
             Hint = Path.Hint,
         };
 
-    public static TextFormat Image { get; } =
+    public static TextFormat Image { get; } = CreateImageFormat("an image reference", "ghcr.io/siderolabs/installer:v1.13.9");
+
+    public static TextFormat ValidatorImage { get; } = CreateImageFormat("a container image reference", "registry.example/agave:v4.5.0");
+
+    private static TextFormat CreateImageFormat(string name, string example) =>
         new(
-            "an image reference",
-            "registry/name with a tag or digest, such as ghcr.io/siderolabs/installer:v1.13.9",
+            name,
+            $"registry/name with a tag or digest, such as {example}",
             @"^[a-z0-9][a-z0-9.-]*(:[0-9]{1,5})?(/[a-z0-9._-]+)+("
                 + @"(:[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?@sha256:[0-9a-f]{64}|:[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})$",
-            "ghcr.io/siderolabs/installer:v1.13.9"
+            example
         )
         {
             Hint = text =>

@@ -70,7 +70,7 @@ internal static class ValidatorKeys
             )
             .Required(
                 "image",
-                Text(MiscFormats.Image),
+                Text(MiscFormats.ValidatorImage),
                 "Container image with Agave's binaries. The tag should be the Agave version, because Slipway selects the command-line "
                     + "options by it.",
                 (validator, image) => validator with { Image = image }
