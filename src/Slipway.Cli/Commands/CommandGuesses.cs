@@ -68,6 +68,7 @@ internal static class CommandGuesses
             ["policy list", "policy ls", "policy get", "policy show", "get policies"],
             "did you mean 'slipway policy render'? 'slipway status' shows whether the network policies are enforced"
         ),
+        (["policy open", "policy allow"], "add the ports to policies.open in the spec, and run 'slipway up'"),
         (["policy status"], "did you mean 'slipway status'?"),
         (["policy apply"], "did you mean 'slipway up'? To leave audit mode, run 'slipway policy enforce'"),
         (["policy enable", "enforce"], "did you mean 'slipway policy enforce'?"),

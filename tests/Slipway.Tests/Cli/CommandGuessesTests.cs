@@ -26,6 +26,7 @@ public sealed partial class CommandGuessesTests
     [InlineData("filter status", "slipway xdp status")]
     [InlineData("xdp enable", "slipway xdp mode observe")]
     [InlineData("policy list", "slipway policy render")]
+    [InlineData("policy open 9100", "slipway up")]
     [InlineData("validator list", "slipway validator status")]
     [InlineData("hubble observe --follow", "slipway flows")]
     [InlineData("etcd backup etcd.db", "slipway etcd snapshot FILE")]
