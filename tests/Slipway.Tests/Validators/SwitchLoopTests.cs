@@ -254,7 +254,7 @@ public sealed class SwitchLoopTests
 
         await bench.SwitchAsync();
 
-        Assert.Matches(@"^w1 is the holder of main, after at most 2\d\.", bench.Notices[^1]);
+        Assert.Matches(@"^w1 is the holder of main; the identity was unused for at most 2\d\.", bench.Notices[^1]);
     }
 
     [Fact]

@@ -63,7 +63,9 @@ internal sealed class EtcdStatusCommand()
         console.WriteLine();
         if (health.HasQuorum && !hasFailed)
         {
-            console.Line($"[green]etcd has a quorum:[/] {health.Up} of {health.Voters} members are up; {health.MayFail} may fail");
+            console.Line(
+                $"[green]etcd has a quorum:[/] {health.Up} of {health.Voters} members are up; failure tolerance: {health.MayFail}"
+            );
         }
 
         foreach (var problem in problems)

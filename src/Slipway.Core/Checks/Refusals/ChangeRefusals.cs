@@ -111,7 +111,7 @@ public static class ChangeRefusals
                     "no cluster runs yet, so its nodes cannot be changed one by one",
                     "a running cluster",
                     "machines without etcd",
-                    "run the same command without --node"
+                    "build the whole cluster first: run 'slipway up' without --node"
                 ),
             ]
             : [];

@@ -22,7 +22,7 @@ internal enum NodeState
     /// <summary>Its machine runs at another address.</summary>
     Moved,
 
-    /// <summary>Its Talos API is unreachable, and Kubernetes has lost it too.</summary>
+    /// <summary>Its Talos API is unreachable, and Kubernetes has lost contact with it too.</summary>
     Dead,
 
     /// <summary>Another machine answers at its address.</summary>
@@ -303,7 +303,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         if (isLost && !mayBeBooting)
         {
             var cause =
-                $"{node.Name} is down: it does not respond at {node.Address}, and Kubernetes has lost it"
+                $"{node.Name} is down: it does not respond at {node.Address}, and Kubernetes has lost contact with it"
                 + (registered!.IsCordonedByUs ? " since a run drained it" : "");
             return Create(
                 node,

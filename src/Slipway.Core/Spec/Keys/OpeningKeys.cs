@@ -13,7 +13,7 @@ internal static class OpeningKeys
     private static readonly string[] s_groups = [Opening.Operators, Opening.Nodes, Opening.Cluster, Opening.Everybody];
 
     private static readonly TextFormat s_ports = new(
-        "ports and their protocol",
+        "a port or port range with a protocol",
         "a port or first-last with /tcp or /udp, or gre",
         "^([0-9]{1,5}(-[0-9]{1,5})?/([Tt][Cc][Pp]|[Uu][Dd][Pp])|[Gg][Rr][Ee])$",
         "9898/udp"

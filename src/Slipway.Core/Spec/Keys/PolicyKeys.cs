@@ -38,8 +38,8 @@ internal static class PolicyKeys
                 "gossip",
                 Ports("udp"),
                 "Port range for gossip and the validator's other peer-to-peer protocols, open to anyone over UDP and TCP. Agave needs at "
-                    + "least 27 ports, which is more than the default, so set a range such as 8000-8030. Slipway refuses to start "
-                    + "enforcing network policies with a smaller range.",
+                    + "least 27 ports, such as 8000-8030. The default range has fewer, and Slipway refuses to start enforcing network "
+                    + "policies with too few ports.",
                 policies => policies.Gossip,
                 (policies, ports) => policies with { Gossip = ports }
             )

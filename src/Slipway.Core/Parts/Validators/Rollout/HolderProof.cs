@@ -29,7 +29,7 @@ internal sealed class HolderProof(TimeSpan trialTime)
             _ when _hasBlock => "it has made a block",
             _ when _worked < trialTime || IsBlockDue => null,
             { HasStake: false } => $"it has no stake, and has replayed for {DurationText.Format(trialTime)}",
-            _ => $"it has voted for {DurationText.Format(trialTime)}; no block was seen",
+            _ => $"it has voted for {DurationText.Format(trialTime)}, but was not seen to produce a block",
         };
 
     /// <summary>Any leader loses a window now and then, so only the second one counts.</summary>

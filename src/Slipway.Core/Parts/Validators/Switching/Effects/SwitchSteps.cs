@@ -86,7 +86,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
     {
         await effects.StepAsync(take.Node, "take the staked identity", () => take.FinishAsync(history));
         var gap = releasedAt is { } since
-            ? string.Create(CultureInfo.InvariantCulture, $", after at most {since.Age.TotalSeconds:0.00} s without one")
+            ? string.Create(CultureInfo.InvariantCulture, $"; the identity was unused for at most {since.Age.TotalSeconds:0.00} s")
             : "";
         log.Notice($"{take.Node} is the holder of {pair.Name}{gap}");
     }
