@@ -28,7 +28,7 @@ internal sealed class ValidatorMetrics
             One("slot", "The newest slot that the validator has processed.", report => report.Slot),
             One("slots_behind", "Slots by which the validator is behind the Solana cluster.", report => report.SlotsBehind),
             One("delinquent", "1 if the validator's vote account is delinquent.", report => Flag(report.Delinquent)),
-            One("conflict", "1 if two nodes use the validator's identity, or if neither node of its pair votes.", report =>
+            One("conflict", "1 if two nodes use the validator's identity, or if its pair has no holder that is up or voting.", report =>
                 report.Identity is null ? null : Flag(report.Conflict is not null)
             ),
             One("leader_slots", "The validator's leader slots in this epoch so far.", report => report.LeaderSlots),
@@ -43,7 +43,7 @@ internal sealed class ValidatorMetrics
             Many("info", "Always 1. The label role is holder or spare.", ["identity", "pair", "role"], (report, _) =>
                 report.Identity is { } identity ? [([identity, report.Pair ?? "", report.Role ?? ""], 1)] : []
             ),
-            Many("lacks_own_block", "1 while the validator is stalled at a missing block of its own identity.", ["pair"], (report, _) =>
+            Many("lacks_own_block", "1 while replay is stalled at a missing block that this identity produced.", ["pair"], (report, _) =>
                 report.LacksOwnBlock ? [([report.Pair ?? ""], 1)] : []
             ),
             One("stopped", "1 while the validator is stopped by 'slipway validator stop'.", report => report.StoppedOnPurpose ? 1 : null),

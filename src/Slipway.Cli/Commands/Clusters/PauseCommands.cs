@@ -64,9 +64,9 @@ internal sealed class ResumeCommand : SlipwayCommand
     private readonly Option<bool> _all = new("--all")
     {
         Description =
-            "also resume if the daemon is holding back repairs to protect an operator's changes, which it may then undo. The daemon holds "
-            + "back repairs after commands such as 'slipway rollback' and 'slipway policy audit', after an unfinished run, and after a run "
-            + "with a different spec",
+            "also resume the repairs that the daemon holds back to protect an operator's changes. These repairs may undo those changes. "
+            + "The daemon holds back repairs after commands such as 'slipway rollback' and 'slipway policy audit', after an unfinished "
+            + "run, and after a run with a different spec",
     };
 
     public ResumeCommand()

@@ -43,8 +43,8 @@ internal sealed class ValidatorStopCommand : WorkCommand
     public ValidatorStopCommand()
         : base(
             "stop",
-            "Stop a validator, or one of its nodes, until 'slipway validator start'. If the spare keeps running, "
-                + "the staked identity moves to it first"
+            "Stop a validator, or one of its nodes, until 'slipway validator start'. If you stop only the holder, "
+                + "the staked identity first moves to the running spare"
         )
     {
         _nodes = NodeChoice.Disturbing(this).OrValidators();

@@ -200,8 +200,8 @@ internal static class ClusterKeys
                 "contract",
                 Choice<ReleaseVersion>(("v1.13", new(1, 13, 0))),
                 "Talos version whose format the generated machine configs use, even if the nodes run a newer version. It works like "
-                    + "'talosctl gen config --talos-version'. 'slipway import' sets this key, so that the imported config patches stay "
-                    + "valid after a Talos upgrade.",
+                    + "'talosctl gen config --talos-version'. 'slipway import' sets this key for configs in the format of Talos 1.13 or "
+                    + "earlier, so that the imported config patches stay valid after a Talos upgrade.",
                 (configs, version) => configs with { Contract = version }
             );
 

@@ -62,9 +62,10 @@ internal static class PolicyKeys
                 "open",
                 Map(NameFormats.DnsLabel, OpeningKeys.All),
                 "Additional ports to open on validator nodes, as named entries. Each entry applies to the network policies and Talos' "
-                    + "firewall. The XDP filter treats the addresses and networks in 'from' as known senders. A network larger than a /8 "
-                    + "counts as everybody instead, unless it is fc00::/7. An entry named doublezero, exporter, geyser or relayer is a "
-                    + "preset, which has default ports and sources.",
+                    + "firewall. The XDP filter treats the addresses and networks in 'from' as known senders, except for networks larger "
+                    + "than a /8. Slipway checks an entry with such a network as if it were open to everybody. The private range "
+                    + "fc00::/7 is exempt from this size limit. An entry named doublezero, exporter, geyser or relayer is a preset, which "
+                    + "has default ports and sources.",
                 (policies, open) => policies with { Open = open }
             )
             .Key(

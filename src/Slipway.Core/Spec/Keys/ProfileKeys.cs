@@ -145,9 +145,9 @@ internal static class CpuKeys
             .Required(
                 "workload",
                 Cpus(),
-                "CPUs that pods can use exclusively. The validator gets all but two of them, because the scheduler also counts the CPU "
-                    + "requests of other pods, such as Cilium's, against these CPUs. If the list has fewer than four CPUs, the validator "
-                    + "gets all but one.",
+                "CPUs that pods can use exclusively. The validator gets all but two of them, or all but one if there are fewer than "
+                    + "four. The rest leave room for the CPU requests of other pods, such as Cilium's, which the scheduler counts against "
+                    + "these CPUs. With wholeCores, the validator's share is rounded down to an even number.",
                 (layout, cpus) => layout with { Workload = cpus }
             )
             .Key(
