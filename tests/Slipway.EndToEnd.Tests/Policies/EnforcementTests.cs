@@ -69,7 +69,7 @@ public sealed class EnforcementTests
         Assert.True(refused.ExitCode == 7, refused.Error);
         Assert.Matches(@"set policies.audit: true[\s\S]*policy\s+enforce", refused.Error);
         var status = await lab.SlipwayAsync("status");
-        Assert.Matches(@"1 change is pending: .*\n +fix: first end", status.Out);
+        Assert.Matches(@"1 change is pending: .*\n +fix: .*slipway policy enforce", status.Out);
         var one = await lab.SlipwayAsync("up", "-f", "cluster.yaml", "--yes", "--node", "w1");
         Assert.True(one.ExitCode == 0, one.Error);
         var open = (await lab.PlanAsync()).Out;

@@ -109,7 +109,7 @@ public sealed class FlowCoverageTests : IDisposable
 
         Assert.Equal((1, 723), (gathered.Flows.Count, gathered.Coverage[0].Seconds));
         Assert.Equal(
-            ["w1: only the last 12 min of 60 min are covered: the Cilium agent started at the beginning of that span"],
+            ["w1: only the last 12 min of 60 min are covered: the Cilium agent has no flows from before its start"],
             gathered.Notes
         );
     }
@@ -132,7 +132,7 @@ public sealed class FlowCoverageTests : IDisposable
 
     [Theory]
     [InlineData(null, null, "only the last 0 s of 60 min are covered: the policy p is missing")]
-    [InlineData(5, "f:spec", "only the last 5 min of 60 min are covered: the policy p was changed, and older flows do not count")]
+    [InlineData(5, "f:spec", "only the last 5 min of 60 min are covered: the policy p is new or changed, so older flows do not count")]
     [InlineData(5, "f:status", null)]
     [InlineData(90, "f:spec", null)]
     public async Task Only_the_time_since_the_last_change_of_a_policy_is_covered(int? minutes, string? field, string? note)

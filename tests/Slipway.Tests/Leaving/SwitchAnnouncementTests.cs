@@ -63,7 +63,7 @@ public sealed class SwitchAnnouncementTests
             _ => throw new NotSupportedException()
         )
         {
-            HasAllStatefulSets = DayZero.Phases.Any(phase => phase.Id == id && phase.HasAllStatefulSets),
+            FollowsStatefulSetCreation = DayZero.Phases.Any(phase => phase.Id == id && phase.FollowsStatefulSetCreation),
         };
 
         var action = Assert.Single(phase.Plan(CreateDesired(), ObserveStatefulSets(deployed.Split(' '))));

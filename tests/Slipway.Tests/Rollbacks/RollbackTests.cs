@@ -153,7 +153,7 @@ public sealed class RollbackTests : RunTests
         var plan = (await PrepareAsync(LastRun)).Plan;
 
         var action = Assert.Single(plan.Actions, action => action.Target == "release/cilium");
-        Assert.DoesNotContain(action.Consequences, line => line.Contains("ahead of the spec", StringComparison.Ordinal));
+        Assert.DoesNotContain(action.Downgrade!.Consequence, action.Consequences);
     }
 
     [Fact]

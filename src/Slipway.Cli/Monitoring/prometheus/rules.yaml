@@ -125,7 +125,7 @@ groups:
           summary: "the validator on {{ $labels.node }} lacks a block that its identity produced"
           description: >-
             The validator still votes, but produces no blocks. It cannot fetch the missing block, and stays in this state until it runs with
-            another identity. If it has no spare, give it an identity without stake until it has caught up. If it has a spare, run:
+            another identity. If it is not in the spec, give it an identity without stake until it has caught up. Otherwise run:
             slipway validator switch {{ $labels.pair }}
       - alert: ValidatorIdentityConflict
         expr: slipway_validator_conflict == 1

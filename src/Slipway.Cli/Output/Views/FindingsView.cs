@@ -12,7 +12,7 @@ internal static class FindingsView
     public static void Write(IAnsiConsole console, Plan plan)
     {
         WriteWarnings(console, plan.Warnings);
-        WriteAll(console, "unknown", plan.Unknown.Where(part => !IsInWarning(plan, part)));
+        WriteAll(console, "unknown", plan.Unknown.Where(part => !HasReasonInWarning(plan, part)));
         WriteAll(console, "leftover", plan.Leftovers);
         WriteEdits(console, plan.Edits);
         WriteAll(console, "problem", plan.Problems.Where(problem => !IsInWarning(plan, problem)));
@@ -46,7 +46,7 @@ internal static class FindingsView
     }
 
     /// <summary>True if a warning about the same node includes the whole reason why the node could not be observed.</summary>
-    private static bool IsInWarning(Plan plan, UnknownPart part) =>
+    private static bool HasReasonInWarning(Plan plan, UnknownPart part) =>
         plan.ConditionWarnings.Any(warning => warning.Node == part.Target && warning.Text.Contains(part.Reason, StringComparison.Ordinal));
 
     private static void WriteAll<T>(IAnsiConsole console, string label, IEnumerable<T> findings)

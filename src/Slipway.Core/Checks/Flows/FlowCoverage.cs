@@ -28,7 +28,7 @@ internal sealed record FlowCoverage(string Node, string Source, long Seconds, lo
         {
             // Nothing is recorded while an agent restarts, and its counters of lost events begin anew.
             var isYoung = covered == uptime;
-            var cause = isYoung ? "the Cilium agent started at the beginning of that span" : answers.Reach!.Cause;
+            var cause = isYoung ? "the Cilium agent has no flows from before its start" : answers.Reach!.Cause;
             Add($"only the last {Describe(covered)} of {Describe(asked)} are covered: {cause}", isCaveat: isYoung);
         }
 

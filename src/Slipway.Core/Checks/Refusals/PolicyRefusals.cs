@@ -7,9 +7,6 @@ namespace Slipway.Core.Refusals;
 /// <summary>Policies that would cut a running cluster off, once Cilium drops packets and does not only report them.</summary>
 internal static class PolicyRefusals
 {
-    public const string EndAuditOverride =
-        "first end the override by 'slipway policy audit': run 'slipway policy enforce', or set policies.audit: true and run 'slipway up'";
-
     /// <summary>The rest would say the same again.</summary>
     private const int Named = 3;
 
@@ -36,9 +33,9 @@ internal static class PolicyRefusals
     public static bool Enforces(JsonObject values) =>
         new ValueReader(values).Flag("hostFirewall/enabled") && !CiliumPlanner.IsAudit(values);
 
-    /// <summary>True if 'slipway up' is refused, because 'slipway policy audit' overrides a spec that enforces policies.</summary>
-    public static bool HasAuditOverride(DesiredState desired, ObservedState observed) =>
-        WantsEnforcement(desired) && SwitchedToAudit(desired, observed) is not null;
+    /// <summary>Returns the refusal of a spec that enforces policies while 'slipway policy audit' is in effect; null otherwise.</summary>
+    public static ChangeRefusal? FindAuditOverride(DesiredState desired, ObservedState observed) =>
+        WantsEnforcement(desired) ? SwitchedToAudit(desired, observed) : null;
 
     private static bool WantsEnforcement(DesiredState desired) =>
         desired.Spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues);

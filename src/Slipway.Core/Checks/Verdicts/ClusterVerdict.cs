@@ -1,6 +1,5 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
-using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Validators;
 
@@ -23,8 +22,8 @@ internal sealed record VerdictFacts(string Cluster)
     /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
     public bool HasOtherKubernetesCa { get; init; }
 
-    /// <inheritdoc cref="PolicyRefusals.HasAuditOverride"/>
-    public bool HasAuditOverride { get; init; }
+    /// <summary>What to do if 'up' refuses the pending changes because 'policy audit' is in effect; null otherwise.</summary>
+    public string? AuditOverrideFix { get; init; }
 
     /// <summary>Says that the cluster has no Cilium; null when it has one, or that is not known.</summary>
     public Advice? MissingNetwork { get; init; }
@@ -286,14 +285,12 @@ internal sealed class ClusterVerdict
             return "update the secrets file first";
         }
 
-        if (_facts.HasAuditOverride)
+        if (LacksControlPlanes)
         {
-            return PolicyRefusals.EndAuditOverride;
+            return "bring back the control planes first";
         }
 
-        return LacksControlPlanes
-            ? "bring back the control planes first"
-            : NextStep.Run(AdvisedCommand.Up).Append(", which shows the plan and asks");
+        return NextStep.FromText(_facts.AuditOverrideFix) ?? NextStep.Run(AdvisedCommand.Up).Append(", which shows the plan and asks");
     }
 
     private IEnumerable<ClusterFinding> FindInPlan()

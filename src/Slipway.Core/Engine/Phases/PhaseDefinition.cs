@@ -19,7 +19,7 @@ internal sealed record PhaseDefinition(
     public bool ReachesOthers { get; init; }
 
     /// <summary>True if an earlier phase of the run creates the validators' missing StatefulSets.</summary>
-    public bool HasAllStatefulSets { get; init; }
+    public bool FollowsStatefulSetCreation { get; init; }
 
     public IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
@@ -32,6 +32,6 @@ internal sealed record PhaseDefinition(
             .Where(action => ReachesOthers || desired.Allows(Id, action.TargetKey))
             .Where(action => desired.Steps?.Contains((Id, action.TargetKey)) != false)
             .Select(action => action with { Phase = Id });
-        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec, observed, HasAllStatefulSets))];
+        return [.. inScope.Select(action => SwitchAnnouncement.AddTo(action, desired.Spec, observed, FollowsStatefulSetCreation))];
     }
 }

@@ -4,8 +4,8 @@ namespace Slipway.Core.Planning;
 internal static class SwitchAnnouncement
 {
     /// <summary>Adds consequences if the action stops a validator of a pair. The action's phase must be set.</summary>
-    /// <param name="hasAllStatefulSets">True if the run creates missing StatefulSets before this action.</param>
-    public static PlannedAction AddTo(PlannedAction action, ClusterSpec spec, ObservedState observed, bool hasAllStatefulSets = false)
+    /// <param name="createsSetsFirst">True if the run creates missing StatefulSets before this action.</param>
+    public static PlannedAction AddTo(PlannedAction action, ClusterSpec spec, ObservedState observed, bool createsSetsFirst = false)
     {
         var stopsValidator =
             action.Cost is ActionCost.Reboot or ActionCost.Upgrade || action.Phase is PhaseIds.ValidatorRestart or PhaseIds.Drain;
@@ -17,7 +17,7 @@ internal static class SwitchAnnouncement
         var partner = first == action.Node ? second : first;
         var ifHolder = $"if this node is the holder of {validator.Name} at that point";
         var pair = observed.Cluster.Pairs?.FirstOrDefault(seen => seen.Name == validator.Name);
-        if (!hasAllStatefulSets && pair?.On(action.Target) is not null && pair.On(partner) is null)
+        if (!createsSetsFirst && pair?.On(action.Target) is not null && pair.On(partner) is null)
         {
             return Add(
                 $"{partner} has no StatefulSet of {validator.Name}: {ifHolder}, the identity cannot move, "

@@ -80,7 +80,7 @@ internal static class DayZero
             ValidatorRestartPhase.For(run, isAsked: false)
         )
         {
-            HasAllStatefulSets = true,
+            FollowsStatefulSetCreation = true,
         },
         new(PhaseIds.Identities, "Give staked identities a holder", IdentitySecrets.PlanHolders, run =>
             ValidatorsPhase.For(run, ValidatorStage.Identities)

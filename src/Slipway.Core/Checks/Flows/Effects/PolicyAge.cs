@@ -36,6 +36,6 @@ internal static class PolicyAge
             .Select(entry => entry!["time"])
             .Append(live["metadata"]?["creationTimestamp"])
             .Max(text => DateTimeOffset.TryParse($"{text}", CultureInfo.InvariantCulture, out var at) ? at : (DateTimeOffset?)null);
-        return new(now - (changed ?? now), $"the policy {id.Name} was changed, and older flows do not count");
+        return new(now - (changed ?? now), $"the policy {id.Name} is new or changed, so older flows do not count");
     }
 }

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Slipway.Core.Refusals;
 using Slipway.Core.Verdicts;
 
 namespace Slipway.Core.Doctor.Effects;
@@ -147,7 +146,7 @@ public static class ClusterExaminer
         var fix = seen switch
         {
             { HasOtherKubernetesCa: true } => CaRotation.WayOn,
-            { HasAuditOverride: true } => PolicyRefusals.EndAuditOverride,
+            { AuditOverrideFix: { } auditFix } => auditFix,
             _ => "'slipway plan' shows all changes; 'slipway up' applies them",
         };
         var line = Line("cluster.plan", Verdict.Warn("nothing to change", found, fix));

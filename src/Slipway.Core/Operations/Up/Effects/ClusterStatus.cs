@@ -96,8 +96,8 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.HasOtherKubernetesCa"/>
     internal bool HasOtherKubernetesCa { get; init; }
 
-    /// <inheritdoc cref="VerdictFacts.HasAuditOverride"/>
-    internal bool HasAuditOverride { get; init; }
+    /// <inheritdoc cref="VerdictFacts.AuditOverrideFix"/>
+    internal string? AuditOverrideFix { get; init; }
 
     /// <summary>What is wrong, worst first.</summary>
     [JsonInclude]
@@ -114,7 +114,7 @@ public sealed record ClusterStatus
             UpgradeFindings = UpgradeFindings,
             MissingNetwork = MissingNetwork,
             HasOtherKubernetesCa = HasOtherKubernetesCa,
-            HasAuditOverride = HasAuditOverride,
+            AuditOverrideFix = AuditOverrideFix,
             Validators = WantedValidators,
             Reports = Validators,
             Pending = Pending with { Actions = [.. Pending.Actions.Where(action => action.Phase != PhaseIds.Access), .. FileRenewals] },
@@ -236,7 +236,7 @@ public sealed record ClusterStatus
                 observed.Cluster is { Etcd: null, EtcdNodes: { } answers } && answers.Any(answer => answer.Status is { LeaderId: null }),
             UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
-            HasAuditOverride = PolicyRefusals.HasAuditOverride(desired, observed),
+            AuditOverrideFix = PolicyRefusals.FindAuditOverride(desired, observed)?.Hint,
             Nodes = [.. desired.ActiveNodes.Select(node => DescribeNode(node, conditions[node.Name], observed))],
             Etcd = voters?.Select(member => member.Hostname).Order(StringComparer.Ordinal).ToList(),
             ApiReady = observed.Cluster.ApiReady,

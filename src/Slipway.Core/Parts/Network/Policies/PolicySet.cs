@@ -8,6 +8,7 @@ namespace Slipway.Core.Policies;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicySet
 {
+    /// <summary>An error that includes this text replaces the warning on the screen.</summary>
     internal const string NoValidatorNode = "the spec has no validator node, so host policies protect nothing";
 
     /// <summary>Kinds of the policies that are made here. The namespace is none of them: it holds other people's work, and stays.</summary>

@@ -46,7 +46,7 @@ public static class ValidatorRestart
                 (pair, token) => successors.FindRefusalAsync(pair.Node, StartMoment.Now, token),
                 cancellationToken
             );
-            var observed = await SpareFacts.ObserveAsync(readOnly, [.. validators.Select(pair => pair.Node.Name)], cancellationToken);
+            var observed = SpareFacts.AddPairs(readOnly.Facts.Snapshot(), readOnly.Wanted.Spec, sets);
             return new Proposal(new Plan(phases.Plan(readOnly.Wanted, observed), []), phases)
             {
                 Unchanged = "No validator to restart.",

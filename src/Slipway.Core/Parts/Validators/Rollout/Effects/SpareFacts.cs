@@ -8,8 +8,8 @@ internal static class SpareFacts
     public static async Task<ObservedState> ObserveAsync(RunContext run, HashSet<string> nodes, CancellationToken cancellationToken)
     {
         var facts = run.Facts.Snapshot();
-        var validators = run.Wanted.Spec.Validators.Where(one => one.Nodes.Count == 2 && nodes.Overlaps(one.Nodes)).ToList();
-        if (validators.Count == 0)
+        var spec = run.Wanted.Spec;
+        if (!spec.Validators.Any(one => one.Nodes.Count == 2 && nodes.Overlaps(one.Nodes)))
         {
             return facts;
         }
@@ -17,18 +17,24 @@ internal static class SpareFacts
         try
         {
             var sets = await run.Kubernetes.ValidatorsAsync(cancellationToken);
-            var pairs = validators.ConvertAll(validator =>
-            {
-                var members = sets.Where(set => validator.Nodes.Contains(set.Node))
-                    .Select(set => new PairMember(set.Node, set.Manifest, PodObject: null) { IsStopped = set.IsStoppedOnPurpose });
-                return new PairObservation(validator.Name, validator.Namespace, validator.VoteAccount, [.. members]);
-            });
             var kubernetesNodes = await run.Kubernetes.NodesAsync(cancellationToken);
-            return facts with { Cluster = facts.Cluster with { Pairs = pairs, Nodes = kubernetesNodes } };
+            return AddPairs(facts with { Cluster = facts.Cluster with { Nodes = kubernetesNodes } }, spec, sets);
         }
         catch (SlipwayException)
         {
             return facts;
         }
+    }
+
+    /// <summary>Adds the spec's validators as far as their StatefulSets describe them.</summary>
+    public static ObservedState AddPairs(ObservedState facts, ClusterSpec spec, IReadOnlyList<SetView> sets)
+    {
+        var pairs = spec.Validators.Select(validator =>
+        {
+            var members = sets.Where(set => validator.Nodes.Contains(set.Node))
+                .Select(set => new PairMember(set.Node, set.Manifest, PodObject: null) { IsStopped = set.IsStoppedOnPurpose });
+            return new PairObservation(validator.Name, validator.Namespace, validator.VoteAccount, [.. members]);
+        });
+        return facts with { Cluster = facts.Cluster with { Pairs = [.. pairs] } };
     }
 }
