@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -9,6 +10,8 @@ namespace Slipway.Rehearsal.Agents;
 /// <param name="Finding">Why the file is not in force.</param>
 internal sealed record SimulatedAgent(string? File, JsonObject Config, string? Finding, DateTimeOffset StartedAt)
 {
+    private readonly long _realStart = Stopwatch.GetTimestamp();
+
     /// <summary>Its last status stays on the node.</summary>
     public DateTimeOffset? EndedAt { get; set; }
 
@@ -26,6 +29,14 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
             "guard" when Config["stake"] is not null => "Guard",
             _ => "Observe",
         };
+
+    /// <summary>The simulated clock stops while a rehearsal is idle, so the real time that an operator waits counts too.</summary>
+    public TimeSpan GetUptime(DateTimeOffset now)
+    {
+        var simulated = now - StartedAt;
+        var real = EndedAt is null ? Stopwatch.GetElapsedTime(_realStart) : TimeSpan.Zero;
+        return simulated > real ? simulated : real;
+    }
 
     /// <summary>Decides as the agent's ConfigWatch does.</summary>
     /// <param name="former">The process before it, whose configuration replaces a bad file.</param>

@@ -148,7 +148,7 @@ internal static class FilterFiles
     /// <summary>The agent starts a new observation whenever it starts, and a new config restarts it.</summary>
     private static JsonObject Observation(RehearsedNode node, DateTimeOffset now, SimulatedAgent agent)
     {
-        var seconds = (long)Math.Max((now - agent.StartedAt).TotalSeconds, 0);
+        var seconds = (long)agent.GetUptime(now).TotalSeconds;
         var samples = agent.StakeAt is null ? 0 : 1 + (seconds * 10 / 64);
         var sender = new JsonObject
         {
