@@ -21,12 +21,12 @@ public static class SpecReader
     /// <summary>For making installers with the filter, which the spec can name only once they are made.</summary>
     public static SpecResult ReadForInstallers(string file, string text) =>
         Open(
-            Read(file, text, SpecRules.All.Where(rule => rule != FilterRules.CheckExtension && rule != VersionRules.CheckInstallerArchive))
+            Read(file, text, SpecRules.All.Where(rule => rule != ExtensionRules.CheckExtension && rule != VersionRules.CheckInstallerArchive))
         );
 
     /// <summary>Reads a spec whose installer may still have to be built: that is a warning, so that it hides no mistake.</summary>
     internal static SpecResult ReadForValidation(string file, string text) =>
-        Read(file, text, SpecRules.All.Select(rule => rule == FilterRules.CheckExtension ? FilterRules.WarnOfExtension : rule));
+        Read(file, text, SpecRules.All.Select(rule => rule == ExtensionRules.CheckExtension ? ExtensionRules.WarnOfExtension : rule));
 
     /// <summary>For a cluster that runs although it breaks a rule: its configs must still be compared with the spec.</summary>
     internal static SpecResult ReadWithoutRules(string file, string text) => Read(file, text, []);

@@ -46,7 +46,7 @@ internal static class SpecRules
         VersionRules.CheckCiliumVersion,
         VersionRules.CheckChartDigest,
         FilterRules.CheckXdpHook,
-        FilterRules.CheckExtension,
+        ExtensionRules.CheckExtension,
         FilterRules.CheckStakeSource,
         FilterRules.CheckKnown,
         FilterRules.CheckLimits,
