@@ -10,7 +10,7 @@ public static class FilterExtension
     public const string Name = "slipway-xdp";
 
     /// <summary>Version of the extension that comes with this Slipway. A test holds it equal to the manifest's and the agent's.</summary>
-    public static string Version => "0.6.0";
+    public static string Version => "0.7.0";
 
     /// <summary>Talos' id of the service.</summary>
     public const string Service = $"ext-{Name}";

@@ -47,6 +47,10 @@ public sealed record AgentStatus
 
     public StakeStatus? Stake { get; init; }
 
+    /// <summary>True if the agent limits floods without a usable stake table. Agents before 0.7.0 only observe in that case.</summary>
+    [JsonInclude]
+    internal bool LimitsWithoutStake { get; init; }
+
     /// <summary>Null when no program is loaded.</summary>
     public TableStatus? Tables { get; init; }
 
@@ -74,7 +78,7 @@ public sealed record AgentStatus
             null => null,
             { SparesPeers: true } => $"armed against unknown senders since {Guard.ChangedAt:u}: {Guard.Cause}",
             { Armed: true } => $"armed since {Guard.ChangedAt:u}: {Guard.Cause}",
-            _ when Stake?.Stale is { } stale => $"cannot arm, and only observes: {stale}",
+            _ when !LimitsWithoutStake && Stake?.Stale is { } stale => $"cannot arm, and only observes: {stale}",
             { Arms: 0 } => "ready; it has not armed yet",
             _ => $"ready; it armed {(Guard.Arms == 1 ? "once" : $"{Guard.Arms} times")}, and stood down at {Guard.ChangedAt:u}",
         };
