@@ -32,14 +32,15 @@ internal sealed class NodeAddCommand : SlipwayCommand
 
     private readonly Option<string?> _profile = new("--profile")
     {
-        Description = "profile from the spec to assign to the nodes",
+        Description =
+            "a profile in the spec, or a validator client such as agave; for a client, each worker gets a profile that fits its hardware",
         HelpName = "name",
     };
 
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "print the new entries without changing the spec" };
 
     public NodeAddCommand()
-        : base("add", "Add machines in maintenance mode to the spec. The rest of the file is not changed")
+        : base("add", "Add machines in maintenance mode to the spec. Existing entries are not changed")
     {
         Arguments.Add(_nodes);
         AddOptions(_name, _controlPlane, _profile, _dryRun);
@@ -70,8 +71,15 @@ internal sealed class NodeAddCommand : SlipwayCommand
             .Select((machine, index) => (machine with { Seen = machine.Seen with { Name = names[index] } }).ToDraft(addresses[index], role))
             .ToList();
         nodes.ForEach(node => MaintenanceSurvey.WarnAboutLosses(context, node, spec));
-        var stanza = NodeDraft.Write(spec, nodes, context.Get(_profile));
+        var profiles = new AddedProfiles(spec, nodes, context.Get(_profile));
+        var stanza = NodeDraft.WriteWithProfiles(spec, nodes, profiles.Choose);
+        var newProfiles = profiles.WriteMissing();
         var text = NodeStanzas.With(input.File, input.Text, stanza);
+        if (text is not null && newProfiles is not null)
+        {
+            text = ProfileStanzas.Add(input.File, text, newProfiles);
+        }
+
         if (text is not null && SpecReader.ReadForInstallers(input.File, text).Spec is null)
         {
             throw Findings(input.File, text);
@@ -85,11 +93,19 @@ internal sealed class NodeAddCommand : SlipwayCommand
 
         // An installer is built for the nodes in the spec, so a validator has to be added first.
         var next = isWritten && SpecReader.Read(input.File, text!).HasErrors ? InstallerTag.Command : "slipway plan";
-        context.Output.Write("NodesAdded", new Added(names, isWritten ? input.File : null, stanza), _ => context.Output.Text(stanza));
+        var added = new Added(names, isWritten ? input.File : null, stanza, newProfiles);
+        context.Output.Write("NodesAdded", added, _ => context.Output.Text(stanza + newProfiles));
+        Action<string> report = context.Get(_profile) is null ? context.Output.Hint : context.Output.Warn;
+        foreach (var explanation in nodes.Select(profiles.ExplainMissingLayout).OfType<string>())
+        {
+            report(explanation);
+        }
+
+        var places = newProfiles is null ? "nodes" : "nodes and profiles";
         context.Output.Message(
             isWritten
                 ? $"added {string.Join(", ", names)} to {input.File}; next: {next}"
-                : $"{input.File} was not changed; these lines belong under nodes"
+                : $"{input.File} was not changed; these lines belong under {places}"
         );
         return ExitCodes.Ok;
     }
@@ -127,5 +143,6 @@ internal sealed class NodeAddCommand : SlipwayCommand
     }
 
     /// <param name="File">The changed file; null when it was left as it is.</param>
-    internal sealed record Added(IReadOnlyList<string> Nodes, string? File, string Stanza);
+    /// <param name="Profiles">The key <c>profiles</c> with the profiles that were drafted for the nodes; null if there are none.</param>
+    internal sealed record Added(IReadOnlyList<string> Nodes, string? File, string Stanza, string? Profiles);
 }

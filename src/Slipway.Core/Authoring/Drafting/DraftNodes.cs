@@ -13,7 +13,7 @@ internal static class DraftNodes
 
     /// <param name="profiles">The profile proposed for each node.</param>
     /// <param name="others">Nodes that the spec has already.</param>
-    /// <param name="profile">The profile for every node; null for none.</param>
+    /// <param name="chooseProfile">Returns the profile of a node, or null for none. It takes precedence over the proposal.</param>
     /// <param name="explain">False in a file that explains its keys already, or that does not.</param>
     /// <param name="validators">These nodes get their proposed data disks as settings.</param>
     public static void Write(
@@ -21,7 +21,7 @@ internal static class DraftNodes
         IReadOnlyList<DraftNode> nodes,
         IReadOnlyDictionary<DraftNode, DraftProfile> profiles,
         IReadOnlyCollection<NodeSpec> others,
-        string? profile = null,
+        Func<DraftNode, string?>? chooseProfile = null,
         bool explain = true,
         IReadOnlyList<DraftNode>? validators = null
     )
@@ -55,7 +55,7 @@ internal static class DraftNodes
             (others.Count == 0 ? image : image.LimitTo(others)).Write(lines);
             DraftInterfaces.Write(lines, networks[i], explain && i == 0);
             WriteDataDisks(lines, nodes[i], marks, isValidator: validators?.Contains(nodes[i]) == true);
-            if (profile is not null)
+            if (chooseProfile?.Invoke(nodes[i]) is { } profile)
             {
                 lines.Text(4, "profile", profile);
             }

@@ -12,12 +12,14 @@ internal sealed record DraftProfile(string Name, ProfileProposal Proposal, Draft
 internal static class DraftProfiles
 {
     /// <summary>The name of the profile that is proposed for each worker.</summary>
-    public static IReadOnlyDictionary<DraftNode, DraftProfile> Propose(IReadOnlyList<DraftNode> nodes)
+    /// <param name="spec">The spec that the nodes are added to; null for a new spec.</param>
+    public static IReadOnlyDictionary<DraftNode, DraftProfile> Propose(IReadOnlyList<DraftNode> nodes, ClusterSpec? spec = null)
     {
         var names = new Dictionary<ProfileProposal, string>();
         var proposed = new Dictionary<DraftNode, DraftProfile>(ReferenceEqualityComparer.Instance);
-        var machines = DraftNetwork.Choose(nodes, others: []);
-        var mtu = DraftNetwork.ChooseMtu(machines);
+        var taken = new HashSet<string>(spec?.Profiles.Keys ?? [], StringComparer.Ordinal);
+        var machines = DraftNetwork.Choose(nodes, others: spec?.Nodes ?? []);
+        var mtu = spec?.Network.Mtu ?? DraftNetwork.ChooseMtu(machines);
         foreach (var machine in machines.Where(machine => machine.Node is { Role: NodeRole.Worker, MissingCpuFlags.Count: 0 }))
         {
             var ofMain = machine is { IsPrivate: true, Main: { } main } ? Math.Max(main.Mtu ?? mtu, machine.FindLeastMtu(main.Name)) : mtu;
@@ -30,8 +32,7 @@ internal static class DraftProfiles
 
             if (!names.TryGetValue(proposal, out var name))
             {
-                var plain = string.Create(CultureInfo.InvariantCulture, $"validator-{node.Observation.Threads}");
-                name = names.ContainsValue(plain) ? string.Create(CultureInfo.InvariantCulture, $"{plain}-{names.Count + 1}") : plain;
+                name = ReserveName(node, taken);
                 names[proposal] = name;
             }
 
@@ -60,6 +61,18 @@ internal static class DraftProfiles
                         : "A worker becomes a validator node when its 'profile:' line is not commented out."
                 )
         );
+        WriteEntries(lines, proposed, client: null, asComment);
+    }
+
+    /// <summary>Writes the key <c>profiles</c>.</summary>
+    /// <param name="client">Null for the client of each profile's nodes.</param>
+    public static void WriteEntries(
+        DraftLines lines,
+        IReadOnlyDictionary<DraftNode, DraftProfile> proposed,
+        ValidatorClient? client,
+        bool asComment
+    )
+    {
         var mark = asComment ? "#" : "";
         lines.Append(0, $"{mark}profiles:");
         foreach (var kind in proposed.GroupBy(pair => pair.Value.Name, StringComparer.Ordinal))
@@ -76,11 +89,23 @@ internal static class DraftProfiles
             }
 
             lines.Append(0, $"{mark}  {name}:");
-            foreach (var line in proposal.Lines(node.Client ?? ValidatorClient.Agave))
+            foreach (var line in proposal.Lines(client ?? node.Client ?? ValidatorClient.Agave))
             {
                 lines.Append(0, $"{mark}    {line}");
             }
         }
+    }
+
+    private static string ReserveName(DraftNode node, HashSet<string> taken)
+    {
+        var stem = string.Create(CultureInfo.InvariantCulture, $"validator-{node.Observation.Threads}");
+        var name = stem;
+        for (var number = 2; !taken.Add(name); number++)
+        {
+            name = string.Create(CultureInfo.InvariantCulture, $"{stem}-{number}");
+        }
+
+        return name;
     }
 
     private static string Describe(DraftNode node, DraftNic nic)

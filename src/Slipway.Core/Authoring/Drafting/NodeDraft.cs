@@ -13,10 +13,14 @@ public static class NodeDraft
     /// <summary>The nodes as items of the list <c>nodes</c>, with the dash in column 3.</summary>
     /// <param name="spec">The spec that the nodes are added to.</param>
     /// <param name="profile">Null for none.</param>
-    public static string Write(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, string? profile)
+    public static string Write(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, string? profile) =>
+        WriteWithProfiles(spec, nodes, _ => profile);
+
+    /// <summary>Like <see cref="Write"/>, with a profile that depends on the node.</summary>
+    internal static string WriteWithProfiles(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, Func<DraftNode, string?> chooseProfile)
     {
         var lines = new DraftLines();
-        DraftNodes.Write(lines, nodes, new Dictionary<DraftNode, DraftProfile>(), spec.Nodes, profile, explain: false);
+        DraftNodes.Write(lines, nodes, new Dictionary<DraftNode, DraftProfile>(), spec.Nodes, chooseProfile, explain: false);
         return lines.ToString();
     }
 

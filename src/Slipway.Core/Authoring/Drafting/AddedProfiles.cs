@@ -1,0 +1,126 @@
+namespace Slipway.Core.Spec.Drafting;
+
+/// <summary>The profiles of machines that are added to an existing spec. A worker gets the tuning that 'init' would give it.</summary>
+internal sealed class AddedProfiles
+{
+    private readonly ClusterSpec _spec;
+
+    private readonly string? _requested;
+
+    /// <summary>The client to tune the workers for; null if the request names a profile of the spec, or no client.</summary>
+    private readonly ValidatorClient? _client;
+
+    /// <summary>The profiles of the spec that suit a worker's hardware, best first.</summary>
+    private readonly Dictionary<DraftNode, List<ProfileSpec>> _fitting = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The new profile of each worker that none of the spec's profiles suits.</summary>
+    private readonly Dictionary<DraftNode, DraftProfile> _drafted = new(ReferenceEqualityComparer.Instance);
+
+    /// <param name="requested">The name of a profile in the spec or of a client; null for no profile.</param>
+    public AddedProfiles(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, string? requested)
+    {
+        _spec = spec;
+        _requested = requested;
+        var client = ValidatorClients.Named(requested);
+        _client = client == ValidatorClient.None || spec.Profiles.ContainsKey(requested!) ? null : client;
+
+        var proposed = DraftProfiles.Propose(nodes, spec);
+        foreach (var (node, profile) in proposed)
+        {
+            _fitting[node] = ListFitting(node, profile);
+            if (_client is not null && FindReusable(node) is null)
+            {
+                _drafted[node] = profile;
+            }
+        }
+    }
+
+    /// <summary>The key <c>profiles</c> with the entries that the spec lacks; null if the spec needs none.</summary>
+    public string? WriteMissing()
+    {
+        if (_drafted.Count == 0)
+        {
+            return null;
+        }
+
+        var lines = new DraftLines();
+        DraftProfiles.WriteEntries(lines, _drafted, _client, asComment: false);
+        return lines.ToString();
+    }
+
+    /// <summary>Returns the value of the node's key <c>profile</c>; null for none.</summary>
+    public string? Choose(DraftNode node) => FindReusable(node)?.Name ?? _drafted.GetValueOrDefault(node)?.Name ?? _requested;
+
+    /// <summary>Returns a message about a worker without reserved CPUs, if a client was requested or a profile fits.</summary>
+    public string? ExplainMissingLayout(DraftNode node)
+    {
+        var name = node.Observation.Name;
+        var chosen = Choose(node);
+        var hasLayout = _drafted.ContainsKey(node) || (chosen is not null && _spec.Profiles.GetValueOrDefault(chosen)?.Cpus is not null);
+        if (hasLayout || node.Role != NodeRole.Worker || chosen == ValidatorClient.None.Text())
+        {
+            return null;
+        }
+
+        if (_client is not null)
+        {
+            var reason = node.MissingCpuFlags is [_, ..] flags
+                ? $"the CPU lacks {string.Join(" and ", flags)}, which a validator needs"
+                : $"the machine has fewer than {ProfileProposal.MinCores} cores, or their layout is unknown";
+            return $"{name} gets the built-in profile {chosen}, which reserves no CPUs: {reason}";
+        }
+
+        if (_fitting.GetValueOrDefault(node) is not [var fitting, ..])
+        {
+            return null;
+        }
+
+        var state = chosen is null ? $"{name} gets no profile" : $"{name} gets the profile {chosen}, which reserves no CPUs";
+        return $"{state}. To tune the node for {fitting.Client.Text()}, set 'profile: {fitting.Name}' in its entry; that profile fits "
+            + "the hardware";
+    }
+
+    private ProfileSpec? FindReusable(DraftNode node) => _fitting.GetValueOrDefault(node)?.Find(profile => profile.Client == _client);
+
+    /// <summary>Prefers the profiles with the proposed NIC settings, and then the profiles that other nodes use.</summary>
+    private List<ProfileSpec> ListFitting(DraftNode node, DraftProfile proposed) =>
+        [
+            .. _spec
+                .Profiles.Values.Where(profile => profile.Client != ValidatorClient.None)
+                .Where(profile => profile.Cpus is { } cpus && FitsCpus(cpus, node, proposed.Proposal))
+                .Where(profile => FitsNic(profile, proposed.Nic))
+                .OrderByDescending(profile => profile.Nic?.Queues == proposed.Proposal.Queues)
+                .ThenByDescending(profile => (profile.XdpSlot == XdpSlots.Tcx) == (proposed.Nic.XdpRefusal is not null))
+                .ThenByDescending(profile => _spec.Nodes.Any(other => other.Profile == profile.Name)),
+        ];
+
+    /// <summary>
+    /// True if the layout assigns the whole machine, or the whole NUMA node that it names, and divides no core. The sizes of the sets need
+    /// not be the proposed ones, because the operator may have changed them.
+    /// </summary>
+    private static bool FitsCpus(CpuLayoutSpec layout, DraftNode node, ProfileProposal proposal)
+    {
+        var threads = node.Observation.Threads!.Value;
+        var cores = node.Observation.Cores!.Value;
+        if ((layout.NumaNode is null) != (proposal.NumaNode is null))
+        {
+            return false;
+        }
+
+        var machine = new CpuSet(Enumerable.Range(0, threads));
+        var usable = layout.NumaNode is { } index ? node.NumaNodes.ElementAtOrDefault(index) ?? CpuSet.Empty : machine;
+        return Contains(machine, layout.All)
+            && Contains(layout.All, usable)
+            && Contains(usable, layout.Workload)
+            && layout.Workload.Cpus.All(cpu => layout.Workload.Contains((cpu + cores) % threads));
+
+        static bool Contains(CpuSet whole, CpuSet part) => part.Except(whole).Count == 0;
+    }
+
+    private static bool FitsNic(ProfileSpec profile, DraftNic nic)
+    {
+        var hasQueues = profile.Nic?.Queues is not { } queues || queues <= nic.MostQueues;
+        var runsFilter = nic.XdpRefusal is null || profile.XdpSlot == XdpSlots.Tcx;
+        return hasQueues && runsFilter;
+    }
+}
