@@ -209,10 +209,10 @@ public sealed class NodeFaultTests
     [Fact]
     public async Task A_blocked_NTP_server_stops_the_bootstrap_and_the_hint_names_the_setting()
     {
-        var run = await RehearsedRun.SmallAsync("--fault", "misconfig:time-unsynced@cp1");
+        var run = await RehearsedRun.SmallAsync("--talos-version", "v1.14.0", "--fault", "misconfig:time-unsynced@cp1");
 
         run.AssertFailed(6, "cp1", "bootstrap", "an etcd member", "cp1: the clock is not synchronized");
-        Assert.Contains("machine.time.servers", run.Result.GetProperty("hint").GetString(), StringComparison.Ordinal);
+        Assert.Matches("TCP port 4460.*machine.time.servers", run.Result.GetProperty("hint").GetString());
     }
 
     /// <summary>Without discovery, the worker is unreachable until etcd runs and the virtual IP is assigned.</summary>

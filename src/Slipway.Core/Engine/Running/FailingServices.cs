@@ -68,7 +68,9 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
         if (clocks.Any(problem => problem is not null))
         {
             lines.InsertRange(0, clocks.OfType<string>());
-            var fix = $"etcd and the kubelet wait for a synchronized clock: {NtpAdvice.Fix}";
+            var running = involved.Select(node => latest.Nodes.GetValueOrDefault(node.Name)?.Talos);
+            var advice = NtpAdvice.Describe([.. running, .. involved.Select(desired.Spec.TalosOf)]);
+            var fix = $"etcd and the kubelet wait for a synchronized clock: {advice}";
             step = step?.After(fix) ?? fix;
         }
 

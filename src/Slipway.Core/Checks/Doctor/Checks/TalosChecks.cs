@@ -350,7 +350,7 @@ internal static class TalosChecks
     /// <summary>The node's clock: its sync status, and its offset from its time server.</summary>
     private static IEnumerable<Verdict> JudgeTime(NodeSubject subject)
     {
-        const string fix = NtpAdvice.Fix;
+        var fix = NtpAdvice.Describe(subject.Seen.Talos, subject.WantedTalos);
         if (subject.Seen.TimeSynced is not { } synced)
         {
             yield return Unknown("the node does not report it");

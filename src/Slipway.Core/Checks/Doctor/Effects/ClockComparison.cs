@@ -49,8 +49,9 @@ internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, I
     private void Compare(NodeSpec node, NodeObservation seen, TimeSpan offset)
     {
         var found = $"{DurationText.Format(offset.Duration())} {(offset > TimeSpan.Zero ? "ahead of" : "behind")} this machine's";
-        const string hint =
-            "correct the clock in the machine's firmware, or make its NTP servers reachable; also check this machine's clock";
+        var hint =
+            "check this machine's clock, and correct the clock in the node's firmware. To let the node synchronize its clock, "
+            + NtpAdvice.Describe(seen.Talos, desired.Spec.TalosOf(node));
         if (seen.Mode == NodeMode.Maintenance && offset.Duration() >= s_tooFar)
         {
             throw new SlipwayException(
