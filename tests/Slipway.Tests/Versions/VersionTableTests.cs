@@ -70,6 +70,10 @@ public sealed class VersionTableTests
         });
 
     [Fact]
+    public void A_new_cluster_on_Talos_1_13_gets_Kubernetes_1_36_8_or_later() =>
+        Assert.True(DraftVersions.ChooseKubernetes(new ReleaseVersion(1, 13, 9)) >= new ReleaseVersion(1, 36, 8));
+
+    [Fact]
     public void From_every_valid_spec_the_next_steps_lead_to_the_newest_versions_one_minor_at_a_time()
     {
         var sample = Sample.Desired().Spec;
