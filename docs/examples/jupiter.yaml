@@ -19,8 +19,8 @@ policies:
   audit: false # network policies are enforced, so only Jupiter's pods can reach the RPC
   gossip: 8000-8030
 xdp:
-  mode: enforce
-  stake: {rpc: "http://127.0.0.1:8899"}
+  mode: guard # drops floods
+  stake: {rpc: "http://127.0.0.1:8899"} # gives staked senders priority
 
 profiles:
   validator-64:

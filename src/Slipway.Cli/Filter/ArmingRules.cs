@@ -15,12 +15,17 @@ internal static class ArmingRules
     public static IEnumerable<ArmingFinding> Check(ArmingReport report, NodeFilterReport filter, TimeSpan minObserved) =>
         [
             .. filter.Problems.Select(problem => Unknown(problem, Status)),
-            .. filter.Status is { } status ? CheckCoverage(report, status, minObserved) : [],
+            .. filter.Status is { } status ? CheckCoverage(report, filter, status, minObserved) : [],
             .. CheckTables(report, filter),
             .. report.Drops.Select(drop => CheckDrop(report, filter.Tables, drop)).OfType<ArmingFinding>(),
         ];
 
-    private static IEnumerable<ArmingFinding> CheckCoverage(ArmingReport report, AgentStatus status, TimeSpan minObserved)
+    private static IEnumerable<ArmingFinding> CheckCoverage(
+        ArmingReport report,
+        NodeFilterReport filter,
+        AgentStatus status,
+        TimeSpan minObserved
+    )
     {
         if (status.Mode == FilterMode.Off)
         {
@@ -40,33 +45,36 @@ internal static class ArmingRules
             yield return Unknown("the XDP filter is not attached to every interface, so it misses traffic", Status);
         }
 
-        if (status.Stake is not { } stake)
+        if (filter.Protection.NeedsUpgrade)
         {
-            yield return Unknown(
-                "the XDP filter has no stake source, so it treats all validators as unknown senders",
-                "set xdp.stake and run 'slipway up'"
-            );
+            yield return Unknown(filter.Protection.Cause!, filter.Protection.Fix ?? Status);
+            yield break;
         }
-        else if (stake.Stale is { } gap)
+
+        // A stake table lowers the rate limits of unknown senders, so the time without the table says nothing about those limits.
+        var hasTable = status.Stake is { Stale: null };
+        var seen = TimeSpan.FromSeconds(Math.Max(hasTable ? report.SecondsWithStake : report.ObservedSeconds, 0));
+        if (seen < minObserved)
         {
             yield return Unknown(
-                gap,
-                "check that the validator runs, and that xdp.stake points to its Solana cluster; if you use a stake list, update it"
-            );
-        }
-        else if (report.SecondsWithStake < minObserved.TotalSeconds)
-        {
-            var seen = TimeSpan.FromSeconds(Math.Max(report.SecondsWithStake, 0));
-            yield return Unknown(
-                $"observed for only {Durations.Format(seen)} with a fresh stake table",
+                $"observed for only {Durations.Format(seen)}{(hasTable ? " with a fresh stake table" : "")}",
                 $"check again in {Durations.Format(minObserved - seen)}, or lower --min-observed"
             );
         }
 
-        if (!report.Traffic.Any(row => row.Group == PeerGroup.Staked))
+        if (status.Stake?.Stale is { } gap)
+        {
+            yield return new ArmingFinding(
+                status.LimitsWithoutStake ? ArmingDecision.Safe : ArmingDecision.Unknown,
+                $"staked senders have no priority: {gap}",
+                "check that the validator runs, and that xdp.stake points to its Solana cluster; if you use a stake list, update it"
+            );
+        }
+
+        if (!report.Traffic.Any(row => row.Group == (hasTable ? PeerGroup.Staked : PeerGroup.Unknown)))
         {
             yield return Unknown(
-                "no packet from a staked sender arrived at a guarded port",
+                $"no packet from {(hasTable ? "a staked" : "an unknown")} sender arrived at a guarded port",
                 "check that the validator runs, with its ports in policies.gossip"
             );
         }

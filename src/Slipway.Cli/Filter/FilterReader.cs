@@ -14,6 +14,9 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
 {
     public const string TablesFile = PortLimits.File;
 
+    /// <summary>The spec, from which the reports get their next steps; null for none.</summary>
+    public ClusterSpec? Spec { get; init; }
+
     /// <summary>One report for each node, in order; also for nodes that do not answer.</summary>
     public async Task<IReadOnlyList<NodeFilterReport>> ReadAsync(
         IReadOnlyList<NodeSpec> nodes,
@@ -47,6 +50,12 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
 
     private async Task<NodeFilterReport> ReadAsync(NodeSpec node, bool tables, CancellationToken cancellationToken)
     {
+        var report = await ReadAgentAsync(node, tables, cancellationToken);
+        return Spec is null ? report : report with { Protection = report.Protection.WithStep(Spec, node) };
+    }
+
+    private async Task<NodeFilterReport> ReadAgentAsync(NodeSpec node, bool tables, CancellationToken cancellationToken)
+    {
         var report = new NodeFilterReport { Node = node.Name, Address = node.Address.ToString() };
         try
         {
@@ -59,6 +68,11 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             }
 
             report = Evaluate(report, read, began);
+            if (report.HasStatusFile == false && await LacksExtensionAsync(port, cancellationToken))
+            {
+                return report with { Protection = FilterProtection.Missing, Problems = [FilterProtection.Missing.Cause!] };
+            }
+
             // A stopped agent's last status looks fresh for a while.
             if ((await port.ServicesAsync(cancellationToken)).FirstOrDefault(FilterJudge.NeedsStart) is not { } service)
             {
@@ -68,6 +82,7 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             var state = service.Problem is { } problem ? $"stopped ({problem})" : "stopped";
             return report with
             {
+                Protection = FilterProtection.Stopped,
                 Problems = [$"the agent is {state}; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it"],
             };
         }
@@ -76,6 +91,9 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             return report with { Problems = [error.Message] };
         }
     }
+
+    private static async Task<bool> LacksExtensionAsync(ITalosNode node, CancellationToken cancellationToken) =>
+        FilterProtection.Decide(await node.ObserveAsync(ObservationDepth.Full, cancellationToken)).State == FilterState.Missing;
 
     private static NodeFilterReport Evaluate(NodeFilterReport report, TimedStatus read, DateTimeOffset byOurClock)
     {
@@ -89,8 +107,8 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
                 Problems =
                 [
                     file.Problem
-                        ?? $"{FilterExtension.StatusFile} not found: the extension is not in the node's image, or its service "
-                            + $"{FilterExtension.Service} is not running ('slipway doctor' shows which)",
+                        ?? $"{FilterExtension.StatusFile} not found: the service {FilterExtension.Service} is not running "
+                            + "('slipway doctor' shows why)",
                 ],
             };
         }
@@ -102,7 +120,8 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
 
         var age = TimeSpan.FromTicks(Math.Max((now - status.WrittenAt).Ticks, 0));
         var problems = new List<string>();
-        if (FilterJudge.Silence(status.WrittenAt, status.EverySeconds, now) is { } silence)
+        var silence = FilterJudge.Silence(status.WrittenAt, status.EverySeconds, now);
+        if (silence is not null)
         {
             problems.Add(read.Now is null ? $"{silence} (by this machine's clock; the node's clock is unknown)" : silence);
         }
@@ -112,7 +131,8 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             problems.Add($"the agent rejected its configuration: {status.Config.Findings[0]}");
         }
 
-        if (FilterStatus.Read(text) is { } judged && BlindFilter.Find(judged) is { } blind)
+        var judged = FilterStatus.Read(text);
+        if (judged is not null && BlindFilter.Find(judged) is { } blind)
         {
             problems.Add($"{blind}; {BlindFilter.Fix}");
         }
@@ -121,7 +141,8 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
         {
             Status = status,
             Age = age,
-            Problems = [.. problems, .. status.Problems],
+            Protection = silence is null && judged is not null ? judged.DecideProtection() : report.Protection,
+            Problems = [.. problems, .. status.Problems.Where(problem => !FilterStatus.IsFallback(problem))],
         };
     }
 }
@@ -143,6 +164,13 @@ internal sealed record NodeFilterReport
 
     public required string Address { get; init; }
 
+    /// <summary>What the filter does against a flood. If that is unknown, <see cref="Problems"/> says why.</summary>
+    public FilterProtection Protection
+    {
+        get => field ?? FilterProtection.Unknown(cause: null);
+        init;
+    }
+
     /// <summary>Null when there is no readable status file.</summary>
     public AgentStatus? Status { get; init; }
 
@@ -159,4 +187,18 @@ internal sealed record NodeFilterReport
     public IReadOnlyList<string> Problems { get; init; } = [];
 
     public bool Healthy => Status is not null && Problems.Count == 0;
+
+    /// <summary>Lists the details behind <see cref="Protection"/>: the state of a guard that can arm, and a failing stake source.</summary>
+    public IEnumerable<string> ListNotes()
+    {
+        if (Protection.DropsFloods && Status?.DescribeGuard() is { } guard)
+        {
+            yield return $"the guard is {guard}";
+        }
+
+        if (Status?.Stake?.LastError is { } error)
+        {
+            yield return $"the stake source does not respond: {error}";
+        }
+    }
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Slipway.Cli.Filter;
 using Slipway.Cli.Output;
 using Slipway.Core.Daemon;
+using Slipway.Core.Filter;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
@@ -36,6 +37,10 @@ internal sealed record ClusterView(ClusterStatus Status, DateTimeOffset Time, IR
                 UnwellFilters =
                 [
                     .. Status.Facts.UnwellFilters.Union(filters?.Where(filter => !filter.Healthy).Select(filter => filter.Node) ?? []),
+                ],
+                MissingFilters =
+                [
+                    .. filters?.Where(filter => filter.Protection.State == FilterState.Missing).Select(filter => filter.Node) ?? [],
                 ],
             }
         );

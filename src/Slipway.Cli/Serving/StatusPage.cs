@@ -313,6 +313,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         {
             var traffic = Traffic.Read(agent);
             values = Values(
+                ("mode", Choice.Format(agent.Mode)),
                 ("packets", Number<ulong>(traffic.Packets)),
                 ("dropped", Number<ulong>(traffic.Dropped)),
                 ("would drop", Number<ulong>(traffic.WouldDrop)),
@@ -320,11 +321,12 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             );
         }
 
+        var protection = report.Protection;
         return Card(
-            report.Healthy ? "good" : "warn",
+            report.Healthy && protection.DropsFloods ? "good" : "warn",
             report.Node,
-            report.Status?.Mode.ToString().ToLowerInvariant() ?? "unknown",
-            values + Lines([report.Status?.DescribeGuard(), report.Status?.Stake?.Warning(), .. report.Problems], "soft")
+            protection.Label,
+            values + Lines(report.Problems.Prepend(protection.Cause).Concat(report.ListNotes()).Distinct(), "soft") + Fix(protection.Step)
         );
     }
 

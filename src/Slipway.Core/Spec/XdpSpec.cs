@@ -8,13 +8,10 @@ public sealed record XdpSpec
 {
     public FilterMode Mode { get; init; } = FilterMode.Off;
 
-    /// <summary>The mode in cluster.yaml, if the filter only observes for lack of a stake source; else null.</summary>
-    internal FilterMode? UnmetMode { get; init; }
-
     /// <summary>Version of the extension on the nodes; null for whichever their installer has.</summary>
     public ReleaseVersion? Version { get; init; }
 
-    /// <summary>Null: nobody's stake is known, and the filter may only observe.</summary>
+    /// <summary>Null: nobody's stake is known, so no sender has priority.</summary>
     public StakeSpec? Stake { get; init; }
 
     /// <summary>Networks that count as known senders although they are not in gossip, such as a feed of shreds.</summary>

@@ -18,15 +18,27 @@ internal sealed record SimulatedAgent(string? File, JsonObject Config, string? F
     /// <summary>When its stake source last answered.</summary>
     public DateTimeOffset? StakeAt { get; set; }
 
+    /// <summary>True once the stake source has listed the node.</summary>
+    public bool IsInStakeTable { get; set; }
+
+    /// <summary>The stake list that the agent was started with; null if it has none.</summary>
+    public string? StakeList { get; init; }
+
+    /// <summary>True for an agent before 0.7.0, which drops no flood without a stake table.</summary>
+    public bool NeedsStakeTable { get; init; }
+
     public bool IsMissingFile => string.IsNullOrEmpty(File) && Finding is null;
+
+    /// <summary>True if the agent observes although its configuration says guard or enforce.</summary>
+    public bool FallsBack => NeedsStakeTable && Config["stake"] is null && (string?)Config["mode"] is "guard" or "enforce";
 
     /// <summary>The mode in force, as a status spells it.</summary>
     public string Mode =>
         (string?)Config["mode"] switch
         {
             "off" => "Off",
-            "enforce" when Config["stake"] is not null => "Enforce",
-            "guard" when Config["stake"] is not null => "Guard",
+            "enforce" when !FallsBack => "Enforce",
+            "guard" when !FallsBack => "Guard",
             _ => "Observe",
         };
 

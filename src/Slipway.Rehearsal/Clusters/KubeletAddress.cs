@@ -36,7 +36,7 @@ internal static class KubeletAddress
         return chosen.FirstOrDefault(node.Info.Address);
     }
 
-    private static IEnumerable<IPAddress> ListAddresses(RehearsedNode node) =>
+    public static IEnumerable<IPAddress> ListAddresses(RehearsedNode node) =>
         NodeAddressing
             .Links(node)
             .SelectMany(link => link.Addresses)

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Filter;
 using Slipway.Rehearsal.Agents;
+using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Rehearsal.Resources;
 
@@ -8,8 +9,8 @@ namespace Slipway.Rehearsal.Files;
 
 /// <summary>
 /// Files that the filter's agent writes on a node whose image has the extension: a made-up traffic of 1,000 packets a second since the
-/// boot (unless a real agent runs there). Once stakes are known, one in a hundred comes from a stranger and goes beyond a limit. No packet
-/// is looked at. The node loses no packets, so a guard never arms.
+/// boot (unless a real agent runs there). Once the stake table lists the node, one in a hundred comes from an unknown sender and exceeds a
+/// limit. No packet is looked at. The node loses no packets, so a guard never arms.
 /// </summary>
 internal static class FilterFiles
 {
@@ -27,6 +28,7 @@ internal static class FilterFiles
         if (agent.Config["stake"] is { } source && Answers(node, source))
         {
             agent.StakeAt = now;
+            agent.IsInStakeTable |= ListsNode(node, agent, source);
         }
 
         files[FilterExtension.StatusFile] = Status(node, now, agent).ToJsonString() + "\n";
@@ -37,10 +39,18 @@ internal static class FilterFiles
     private static bool Answers(RehearsedNode node, JsonNode source) =>
         !Uri.TryCreate((string?)source["rpc"], UriKind.Absolute, out var rpc) || !rpc.IsLoopback || node.HasValidator;
 
+    /// <summary>An RPC knows a node only from gossip, which takes a running validator.</summary>
+    private static bool ListsNode(RehearsedNode node, SimulatedAgent agent, JsonNode source) =>
+        source["rpc"] is null
+            ? KubeletAddress
+                .ListAddresses(node)
+                .Any(address => agent.StakeList?.Contains($"\"{address}\"", StringComparison.Ordinal) == true)
+            : node.HasValidator;
+
     private static JsonObject Status(RehearsedNode node, DateTimeOffset now, SimulatedAgent agent)
     {
         var seconds = (long)Math.Max((now - node.BootedAt).TotalSeconds, 0);
-        return new JsonObject
+        var status = new JsonObject
         {
             ["schema"] = 1,
             ["version"] = FindVersion(node),
@@ -62,7 +72,7 @@ internal static class FilterFiles
             ["interfaces"] =
                 agent.Mode == "Off" && !node.HasOldFilterAgent ? [] : new JsonArray([.. Interfaces(node, agent.Config, seconds)]),
             ["counters"] = Counters(seconds, agent),
-            ["stake"] = agent.Config["stake"] is null ? null : Stake(seconds, now - agent.StakeAt),
+            ["stake"] = agent.Config["stake"] is null ? null : Stake(seconds, now - agent.StakeAt, agent.IsInStakeTable),
             ["tables"] = new JsonObject
             {
                 ["peers"] = 1,
@@ -72,6 +82,17 @@ internal static class FilterFiles
                 ["generation"] = 1,
             },
         };
+        if (!agent.NeedsStakeTable)
+        {
+            status["limitsWithoutStake"] = true;
+        }
+
+        if (agent.FallsBack)
+        {
+            status["problems"] = new JsonArray($"mode is observe, not {agent.Config["mode"]}: the configuration names no stake source");
+        }
+
+        return status;
     }
 
     /// <summary>Those that the configuration names, by themselves or by their bond; all NICs where it names none.</summary>
@@ -138,7 +159,7 @@ internal static class FilterFiles
         return agent switch
         {
             { Mode: "Off" } => [],
-            { StakeAt: null } => new(Counter("Unknown", "Pass", "Accepted", seconds * 1000)),
+            { IsInStakeTable: false } => new(Counter("Unknown", "Pass", "Accepted", seconds * 1000)),
             { Mode: not "Enforce" } => new(staked, Counter("Unknown", "WouldDrop", "SourceLimit", seconds * 10)),
             _ when agent.Config["quarantine"] is null => new(staked, Counter("Unknown", "Drop", "SourceLimit", seconds * 10)),
             _ => new(staked, Counter("Unknown", "Quarantine", "QuarantineSource", seconds * 10)),
@@ -149,7 +170,7 @@ internal static class FilterFiles
     private static JsonObject Observation(RehearsedNode node, DateTimeOffset now, SimulatedAgent agent)
     {
         var seconds = (long)agent.GetUptime(now).TotalSeconds;
-        var samples = agent.StakeAt is null ? 0 : 1 + (seconds * 10 / 64);
+        var samples = agent.IsInStakeTable ? 1 + (seconds * 10 / 64) : 0;
         var sender = new JsonObject
         {
             ["address"] = "203.0.113.7",
@@ -162,7 +183,7 @@ internal static class FilterFiles
         {
             ["since"] = agent.StartedAt + node.ClockError,
             ["seconds"] = seconds,
-            ["secondsWithStake"] = agent.StakeAt is null ? 0 : seconds,
+            ["secondsWithStake"] = agent.IsInStakeTable ? seconds : 0,
             ["lost"] = new JsonObject(),
             ["counters"] = Counters(seconds, agent),
             ["samples"] = samples,
@@ -171,18 +192,19 @@ internal static class FilterFiles
     }
 
     /// <param name="silence">The time since the source last answered; null when it never did.</param>
-    private static JsonObject Stake(long seconds, TimeSpan? silence) =>
+    private static JsonObject Stake(long seconds, TimeSpan? silence, bool hasNode) =>
         new()
         {
             ["source"] = "rehearsed",
             ["ageSeconds"] = silence?.TotalSeconds + (seconds % 60),
             ["staked"] = silence is null ? 0 : 1,
             ["known"] = 0,
-            ["hasNode"] = silence is not null,
+            ["hasNode"] = hasNode,
             ["stale"] = silence switch
             {
                 null => "there is no stake table yet",
                 { Ticks: > 0 } => "the node's validator does not answer",
+                _ when !hasNode => "this node is not in the stake table",
                 _ => null,
             },
             ["shredVersion"] = 0,

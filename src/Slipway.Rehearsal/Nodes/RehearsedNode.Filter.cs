@@ -1,4 +1,5 @@
 using Slipway.Core.Filter;
+using Slipway.Core.Layouts;
 using Slipway.Rehearsal.Agents;
 using Slipway.Rehearsal.Configs;
 using YamlDotNet.RepresentationModel;
@@ -51,14 +52,18 @@ internal sealed partial class RehearsedNode
         }
         else if (FilterAgent is not { EndedAt: null })
         {
-            var mounted = _filterDocument
-                .ItemsAt("configFiles")
-                .FirstOrDefault(one => one.TextAt("mountPath") == FilterExtension.ConfigFile);
-            var file = mounted.TextAt("content") ?? (FilterAgent?.File is null ? null : "");
-            FilterAgent = SimulatedAgent.Start(file, FilterAgent, HasOldFilterAgent, now);
+            var file = FindMountedFile(FilterExtension.ConfigFile) ?? (FilterAgent?.File is null ? null : "");
+            FilterAgent = SimulatedAgent.Start(file, FilterAgent, HasOldFilterAgent, now) with
+            {
+                StakeList = FindMountedFile(StakeList.NodePath),
+                NeedsStakeTable = HasOldFilterAgent || FilterProtection.NeedsStakeTable(Booted.Filter?.ToString()),
+            };
             _simulation.Agents?.Start(Info.Name, [.. Info.Hardware.Links.Select(link => link.Name)], file);
         }
     }
+
+    private string? FindMountedFile(string path) =>
+        _filterDocument.ItemsAt("configFiles").FirstOrDefault(file => file.TextAt("mountPath") == path).TextAt("content");
 
     private void FilterGoesDown()
     {

@@ -26,6 +26,7 @@ public sealed class RehearsedExampleTests
         Assert.Contains("The holder on worker1", run.Out, StringComparison.Ordinal);
         Assert.Contains("The NICs of worker1, worker2: mlx5_core at MTU 9000\n", run.Out, StringComparison.Ordinal);
         Assert.Contains("jupiter-api: 1 of 1 ready", run.Out, StringComparison.Ordinal);
+        Assert.Contains("The XDP filter on worker1, worker2: protecting with priority for stake", run.Out, StringComparison.Ordinal);
         Assert.InRange((run.Error + run.Out).Split('\n').Length, 8, 45);
     }
 

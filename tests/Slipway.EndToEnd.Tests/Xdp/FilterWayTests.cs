@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Slipway.Core.Filter;
 using Slipway.EndToEnd.Tests.Daemon;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Nodes;
 
@@ -17,13 +19,17 @@ public sealed class FilterWayTests
     public async Task An_upgrade_brings_the_filter_a_config_change_steers_it_and_no_upgrade_drops_it_unasked()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var lab = await Lab.StartAsync(1, 1, cancellationToken);
+        var installerFilter = new ReleaseVersion(0, 6, 0);
+        await using var lab = await Lab.StartAsync(
+            options => options with { ControlPlanes = 1, Workers = 1, InstallerFilter = _ => installerFilter },
+            cancellationToken
+        );
         Assert.Equal(0, (await lab.UpAsync()).ExitCode);
         await lab.ChangeSpecAsync(
             spec =>
                 spec.Replace(
                     "nodes:\n",
-                    $"profiles: {{agave: {{installer: \"{With}\"}}}}\nxdp: {{mode: observe, stake: {{rpc: "
+                    $"profiles: {{agave: {{installer: \"{With}\"}}}}\nxdp: {{mode: observe, version: 0.6.0, stake: {{rpc: "
                         + $"\"http://127.0.0.1:8899\"}}}}\nnodes:\n",
                     StringComparison.Ordinal
                 ),
@@ -47,7 +53,22 @@ public sealed class FilterWayTests
         Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
 
         var unwrapped = (await lab.SlipwayAsync("xdp", "status")).Out.ReplaceLineEndings(" ");
-        Assert.Contains("the stake source has not responded yet", unwrapped, StringComparison.Ordinal);
+        Assert.Matches("observing: an extension before .* the stake source has not responded yet", unwrapped);
+
+        // Without a stake source, the old agent observes and calls that a problem. No command fails for it.
+        await lab.ChangeSpecAsync(spec => Regex.Replace(spec, ", stake: {.*?}", ""), cancellationToken);
+        var fallback = await lab.UpAsync();
+        Assert.True(fallback.ExitCode == 0, fallback.Error);
+        Assert.Matches(@"drops no flood yet: remove xdp.version", fallback.Out);
+        Assert.Equal(0, (await lab.SlipwayAsync("xdp", "status")).ExitCode);
+        Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
+
+        installerFilter = ReleaseVersion.Parse(FilterExtension.Version);
+        await lab.ChangeSpecAsync(spec => spec.Replace("0.6.0", FilterExtension.Version, StringComparison.Ordinal), cancellationToken);
+        var renewal = await lab.UpAsync();
+        Assert.True(renewal.ExitCode == 0, renewal.Error);
+        Assert.Contains("after the upgrade, the filter on w1 also drops", renewal.Error + renewal.Out, StringComparison.Ordinal);
+        Assert.Matches(@"enforce on w1\s+protecting, without priority", (await lab.SlipwayAsync("status")).Out);
 
         await lab.ChangeSpecAsync(
             spec =>
@@ -58,7 +79,7 @@ public sealed class FilterWayTests
         var drop = await lab.UpAsync();
         Assert.Equal(7, drop.ExitCode);
         Assert.Contains("would remove the extension slipway-xdp", drop.Error, StringComparison.Ordinal);
-        Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
+        Assert.Equal(2, lab.Count(LedgerKind.Upgraded));
     }
 
     [Fact]
@@ -86,6 +107,7 @@ public sealed class FilterWayTests
         // Earlier releases removed the document for mode off, and the agent went on with its last one.
         await ApplyAsync(enforcing, FilterSettings.Remove(enforcing));
         Assert.Contains("drops packets although", (await lab.SlipwayAsync("xdp", "status")).Out, StringComparison.Ordinal);
+        Assert.Contains("off in the spec, but active on w1", (await lab.SlipwayAsync("status")).Out, StringComparison.Ordinal);
         Assert.Contains("mode is enforce, not off", (await lab.DoctorAsync("-o", "json")).Out, StringComparison.Ordinal);
         Assert.Equal(2, (await lab.PlanAsync()).ExitCode);
         await ArriveAsync("Off", "xdp", "mode", "off");

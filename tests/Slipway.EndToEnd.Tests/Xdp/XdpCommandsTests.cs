@@ -23,6 +23,7 @@ public sealed class XdpCommandsTests
         await AddFilterAsync(lab);
         var up = await lab.UpAsync();
         Assert.True(up.ExitCode == 0, up.Error);
+        Assert.Matches(@"next [\s\S]*drops no flood yet: run\s+'slipway xdp mode guard", up.Out);
 
         var status = await XdpAsync(lab, "status", "-o", "json");
         Assert.True(status.ExitCode == 0, status.Out + status.Error);
@@ -50,26 +51,14 @@ public sealed class XdpCommandsTests
         var undecided = await XdpAsync(lab, "report", "-o", "json");
         Assert.Equal(1, undecided.ExitCode);
         Assert.Equal("unknown", JsonDocument.Parse(undecided.Out).RootElement.GetProperty("nodes")[0].GetProperty("decision").GetString());
-        Assert.Equal(3, (await XdpAsync(lab, "mode", "guard", "--yes")).ExitCode);
 
-        var strangers = await XdpAsync(lab, "mode", "enforce", "--yes");
-        Assert.True(strangers.ExitCode == 3, strangers.Error);
-        Assert.Contains("xdp.mode: enforce needs a stake source", strangers.Error, StringComparison.Ordinal);
-        Assert.DoesNotMatch("warning: .*needs a stake source", strangers.Error);
-
-        await File.WriteAllTextAsync(Path.Combine(lab.Folder, "stake.json"), """{"192.0.2.1": 5000000000}""", cancellationToken);
-        await lab.ChangeSpecAsync(
-            spec =>
-                spec.Replace("mode: observe # for now", "mode: observe # for now\n  stake: {file: stake.json}", StringComparison.Ordinal),
-            cancellationToken
-        );
         var unasked = await XdpAsync(lab, "mode", "enforce");
         Assert.True(unasked.ExitCode == 7, unasked.Error);
         Assert.Contains("mode: observe", await File.ReadAllTextAsync(spec, cancellationToken), StringComparison.Ordinal);
 
         var guard = await XdpAsync(lab, "mode", "guard", "--yes", "--progress", "plain");
         Assert.Contains("ok w1: change the filter's settings", guard.Error, StringComparison.Ordinal);
-        Assert.Contains("guard ready; it has not armed yet", (await XdpAsync(lab, "status")).Out, StringComparison.Ordinal);
+        Assert.Matches(@"protecting, without priority[\s\S]*the guard is ready", (await XdpAsync(lab, "status")).Out);
         // The change of mode has restarted the observation, which must last as long as the report requires.
         await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
         var report = await XdpAsync(lab, "report", "--min-observed", "1s");
@@ -149,7 +138,7 @@ public sealed class XdpCommandsTests
 
         var status = (await lab.SlipwayAsync("status")).Out;
 
-        Assert.Matches(@"filter +observe \(drops nothing\) on w1\n", status);
+        Assert.Matches(@"filter +observe on w1\s+observing: mode observe drops nothing", status);
         Assert.DoesNotContain("last status of the agent", status, StringComparison.Ordinal);
         Assert.Contains("observe", (await lab.SlipwayAsync("nodes")).Out, StringComparison.Ordinal);
         Assert.Equal(0, (await XdpAsync(lab, "status")).ExitCode);
@@ -169,7 +158,7 @@ public sealed class XdpCommandsTests
         Assert.Equal((3, 1, 3), (none.ExitCode, named.ExitCode, packet.ExitCode));
         Assert.Contains("no node in the spec has the XDP filter enabled", none.Error, StringComparison.Ordinal);
         Assert.Contains("w1 has no XDP filter in the spec", named.Out, StringComparison.Ordinal);
-        Assert.Contains("the extension is not in the node's image", named.Out, StringComparison.Ordinal);
+        Assert.Contains("an image without the extension", named.Out, StringComparison.Ordinal);
     }
 
     private static Task AddFilterAsync(Lab lab) =>

@@ -127,7 +127,7 @@ public sealed class MisconfiguredMachines : IAsyncLifetime
             ---
             {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: slipway-xdp,
               configFiles: [{mountPath: /usr/local/etc/slipway/xdp.json,
-                content: '{"mode": "enforce", "stake": {"rpc": "https://rpc.example"} }'}]}
+                content: '{"mode": "enforce"}'}]}
             ---
             {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: nodeagent}
             ---

@@ -39,14 +39,10 @@ public sealed class NodeChecksTests
     [InlineData(
         """{"ageSeconds":4,"hasNode":false}""",
         CheckOutcome.Warn,
-        "this node is not in the stake table, so unknown senders are not rate limited"
+        "this node is not in the stake table, so staked senders have no priority"
     )]
-    [InlineData(
-        """{"hasNode":false}""",
-        CheckOutcome.Warn,
-        "the stake source has not responded yet, so unknown senders are not rate limited"
-    )]
-    public void Strangers_without_a_limit_are_a_warning(string stake, CheckOutcome outcome, string got)
+    [InlineData("""{"hasNode":false}""", CheckOutcome.Warn, "the stake source has not responded yet, so staked senders have no priority")]
+    public void A_stake_source_that_gives_no_priority_is_a_warning(string stake, CheckOutcome outcome, string got)
     {
         var line = WithAgent($"\"stake\":{stake}").Line("xdp.extension", "stake");
 

@@ -59,7 +59,7 @@ public sealed partial class CriteriaTests
             }
         ),
         ["xdp.priorities: has not responded yet"] = OnFilter(filter => filter with { Stake = new(AgeSeconds: null, HasNode: true) }),
-        ["xdp.priorities: the guard cannot arm"] = OnFilter(filter =>
+        ["xdp.priorities: the stake table is stale"] = OnFilter(filter =>
             filter with
             {
                 Mode = FilterMode.Guard,
@@ -77,9 +77,24 @@ public sealed partial class CriteriaTests
                 Counters = [.. status.Counters!.Select(counter => counter with { Reason = "GossipTag" })],
             }
         ),
-        ["xdp.limits: it has no stake source"] = Both(
+        ["xdp.limits: xdp.stake is not set"] = Both(
             OnSpec(spec => spec with { Xdp = spec.Xdp with { Stake = null } }),
-            OnFilter(filter => filter with { Mode = FilterMode.Observe })
+            OnFilter(filter => filter with { Mode = FilterMode.Observe, Stake = null })
+        ),
+        ["xdp.attached: an image without the extension"] = OnNode(node =>
+            node with
+            {
+                Checks =
+                [
+                    new()
+                    {
+                        Check = "xdp.extension",
+                        Outcome = CheckOutcome.Fail,
+                        Why = "",
+                        Fix = "run 'slipway up'",
+                    },
+                ],
+            }
         ),
         ["performance.bandwidth-manager: eth1: no queue"] = OnStatus(status => status with { BandwidthDevices = ["eth0", "eth1"] }),
         ["performance.bandwidth-manager: fq, fq_codel"] = OnNode(node =>

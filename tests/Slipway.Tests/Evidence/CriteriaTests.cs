@@ -85,6 +85,7 @@ public sealed partial class CriteriaTests
         ),
         ["policies.violations: only other flows"] = OnTrace(trace => trace with { Shown = ConnectionVerdict.NotFound("hubble") }),
         ["hubble.export: only other flows"] = OnTrace(trace => trace with { Kept = ConnectionVerdict.NotFound("grep") }),
+        ["xdp.protection: observes"] = OnFilter(filter => filter with { Mode = FilterMode.Observe }),
         ["xdp.limits: observes"] = OnFilter(filter => filter with { Mode = FilterMode.Observe }),
         ["policies.dns: no name at all"] = OnProbes(probes => probes with { JupiterClusterName = Probe(ProbeOutcome.Refused) }),
         ["policies.dns: audit"] = InAudit,

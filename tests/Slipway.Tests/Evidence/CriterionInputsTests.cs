@@ -85,15 +85,16 @@ public sealed class CriterionInputsTests
         Assert.Equal(problem, Assert.Single(HealthProbe.Read($$"""{"nodes": [{{node}}]}""")!).Problem);
 
     [Theory]
-    [InlineData(FilterMode.Enforce, false, "unknown senders are not rate limited")]
-    [InlineData(FilterMode.Guard, false, "the guard cannot arm")]
-    [InlineData(FilterMode.Observe, true, "the node's filter is not in mode guard")]
+    [InlineData(FilterMode.Enforce, false, "the node's filter is observing: an extension before")]
+    [InlineData(FilterMode.Guard, false, "the node's filter is observing: an extension before")]
+    [InlineData(FilterMode.Observe, true, "the node's filter is observing: mode observe")]
     public void A_filter_that_would_not_limit_the_load_is_not_load_tested(FilterMode mode, bool isInStakeTable, string obstacle)
     {
         var status = new FilterStatus
         {
             Mode = mode,
             Guard = new(Armed: false, Arms: 0),
+            Interfaces = [new("eth0", "own", "driver", null)],
             Stake = new(AgeSeconds: 1, isInStakeTable),
         };
 

@@ -71,7 +71,11 @@ public sealed class GuardTrialTests
     [InlineData(154_064, "knock 10.0.0.22:8899 --rate 6000 --seconds 3")]
     public async Task The_node_loses_datagrams_while_a_pod_elsewhere_loads_its_gossip_port_or_else_its_RPC(int limit, string load)
     {
-        var (answer, commands) = await ProvokeAsync(s_spec, """ "guard": {"armed": false}, "stake": {"hasNode": true} """, limit: limit);
+        var (answer, commands) = await ProvokeAsync(
+            s_spec,
+            """ "guard": {"armed": false}, "stake": {"ageSeconds": 1, "hasNode": true} """,
+            limit: limit
+        );
 
         Assert.Equal(2000, answer.Value?.Datagrams ?? answer.Value?.Sent);
         Assert.Equal(
@@ -83,7 +87,7 @@ public sealed class GuardTrialTests
     [Fact]
     public async Task A_filter_that_enforces_needs_no_loss_to_arm_it()
     {
-        var (answer, commands) = await ProvokeAsync(s_spec, """ "stake": {"hasNode": true} """, mode: "enforce");
+        var (answer, commands) = await ProvokeAsync(s_spec, """ "stake": {"ageSeconds": 1, "hasNode": true} """, mode: "enforce");
 
         Assert.Equal(2000, answer.Value?.Datagrams);
         Assert.Null(answer.Value!.FindFault());
@@ -91,11 +95,11 @@ public sealed class GuardTrialTests
     }
 
     [Theory]
-    [InlineData("tunnel", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "with a tunnel")]
-    [InlineData("alone", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "no other node")]
-    [InlineData("operators", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "is not an unknown sender")]
-    [InlineData("", """ "guard": {"armed": true}, "stake": {"hasNode": true} """, "armed already")]
-    [InlineData("", """ "guard": {"armed": false}, "stake": {"hasNode": true, "stale": "its RPC is silent"} """, "its RPC is silent")]
+    [InlineData("tunnel", """ "guard": {"armed": false}, "stake": {"ageSeconds": 1, "hasNode": true} """, "with a tunnel")]
+    [InlineData("alone", """ "guard": {"armed": false}, "stake": {"ageSeconds": 1, "hasNode": true} """, "no other node")]
+    [InlineData("operators", """ "guard": {"armed": false}, "stake": {"ageSeconds": 1, "hasNode": true} """, "is not an unknown sender")]
+    [InlineData("", """ "guard": {"armed": true}, "stake": {"ageSeconds": 1, "hasNode": true} """, "armed already")]
+    [InlineData("", """ "stake": {"ageSeconds": 1, "hasNode": true, "stale": "its RPC is silent"} """, "its RPC is silent")]
     public async Task Nothing_is_sent_where_nothing_can_be_measured(string cluster, string status, string reason)
     {
         var spec = cluster switch
@@ -166,7 +170,12 @@ public sealed class GuardTrialTests
                 {
                     [PortLimits.File] = FileContent.FromText(PriorityTrialTests.Tables("Gossip", limit)),
                     [FilterExtension.StatusFile] = FileContent.FromText(
-                        $$"""{"schema": 1, "config": {}, "mode": "{{mode}}", "writtenAt": "{{time.GetUtcNow():O}}", {{status}} }"""
+                        $$"""
+                        {
+                          "schema": 1, "config": {}, "mode": "{{mode}}", "writtenAt": "{{time.GetUtcNow():O}}",
+                          "interfaces": [{"name": "eth0", "slot": "own", "attach": "driver"}], {{status}}
+                        }
+                        """
                     ),
                 }
             )

@@ -147,7 +147,7 @@ public sealed class HeadlineTests
         var text = string.Join('\n', Print(EvidenceView.WriteBriefly, report with { NextSteps = SuccessHints.Create(answers, report) }));
 
         Assert.Matches(@"kube-proxy .*\n   next: .* without --passive", text);
-        Assert.Matches(@"XDP program .*\n   next: run 'slipway\sextension\sinstaller", text);
+        Assert.Matches(@"XDP program .*\n   next: set xdp.mode: guard", text);
         Assert.Matches(@"policies are enforced .*\n   next: run 'slipway\spolicy\senforce'", text);
         Assert.Matches(@"targets are met .*\n   next: run 'slipway\sbench\snetwork'", text);
         Assert.DoesNotMatch(@"✓.*\n   next", text);

@@ -4,6 +4,7 @@ using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Operating;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.Tests.Cli.Commands;
 using Slipway.Tests.Running;
@@ -79,7 +80,7 @@ public sealed class FilterDeliveryTests : IDisposable
             Mode = NodeMode.Configured,
             Config = Config(100),
             Boot = new() { Extensions = [new(FilterExtension.Name, FilterExtension.Version)] },
-            FilterAgent = new(DateTimeOffset.UnixEpoch, HasFile: true, MayDrop: true),
+            FilterAgent = new(DateTimeOffset.UnixEpoch, HasFile: true, FilterMode.Enforce),
         };
         using var journal = FileJournal.Start(_world.Folder, _world.Time);
         await FilterDelivery.For(_world.Context(journal)).AwaitAsync(node.Spec, before, Config(200), TestContext.Current.CancellationToken);

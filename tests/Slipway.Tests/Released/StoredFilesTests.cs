@@ -59,21 +59,21 @@ public sealed partial class StoredFilesTests
     [InlineData("talosconfig", "t.yaml")]
     [InlineData("kubeconfig", "k.yaml")]
     [InlineData("rollback", "--list")]
-    public async Task A_spec_that_enforces_without_a_stake_source_is_read_with_a_warning(params string[] command)
+    public async Task A_spec_that_enforces_without_a_stake_source_is_read(params string[] command)
     {
         using var folder = Open(1);
 
         var run = await folder.Run(command);
 
         Assert.True(run.ExitCode == 0, run.Error);
-        Assert.Contains("warning: xdp.mode: enforce needs a stake source", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("stake source", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(1, "observe")]
+    [InlineData(1, "enforce")]
     [InlineData(2, "enforce")]
     [InlineData(3, "enforce")]
-    public async Task The_filter_enforces_only_with_a_stake_source(int format, string mode)
+    public async Task The_filter_gets_the_mode_of_the_spec(int format, string mode)
     {
         using var folder = Open(format);
 

@@ -74,13 +74,13 @@ public sealed class FilterKeysTests
     }
 
     [Fact]
-    public void Guard_without_a_stake_source_observes() => Assert.Equal(Slipway.Xdp.FilterMode.Observe, ReadByAgent("mode: guard").Mode);
+    public void Guard_needs_no_stake_source() => Assert.Equal(Slipway.Xdp.FilterMode.Guard, ReadByAgent("mode: guard").Mode);
 
     [Fact]
     public void The_roles_are_those_of_the_agent() => Assert.Equal(LimitTable.Roles.Select(EnumNames.Format), LimitKeys.Roles);
 
     [Theory]
-    [InlineData("mode: guard", "warning: xdp.mode: guard needs a stake source")]
+    [InlineData("mode: guard", null)]
     [InlineData("known: [203.0.113.9/32]", "error: xdp.known[0]: 203.0.113.9/32 is within 203.0.113.0/24 in policies.denyCIDRs")]
     [InlineData("known: [203.0.0.0/16]", null)]
     [InlineData("known: [0.0.0.0/0]", "warning: xdp.known[0]: 0.0.0.0/0 is so large")]
@@ -210,10 +210,17 @@ public sealed class FilterKeysTests
     }
 
     [Theory]
-    [InlineData(Guard, 1)]
-    [InlineData("mode: enforce, stake: {rpc: 'https://rpc.example'}", 0)]
-    public void A_stake_source_where_nothing_listens_is_warned_of(string xdp, int warnings) =>
-        Assert.Equal(warnings, FilterRules.CheckValidators(WithValidator(xdp, "client: agave"), "c").Count(one => one.Path == "xdp.stake"));
+    [InlineData(Guard, true, 0)]
+    [InlineData("mode: guard, stake: {rpc: 'http://127.0.0.1:9000'}", true, 1)]
+    [InlineData("mode: guard, stake: {rpc: 'http://127.0.0.1:9000'}", false, 0)]
+    [InlineData("mode: enforce, stake: {rpc: 'https://rpc.example'}", true, 0)]
+    public void A_local_stake_source_must_use_the_port_of_the_specs_validators(string xdp, bool hasValidator, int warnings)
+    {
+        var validators = SpecReader.Read("c", GoodSpecs.Complete).Spec!.Validators;
+        var spec = WithValidator(xdp, "client: agave") with { Validators = hasValidator ? validators : [] };
+
+        Assert.Equal(warnings, FilterRules.CheckValidators(spec, "c").Count(one => one.Path == "xdp.stake"));
+    }
 
     [Theory]
     [InlineData("client: agave", false)]

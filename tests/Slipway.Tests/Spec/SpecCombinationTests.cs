@@ -80,13 +80,13 @@ public sealed class SpecCombinationTests
     }
 
     [Theory]
-    [InlineData("mode: enforce", "warning: xdp.mode: enforce needs a stake source, so the XDP filter only observes")]
+    [InlineData("mode: enforce", null)]
     [InlineData("mode: enforce, stake: {}", "error: xdp.stake: ")]
     [InlineData("mode: enforce, stake: {rpc: \"http://10.0.0.1:8899\"}", "use https; responses over http could be tampered with")]
     [InlineData("mode: enforce, stake: {rpc: \"http://localhost:8899\"}", "write 127.0.0.1")]
     [InlineData("mode: enforce, stake: {rpc: \"http://127.0.0.1:8899\"}", null)]
     [InlineData("mode: enforce, stake: {rpc: \"https://api.mainnet-beta.solana.com\"}", null)]
-    public void A_filter_that_enforces_has_a_stake_source(string xdp, string? finding)
+    public void A_stake_source_is_optional_and_must_be_trustworthy(string xdp, string? finding)
     {
         var findings = SpecReader.Read("c", $"{GoodSpecs.Minimal}\nxdp: {{{xdp}}}\n").Findings;
 

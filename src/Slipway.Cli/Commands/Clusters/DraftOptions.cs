@@ -11,7 +11,7 @@ internal sealed class DraftOptions
 {
     private readonly Option<FilterMode?> _filter = Choice.Optional<FilterMode>(
         "--filter",
-        "run the XDP filter on the workers in this mode; guard and enforce require a validator (default: off, or guard with --image)"
+        "run the XDP filter on the workers in this mode; guard drops floods, and needs no validator (default: off, or guard with --image)"
     );
 
     private readonly Option<ValidatorClient?> _profile = Choice.Optional<ValidatorClient>(
@@ -75,16 +75,6 @@ internal sealed class DraftOptions
     private ValidatorClient? ReadClient(CommandContext context, bool hasValidator)
     {
         var filter = context.Get(_filter) ?? FilterMode.Off;
-        if (!hasValidator && filter is FilterMode.Guard or FilterMode.Enforce)
-        {
-            throw TextFiles.Bad(
-                _filter.Name,
-                $"{Choice.Format(filter)} needs a validator, from which the XDP filter learns the staked addresses",
-                null,
-                "begin with '--filter observe', or add a validator with --image, --cluster and --vote-account"
-            );
-        }
-
         var needsProfile = hasValidator || filter != FilterMode.Off;
         return context.Get(_profile) switch
         {

@@ -54,7 +54,8 @@ internal abstract class XdpCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        var reports = await new FilterReader(session.Fleet, session.Time).ReadAsync(nodes, tables, cancellationToken);
+        var reader = new FilterReader(session.Fleet, session.Time) { Spec = session.Spec };
+        var reports = await reader.ReadAsync(nodes, tables, cancellationToken);
         return [.. reports.Zip(nodes, (report, node) => AgentConfigJson.IsWanted(session.Spec, node) ? report : ExplainUnwanted(report))];
     }
 

@@ -72,6 +72,10 @@ internal sealed class XdpLimitsCommand()
                 + "limit from the spec always applies."
         );
         console.Paragraph("", $"Known senders are {string.Join(", ", limits.Known.Prepend("nodes in gossip without stake"))}.");
+        console.Paragraph(
+            "",
+            "Without a stake table that lists the node, unknown senders have UDP pools as large as those of known senders."
+        );
         console.Paragraph("", "* Applies once the agent has learned the roles of the other ports from the node's own validator.");
         console.Paragraph(
             "",

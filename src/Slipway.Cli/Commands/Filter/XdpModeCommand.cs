@@ -25,7 +25,7 @@ internal sealed class XdpModeCommand : OperationCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp mode guard -f cluster.yaml", "drop packets during floods; check 'slipway xdp report' first"),
+        new("slipway xdp mode guard -f cluster.yaml", "drop packets during floods"),
         new(
             "slipway xdp mode observe -f cluster.yaml --yes",
             "stop dropping packets immediately; also works while 'slipway up' is running"

@@ -25,7 +25,7 @@ internal sealed class XdpReportCommand : XdpCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp report -f cluster.yaml", "run after a day in mode observe, and before 'slipway xdp mode guard'"),
+        new("slipway xdp report -f cluster.yaml", "check whether the rate limits fit a day of the validator's traffic"),
         new("slipway xdp report --node worker1 --min-observed 2h -o json", "accept a shorter observation, and print all rows as JSON"),
     ];
 

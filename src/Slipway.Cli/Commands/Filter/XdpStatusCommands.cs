@@ -13,7 +13,7 @@ internal sealed class XdpStatusCommand()
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp status -f cluster.yaml", "show the mode, the attached interfaces and the drop counters"),
+        new("slipway xdp status -f cluster.yaml", "show whether each node is protected, with its interfaces and drop counters"),
         new("slipway xdp status --node worker1 -o json", "print everything that the node's agent reports"),
     ];
 

@@ -63,6 +63,7 @@ internal static class EvidenceView
         var problems = report.Lines.Where(line => line.Outcome == worst).ToList();
         var problemRows = problems.Sum(line => 1 + CountRows(console, Wrap(console, Explain(line))));
         var hintRows = CountRows(console, Wrap(console, report.NextSteps.Values.Select(step => NextLabel + step)));
+        hintRows += CountRows(console, Wrap(console, DescribeFilters(report)));
         // If the screen cannot hold both, the problems and their fixes matter more than the next steps.
         WriteSuccess(console, report, showsNextSteps: problems.Count == 0 || problemRows + hintRows <= room);
         if (report.Obstacle is { } obstacle)
@@ -103,6 +104,7 @@ internal static class EvidenceView
             SuccessOutcome.Proven => ("✓", "green", Passed(report)),
             SuccessOutcome.NotMeasured => ("?", "yellow", "not measured"),
             SuccessOutcome.NotSetUp when report.IsAudit && line.Id == "policies" => ("-", "grey", "audit mode: nothing is dropped"),
+            SuccessOutcome.NotSetUp when line.Id == "xdp" && report.FilterProofs.Any() => ("-", "grey", "observing: no flood is dropped"),
             SuccessOutcome.NotSetUp => ("-", "grey", "not set up in this cluster"),
             _ => ("✗", "red", $"failed: {line.DecidedBy[0]}"),
         };
@@ -134,6 +136,12 @@ internal static class EvidenceView
         ];
     }
 
+    /// <summary>Says how the XDP filter protects. The row of its success criterion reports a filter that does not.</summary>
+    private static IEnumerable<string> DescribeFilters(EvidenceReport report) =>
+        from proof in report.FilterProofs
+        where proof.Outcome == EvidenceOutcome.Proven
+        select $"The XDP filter on {Names(proof.Nodes)}: {proof.Value}";
+
     /// <summary>Wraps texts into rows that are indented below a criterion.</summary>
     private static List<string> Wrap(IAnsiConsole console, IEnumerable<string> texts)
     {
@@ -147,6 +155,11 @@ internal static class EvidenceView
 
     private static void WriteSuccess(IAnsiConsole console, EvidenceReport report, bool showsNextSteps)
     {
+        foreach (var filter in showsNextSteps ? DescribeFilters(report) : [])
+        {
+            console.Paragraph("", filter);
+        }
+
         console.WriteLine();
         var width = SuccessCriteria.All.Max(criterion => criterion.Asked.Length);
         foreach (var line in report.Success)

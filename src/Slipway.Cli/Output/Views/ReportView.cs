@@ -1,4 +1,5 @@
 using Slipway.Core.Etcd;
+using Slipway.Core.Filter;
 using Slipway.Core.Leaving;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
@@ -86,5 +87,18 @@ public static class ReportView
 
         console.WriteLine($"  next         kubectl --kubeconfig {ShellText.Quote(report.Kubeconfig)} get nodes");
         console.WriteLine($"               {CommandPrinter.Line(console, "slipway verify")}    (tests connections and network policies)");
+        if (isVerified)
+        {
+            WriteFilterSteps(console, report);
+        }
+    }
+
+    private static void WriteFilterSteps(IAnsiConsole console, RunReport report)
+    {
+        var unprotected = report.Filters.Where(filter => filter is { Step: not null, State: not FilterState.Unknown });
+        foreach (var step in unprotected.Select(filter => filter.Step!).Distinct())
+        {
+            console.Paragraph("               ", $"the XDP filter drops no flood yet: {step}");
+        }
     }
 }

@@ -1,4 +1,5 @@
 using Slipway.Core.Daemon;
+using Slipway.Core.Filter;
 using Slipway.Core.Observing.Effects;
 using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
@@ -22,10 +23,10 @@ internal static class StatusView
             // Only the spec says which nodes have a host policy. If the cluster's policies are unknown, the row above says so.
             if (status.Gaps.Policies is null || status.Protection.Any(node => node.Policies is not null))
             {
-                Modes("", node => node.Policies, "no node has a host policy");
+                WritePolicyModes();
             }
 
-            Modes("filter", node => node.Filter, "off");
+            WriteFilters();
         }
 
         foreach (var (index, validator) in verdict.Validators.Index())
@@ -65,11 +66,40 @@ internal static class StatusView
 
         VerdictView.Write(console, verdict.Findings);
 
-        void Modes(string label, Func<NodeProtection, string?> mode, string none)
+        void WritePolicyModes()
         {
-            var groups = status.Protection.Where(node => mode(node) is not null).GroupBy(node => mode(node)!, node => node.Node).ToList();
+            var groups = status
+                .Protection.Where(node => node.Policies is not null)
+                .GroupBy(node => node.Policies!, node => node.Node)
+                .ToList();
             var text = string.Join("; ", groups.Select(nodes => $"{Describe(nodes.Key)} on {ShortList.Names([.. nodes], 5)}"));
-            Row(label, groups.Count > 0 ? text : none, groups.Count > 0 && groups.All(nodes => nodes.Key is "enforce" or "guard"));
+            Row("", groups.Count > 0 ? text : "no node has a host policy", groups.Count > 0 && groups.All(nodes => nodes.Key == "enforce"));
+        }
+
+        void WriteFilters()
+        {
+            var groups = status
+                .Protection.Where(node => node.FilterProtection is not null)
+                .GroupBy(node => (Mode: node.Filter, Protection: node.FilterProtection!), node => node.Node)
+                .ToList();
+            if (groups.Count == 0)
+            {
+                Row("filter", "off", isGood: false);
+            }
+
+            foreach (var (index, nodes) in groups.Index())
+            {
+                var (mode, protection) = nodes.Key;
+                var names = ShortList.Names([.. nodes], 5);
+                var isActive = protection.DropsFloods || protection.State == FilterState.Observing;
+                var unwanted = isActive ? $"off in the spec, but active on {names}" : "off";
+                Row(index == 0 ? "filter" : "", mode is null ? unwanted : $"{mode} on {names}", mode is not null && protection.DropsFloods);
+                // The verdict explains a wanted filter that is missing or unknown, with a fix that fits the rest of the cluster.
+                if (protection.State != FilterState.Unknown && !(protection.State == FilterState.Missing && mode is not null))
+                {
+                    Row("", protection.Fix is { } fix ? $"{protection}; {fix}" : $"{protection}", protection.DropsFloods);
+                }
+            }
         }
 
         void Row(string label, string text, bool isGood) => console.Paragraph($"  {label, -11} ", text, isGood ? "green" : "yellow");
@@ -91,7 +121,7 @@ internal static class StatusView
         }
     }
 
-    private static string Describe(string mode) => mode is "audit" or "observe" ? $"{mode} (drops nothing)" : mode;
+    private static string Describe(string mode) => mode == "audit" ? $"{mode} (drops nothing)" : mode;
 
     private static string? Kubernetes(NodeStatus node)
     {

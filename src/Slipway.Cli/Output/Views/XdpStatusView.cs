@@ -1,4 +1,5 @@
 using Slipway.Cli.Filter;
+using Slipway.Core.Filter;
 using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
@@ -16,7 +17,11 @@ internal static class XdpStatusView
             select (Report: report, Link: link);
         console.Table(
             rows,
-            new("NODE", row => row.Report.Node, row => row.Report.Healthy ? Color.Green : Color.Yellow),
+            new(
+                "NODE",
+                row => row.Report.Node,
+                row => row.Report is { Healthy: true, Protection.DropsFloods: true } ? Color.Green : Color.Yellow
+            ),
             new("MODE", row => row.Report.Status?.Mode.ToString().ToLowerInvariant()),
             new("INTERFACE", row => row.Link?.Name.ReplaceLineEndings(" ")),
             new("ATTACHED", row => row.Link?.Attach.ReplaceLineEndings(" ") ?? "none"),
@@ -39,9 +44,17 @@ internal static class XdpStatusView
     private static void WriteNotes(IAnsiConsole console, NodeFilterReport report)
     {
         var node = $"{report.Node} ({report.Address})";
-        if (report.Status?.DescribeGuard() is { } guard)
+        var protection = report.Protection;
+        // A problem says why the state is unknown or the filter is missing. An agent that is off on a node without a validator is normal.
+        var summary = report.Problems.Contains(protection.Cause) ? protection.Label : $"{protection}";
+        if (protection is not { State: FilterState.Off, Step: null })
         {
-            console.Paragraph("", $"{node}: guard {guard}");
+            console.Paragraph("", protection.Fix is { } fix ? $"{node}: {summary}; {fix}" : $"{node}: {summary}");
+        }
+
+        foreach (var note in report.ListNotes())
+        {
+            console.Paragraph("", $"{node}: {note}");
         }
 
         var verb = report.Status?.Mode == Xdp.FilterMode.Observe ? "would be" : "is";
@@ -66,11 +79,6 @@ internal static class XdpStatusView
         if (report.Status is { Counters.Count: > 0, Observation: null, Problems.Count: 0 })
         {
             console.EndLine(0, $"{node}: runs an older agent, whose rate limits differ from those that 'slipway xdp limits' prints");
-        }
-
-        if (report.Status?.Stake?.Warning() is { } warning)
-        {
-            console.Paragraph("", $"{node}: {warning}");
         }
 
         foreach (var problem in report.Problems)

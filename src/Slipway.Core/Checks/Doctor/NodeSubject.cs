@@ -107,6 +107,24 @@ public sealed record NodeSubject
     /// <summary>Chooses between two wordings of a fix, because most of Slipway's commands require a spec.</summary>
     internal string ChooseFix(string withSpec, string withoutSpec) => Spec is null ? withoutSpec : withSpec;
 
+    /// <summary>Returns the fix for whatever the node lacks because it did not boot the spec's image; null if it may have.</summary>
+    internal string? SuggestWantedImage()
+    {
+        if (Image is not { } image || Seen is not { Talos: { } talos, Boot: { } boot })
+        {
+            return null;
+        }
+
+        var cause = $"the node booted another image than {image.Name}";
+        if (talos > image.Talos)
+        {
+            return $"{cause}, with Talos {talos}; 'slipway status' says how to update the spec";
+        }
+
+        var lacksExtension = image.Extensions.Except(boot.Extensions.Select(extension => extension.Name)).Any();
+        return talos != image.Talos || lacksExtension ? $"{cause}; run 'slipway up'" : null;
+    }
+
     /// <summary>Returns the command that starts or restarts a service. Slipway's own command requires a spec.</summary>
     internal string SuggestServiceCommand(string service, string action) =>
         Spec is null ? $"talosctl -n {Node.Address} service {service} {action}" : $"slipway service {Node.Name} --{action} {service}";

@@ -54,6 +54,10 @@ public sealed record EvidenceReport
     /// <summary>True when there are policies, and they only report.</summary>
     internal bool IsAudit { get; init; }
 
+    /// <summary>What the XDP filter does against a flood, for each group of nodes that answered alike.</summary>
+    internal IEnumerable<Proof> FilterProofs =>
+        Lines.Where(line => line.Id == FilterCriteria.Protection).SelectMany(line => line.Proofs).Where(proof => proof.Nodes.Count > 0);
+
     /// <inheritdoc cref="SuccessHints.Create"/>
     internal IReadOnlyDictionary<string, string> NextSteps { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 

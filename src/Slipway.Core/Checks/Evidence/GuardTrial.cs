@@ -53,14 +53,10 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
 
     /// <summary>Why the guard cannot, or must not, be armed now; null when it may.</summary>
     public static string? FindObstacle(FilterStatus status) =>
-        status switch
+        status.DecideProtection() switch
         {
-            { Mode: FilterMode.Enforce, Stake.HasNode: true } => null,
-            { Mode: FilterMode.Enforce } => "unknown senders are not rate limited while this node is missing from the stake table",
-            { Mode: not FilterMode.Guard } or { Guard: null } => "the node's filter is not in mode guard or enforce yet; run 'slipway up'",
-            { Guard.Armed: true } => "the guard is armed already, and a node in a flood gets no more load",
-            { Stake: not { HasNode: true } } => "the guard cannot arm while the stake table lacks this node",
-            { Stake.Stale: { } stale } => $"the guard cannot arm: {stale}",
+            { DropsFloods: false } protection => $"the node's filter is {protection}; 'slipway xdp status' names the next step",
+            _ when status.Guard is { Armed: true } => "the guard is armed already, and a node in a flood gets no more load",
             _ => null,
         };
 
@@ -84,8 +80,9 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         var seen = Count(IsTestTraffic);
         var dropped = Count(counter => IsTestTraffic(counter) && counter.Verdict is "Drop" or "Quarantine" && IsLimit(counter));
 
-        // Only the datagram load adapts to the active limits. With a stale stake table, unknown senders share a higher rate limit.
-        var mayBeWithinLimit = hasOwnLimits || Before.Stake?.Stale is not null || Sent < 0.9 * ConnectionsPerSecond * KnockSeconds;
+        // Only the datagram load adapts to the active limits. Agents before 0.7.0 raise the limit for rpc with a stale table.
+        var hasRaisedLimit = hasOwnLimits || Before is { LimitsWithoutStake: false, Stake.Stale: not null };
+        var mayBeWithinLimit = hasRaisedLimit || Sent < 0.9 * ConnectionsPerSecond * KnockSeconds;
         if (Datagrams is null && mayBeWithinLimit && dropped == 0 && seen >= count / 2)
         {
             return Verdict.Unknown(

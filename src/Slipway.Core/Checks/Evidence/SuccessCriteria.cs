@@ -23,7 +23,7 @@ internal static class SuccessCriteria
             ]
         ),
         new("kube-proxy", "eBPF has replaced kube-proxy", ["cilium.kube-proxy", "connectivity.services"], ["performance.socket-lb"]),
-        new("xdp", "The XDP program handles packets", ["xdp.attached", "xdp.counters"], ["xdp.priorities", "xdp.limits"]),
+        new("xdp", "The XDP program handles packets", ["xdp.attached", "xdp.counters", "xdp.protection"], ["xdp.priorities", "xdp.limits"]),
         new(
             "policies",
             "Network policies are enforced",
@@ -65,6 +65,9 @@ internal sealed record SuccessCriterion(string Id, string Asked, IReadOnlyList<s
                 { Outcome: EvidenceOutcome.Failed } => SuccessOutcome.Failed,
                 null or { Outcome: EvidenceOutcome.Unknown } => SuccessOutcome.NotMeasured,
                 var line when line.Proofs.Any(proof => proof.IsSkipped) => SuccessOutcome.NotMeasured,
+                // The filter must protect every node, and the line shows only the best of them.
+                { Id: "xdp.protection", Proofs: var proofs } when proofs.Any(proof => proof.Outcome == EvidenceOutcome.NotApplicable) =>
+                    SuccessOutcome.NotSetUp,
                 { Outcome: EvidenceOutcome.Proven } => SuccessOutcome.Proven,
                 _ => SuccessOutcome.NotSetUp,
             };

@@ -1,4 +1,5 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Filter;
 
 namespace Slipway.Core.Evidence;
 
@@ -11,9 +12,9 @@ internal static class SuccessHints
     public static Dictionary<string, string> Create(ClusterAnswers answers, EvidenceReport report) =>
         report
             .Success.Where(line => report.Obstacle is null && line.Outcome is SuccessOutcome.NotSetUp or SuccessOutcome.NotMeasured)
-            .ToDictionary(line => line.Id, line => Suggest(line, answers, report.Simulated));
+            .ToDictionary(line => line.Id, line => Suggest(line, answers, report));
 
-    private static string Suggest(SuccessLine line, ClusterAnswers answers, bool isSimulated)
+    private static string Suggest(SuccessLine line, ClusterAnswers answers, EvidenceReport report)
     {
         var spec = answers.Desired.Spec;
         if (line.Id is "xdp" or "policies" or "performance" && ValidatorNodes.Find(spec).Count == 0)
@@ -23,12 +24,13 @@ internal static class SuccessHints
 
         if (line.Outcome == SuccessOutcome.NotSetUp)
         {
-            return SuggestSetup(line.Id, answers);
+            var filterStep = line.Id == "xdp" ? report.FilterProofs.Select(proof => proof.Fix).OfType<string>().FirstOrDefault() : null;
+            return filterStep ?? SuggestSetup(line.Id, answers);
         }
 
         return line.Id switch
         {
-            "performance" when isSimulated => "on real machines, run 'slipway bench network'",
+            "performance" when report.Simulated => "on real machines, run 'slipway bench network'",
             "performance" when spec.Nodes.Count == 1 => "add a second node, then run 'slipway bench network'",
             "performance" => "run 'slipway bench network'",
             "kube-proxy" or "policies" when answers.Probes is null => "run 'slipway verify --brief' without --passive",
@@ -39,11 +41,11 @@ internal static class SuccessHints
 
     private static string SuggestSetup(string id, ClusterAnswers answers)
     {
-        var policies = answers.Desired.Spec.Policies;
-        var push = answers.Desired.Spec.Talos.IsAtLeast(1, 13) ? "" : " --push REGISTRY/NAME";
+        var spec = answers.Desired.Spec;
+        var policies = spec.Policies;
         return id switch
         {
-            "xdp" => $"run 'slipway extension installer{push}', 'slipway up' and 'slipway xdp mode observe'",
+            "xdp" => FilterProtection.Missing.WithStep(spec, ValidatorNodes.Find(spec)[0]).Fix!,
             "policies" when !policies.Enabled => "set policies.enabled and policies.audit to true, then run 'slipway up'",
             "policies" when policies.Gossip.Count < PolicySpec.MinGossipPorts =>
                 "set policies.gossip: 8000-8030, then run 'slipway up' and 'slipway policy enforce'",

@@ -1,5 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
+using Slipway.Core.Filter;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Validators;
 
@@ -43,6 +44,9 @@ internal sealed record VerdictFacts(string Cluster)
 
     /// <summary>The nodes whose packet filter reports a problem.</summary>
     public IReadOnlyList<string> UnwellFilters { get; init; } = [];
+
+    /// <summary>The nodes that should run the packet filter, and booted an image without it.</summary>
+    public IReadOnlyList<string> MissingFilters { get; init; } = [];
 }
 
 /// <summary>
@@ -329,6 +333,11 @@ internal sealed class ClusterVerdict
             yield return finding;
         }
 
+        foreach (var finding in FindMissingFilters(actions))
+        {
+            yield return finding;
+        }
+
         var reportedNodes = problems.Select(problem => problem.Node).Concat(actions.Select(action => action.Node)).OfType<string>();
         var filters = _facts.UnwellFilters.Where(node => !ExplainsNode(node)).Except(reportedNodes).ToList();
         if (filters.Count > 0)
@@ -336,6 +345,22 @@ internal sealed class ClusterVerdict
             var text = $"the XDP filter has a problem on {Names(filters)}";
             yield return new(FindingKind.Filter, filters[0], text, NextStep.SeeWhy(AdvisedCommand.FilterStatus));
         }
+    }
+
+    /// <summary>Reports the filters that a pending upgrade installs. Without a pending change, an unmet condition reports them.</summary>
+    private IEnumerable<ClusterFinding> FindMissingFilters(List<PlannedAction> actions)
+    {
+        var nodes = _facts.MissingFilters.Where(node => !ExplainsNode(node)).ToList();
+        if (nodes.Count == 0 || !_facts.Pending.ChangesCluster)
+        {
+            yield break;
+        }
+
+        // 'up' would downgrade a node that was upgraded by hand.
+        var downgrade = actions.Find(action => action.Downgrade is not null && nodes.Contains(action.Target))?.Downgrade;
+        var title = $"the XDP filter is missing on {Names(nodes)}";
+        var step = downgrade?.Describe(actions).Step ?? SuggestApplying();
+        yield return new(FindingKind.Unmet, nodes[0], $"{title}: {FilterProtection.Missing.Cause}", step) { Title = title };
     }
 
     private ClusterFinding CreateProblemFinding(UnmetVerification problem)

@@ -26,6 +26,8 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand FilterStatus { get; } = new("xdp status");
 
+    public static AdvisedCommand GuardFilter { get; } = new("xdp mode guard");
+
     /// <summary>As a shell takes them. Names of nodes and validators need no quotes.</summary>
     public string Arguments { get; }
 

@@ -97,7 +97,10 @@ public sealed record NodeObservation
     /// <summary>Null on a machine without Talos on a disk, and where the node was asked for its stage alone.</summary>
     public BootObservation? Boot { get; init; }
 
-    internal bool HasFilterExtension => Boot?.Extensions.Any(extension => extension.Name == FilterExtension.Name) == true;
+    internal bool HasFilterExtension => FilterVersion is not null;
+
+    /// <summary>The version of the packet filter's extension in the booted image; null if the image has none, or was not seen.</summary>
+    internal string? FilterVersion => Boot?.Extensions.FirstOrDefault(extension => extension.Name == FilterExtension.Name)?.Version;
 
     /// <summary>Null when no status of the packet filter's agent was read.</summary>
     internal FilterAgentObservation? FilterAgent { get; init; }
@@ -168,11 +171,6 @@ public sealed record NodeFailure(FailureReason Reason, string Message)
 }
 
 public sealed record UnmetCondition(string Name, string Reason);
-
-/// <param name="LoadedAt">When it last took a configuration, by the node's clock.</param>
-/// <param name="HasFile">False when it started without a file. It then sees none until it restarts.</param>
-/// <param name="MayDrop">Its mode is guard or enforce.</param>
-internal sealed record FilterAgentObservation(DateTimeOffset LoadedAt, bool HasFile, bool MayDrop);
 
 /// <summary>A user volume as Talos reports it (VolumeStatus, MountStatus).</summary>
 /// <param name="Name">Without Talos' prefix <c>u-</c>.</param>

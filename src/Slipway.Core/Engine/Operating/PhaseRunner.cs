@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Slipway.Core.Filter;
 using Slipway.Core.Identity;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving.Effects;
@@ -272,7 +273,11 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             JournalFolder = run.Journal.Folder,
             Simulated = SimulationWatch.IsSimulated,
             Warnings = ListWarnings(remaining),
+            Filters = [.. run.Wanted.NodesInScope.Where(ValidatorNodes.Contains).Select(DecideFilter)],
         };
+
+        FilterProtection DecideFilter(NodeSpec node) =>
+            FilterProtection.Decide(run.Facts.Nodes.GetValueOrDefault(node.Name)).WithStep(run.Wanted.Spec, node);
     }
 
     private static List<string> ListWarnings(Plan plan) =>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Slipway.Core.Filter;
 using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Running;
@@ -29,6 +30,9 @@ public sealed record RunReport
 
     /// <summary>Things an operator should know although the run succeeded.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
+
+    /// <summary>What the XDP filter did on each validator node, when the run last observed it.</summary>
+    internal IReadOnlyList<FilterProtection> Filters { get; init; } = [];
 
     /// <summary>True when simulated machines answered; left out of JSON otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

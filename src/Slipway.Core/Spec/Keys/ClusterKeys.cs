@@ -147,14 +147,6 @@ internal static class ClusterKeys
                 .Concat(ValidatorPlaces.List(root))
                 .DistinctBy(value => value.Path)
                 .ToDictionary(value => value.Path, value => ((int)value.Node.Start.Line, (int)value.Node.Start.Column)),
-            // FilterRules.CheckStakeSource warns of it.
-            Xdp = spec.Xdp is { Mode: FilterMode.Enforce or FilterMode.Guard, Stake: null }
-                ? spec.Xdp with
-                {
-                    Mode = FilterMode.Observe,
-                    UnmetMode = spec.Xdp.Mode,
-                }
-                : spec.Xdp,
             // No router knows the addresses of pods that live in a tunnel, so their packets need the node's address to leave it.
             Cilium =
                 spec.Network.Tunnel != TunnelProtocol.None && root.Find("cilium", "masquerade") is null

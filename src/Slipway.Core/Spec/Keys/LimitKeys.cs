@@ -72,8 +72,8 @@ internal static class LimitKeys
             .Key(
                 "total",
                 Rate(),
-                "Rate limit that all senders of this class share on one port, called the pool. It has the same form as source. Each staked "
-                    + "or known sender also has a reserved rate in addition to the pool.",
+                "Rate limit that all senders of this class share on the ports of one role, called the pool. It has the same form as "
+                    + "source. Each staked or known sender also has a reserved rate in addition to the pool.",
                 (group, rate) => group with { Total = rate }
             );
 

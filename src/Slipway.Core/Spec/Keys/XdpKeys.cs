@@ -15,8 +15,8 @@ internal static class XdpKeys
                 "mode",
                 Mode,
                 "Mode of the XDP filter. With off, it is disabled. With observe, it only counts the packets that it would drop. With "
-                    + "guard (recommended), it drops them during a flood. With enforce, it always drops them. The installer of the "
-                    + "validator nodes must contain the extension slipway-xdp.",
+                    + "guard (recommended), it drops them during a flood. With enforce, it always drops them. If the spec names an "
+                    + "installer for the validator nodes, it must contain the extension slipway-xdp.",
                 xdp => xdp.Mode,
                 (xdp, mode) => xdp with { Mode = mode }
             )
@@ -31,8 +31,8 @@ internal static class XdpKeys
             .Key(
                 "stake",
                 Stake(),
-                "The stake source, from which the XDP filter learns the addresses of staked validators. Without a stake source, the modes "
-                    + "guard and enforce only observe, and drop nothing.",
+                "The stake source, from which the XDP filter learns the addresses of staked validators. With a stake source, staked "
+                    + "senders have priority during a flood. Without one, the filter treats all senders alike.",
                 (xdp, stake) => xdp with { Stake = stake }
             )
             .Key(

@@ -63,27 +63,18 @@ internal static class FilterRules
             ? []
             : [.. CheckAnyValidator(spec, file), .. CheckOwnRpc(spec, file), .. CheckFiredancer(spec, file)];
 
-    /// <summary>Operators may start validators themselves, so a missing one is only a warning.</summary>
+    /// <summary>Warns of a local stake source on another port than the RPC of the spec's validators.</summary>
     private static IEnumerable<Diagnostic> CheckOwnRpc(ClusterSpec spec, string file)
     {
-        if (spec.Xdp is not { Mode: FilterMode.Guard or FilterMode.Enforce, Stake.Rpc: { IsLoopback: true } rpc })
-        {
-            yield break;
-        }
-
         var port = spec.Policies.Rpc.First;
-        var silent = ValidatorNodes.Find(spec).Where(node => spec.ValidatorOn(node.Name) is null || rpc.Port != port).ToList();
-        if (silent.Count > 0)
+        if (spec.Xdp.Stake?.Rpc is { IsLoopback: true } rpc && rpc.Port != port && spec.Validators.Count > 0)
         {
             yield return Warn(
                 spec,
                 file,
                 "xdp.stake",
-                $"no validator in the spec listens at {rpc.Authority} on {ShortList.Names([.. silent.Select(node => node.Name)], 3)}; "
-                    + "until an RPC responds there, unknown senders have no rate limit",
-                silent.Exists(node => spec.ValidatorOn(node.Name) is not null)
-                    ? $"the validators listen on port {port}"
-                    : "add the nodes to 'validators', start a validator there yourself, or set xdp.stake.rpc to an https URL"
+                $"no validator in the spec listens at {rpc.Authority}, so staked senders get no priority",
+                $"the validators listen on port {port}"
             );
         }
     }
@@ -139,7 +130,7 @@ internal static class FilterRules
                 file,
                 key,
                 "nothing is quarantined while the XDP filter is off or only observes",
-                "set xdp.mode: guard and xdp.stake"
+                "set xdp.mode: guard"
             );
         }
 
@@ -253,23 +244,5 @@ internal static class FilterRules
 
         // The word none has no keys.
         static int? Number(SpecValue? bucket, string key) => bucket?.Entries.GetValueOrDefault(key)?.IntegerOf();
-    }
-
-    /// <summary>
-    /// A filter that knows nobody's stake takes the whole cluster for strangers and would drop a quarter of a validator's ordinary traffic.
-    /// This is no error, because specs were written before <c>xdp.stake</c> existed. Such a spec is read as if it said observe.
-    /// </summary>
-    public static void CheckStakeSource(SpecValue root, SpecFindings findings)
-    {
-        if (root.Find("xdp", "mode") is { Text: "enforce" or "guard" } mode && root.Find("xdp", "stake") is null)
-        {
-            findings.Warning(
-                mode,
-                $"{mode.Text} needs a stake source, so the XDP filter only observes: it cannot recognize validators and would drop their "
-                    + "packets",
-                "xdp.stake with 'rpc' or 'file', or mode: observe",
-                "'stake: {rpc: \"http://127.0.0.1:8899\"}' uses the validator on each node, which needs --full-rpc-api"
-            );
-        }
     }
 }

@@ -47,7 +47,6 @@ internal static class SpecRules
         VersionRules.CheckChartDigest,
         FilterRules.CheckXdpHook,
         ExtensionRules.CheckExtension,
-        FilterRules.CheckStakeSource,
         FilterRules.CheckKnown,
         FilterRules.CheckLimits,
     ];

@@ -32,7 +32,7 @@ public sealed class InitTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--filter observe", ValidatorClient.Agave, FilterMode.Observe)]
+    [InlineData("--filter guard", ValidatorClient.Agave, FilterMode.Guard)]
     [InlineData("--filter observe --profile firedancer", ValidatorClient.Firedancer, FilterMode.Observe)]
     [InlineData("--profile rpc", ValidatorClient.Rpc, FilterMode.Off)]
     public async Task Two_of_three_machines_become_workers_with_the_profile(string flags, ValidatorClient client, FilterMode mode)
@@ -54,7 +54,6 @@ public sealed class InitTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--filter guard", "begin with '--filter observe'")]
     [InlineData("--filter observe", "needs a worker")]
     [InlineData("--filter observe --profile none", "such as agave")]
     [InlineData("--cilium-version 1.15", "expected 1.16 to")]

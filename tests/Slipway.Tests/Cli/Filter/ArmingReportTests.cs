@@ -1,5 +1,6 @@
 using Slipway.Cli.Filter;
 using Slipway.Cli.Output.Views;
+using Slipway.Core.Filter;
 using Slipway.Tests.Agent.Metrics;
 using Slipway.Tests.Cli.Output;
 using Slipway.Xdp;
@@ -153,6 +154,11 @@ public sealed class ArmingReportTests
         var (status, seen) = (well.Status!, well.Status!.Observation!);
         Assert.Equal(ArmingDecision.Safe, ArmingReport.Create(well, s_day).Decision);
 
+        var oldAgent = new FilterAgentObservation(default, HasFile: true, Core.Spec.FilterMode.Observe)
+        {
+            IsAttached = true,
+            StakeProblem = "xdp.stake is not set",
+        };
         (NodeFilterReport Filter, string Message)[] gaps =
         [
             (well with { Status = null, Tables = null, Problems = ["no answer"] }, "no answer"),
@@ -161,7 +167,8 @@ public sealed class ArmingReportTests
             (With(status with { Mode = FilterMode.Off }), "the XDP filter is off"),
             (With(status with { Observation = null }), "too old"),
             (With(status with { Interfaces = [status.Interfaces[0] with { Attach = "none" }] }), "not attached"),
-            (With(status with { Stake = null }), "no stake source"),
+            (well with { Protection = FilterProtection.Decide(oldAgent) }, "an extension before 0.7.0"),
+            (With(status with { Stake = null, Observation = seen with { Seconds = 60 } }), "observed for only 1 min"),
             (With(status with { Stake = status.Stake! with { Stale = "the list is old" } }), "the list is old"),
             (With(status with { Observation = seen with { SecondsWithStake = 600 } }), "observed for only 10 min"),
             (With(status with { Observation = seen with { Counters = [] } }), "no packet from a staked sender"),
@@ -175,6 +182,22 @@ public sealed class ArmingReportTests
         });
 
         NodeFilterReport With(AgentStatus other) => well with { Status = other };
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_filter_without_a_stake_table_can_be_safe_to_arm(bool hasSource)
+    {
+        var filter = Observed([Cell(PortRole.Guarded, PeerGroup.Unknown, Reason.Accepted, 1000)]);
+        var status = filter.Status! with
+        {
+            LimitsWithoutStake = true,
+            Stake = hasSource ? filter.Status.Stake! with { Stale = "this node is not in the stake table" } : null,
+            Observation = filter.Status.Observation! with { SecondsWithStake = 0 },
+        };
+
+        Assert.Equal(ArmingDecision.Safe, ArmingReport.Create(filter with { Status = status }, s_day).Decision);
     }
 
     private static NodeFilterReport Observed(CounterStatus[] drops, params SenderStatus[] senders) =>

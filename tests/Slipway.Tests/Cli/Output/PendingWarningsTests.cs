@@ -33,18 +33,6 @@ public sealed class PendingWarningsTests
     private static string Predicted => $"{PlanWarning.RefusalPrefix}{s_refusal}; {s_refusal.Hint}";
 
     [Fact]
-    public async Task Enforcing_without_a_stake_source_is_only_an_error()
-    {
-        using var folder = new CommandFolder(CommandFolder.Spec.Replace("profile: agave, ", "", StringComparison.Ordinal) + "\n");
-
-        var run = await folder.Run("xdp", "mode", "enforce");
-
-        Assert.True(run.ExitCode == ExitCodes.BadInput, run.Error);
-        Assert.Matches("error: .*needs a stake source", run.Error);
-        Assert.DoesNotMatch("warning: .*needs a stake source", run.Error);
-    }
-
-    [Fact]
     public async Task Enforcing_policies_without_a_validator_node_is_only_an_error()
     {
         using var folder = new CommandFolder(CommandFolder.Spec.Replace("profile: agave, ", "", StringComparison.Ordinal) + "\n");

@@ -1,5 +1,4 @@
 using Slipway.Core.Filter;
-using Slipway.Core.Installers;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
@@ -7,16 +6,15 @@ namespace Slipway.Core.Doctor.Checks;
 /// <summary>Checks of the XDP filter.</summary>
 internal static class FilterChecks
 {
+    public const string Id = "xdp.extension";
+
     private const string UpgradeImage = $"upgrade the node to an image with the current extension {FilterExtension.Name}";
     private const string AgentSettings = $"the file {FilterExtension.ConfigFile} of the ExtensionServiceConfig {FilterExtension.Name}";
 
     public static IReadOnlyList<Check> All { get; } =
     [
-        new(
-            "xdp.extension",
-            "the extension is part of the installed image; without it no packets are filtered",
-            JudgeExtension,
-            files: subject => subject.WantsFilter || subject.Seen.HasFilterExtension ? [FilterExtension.StatusFile] : []
+        new(Id, "the extension is part of the installed image; without it no packets are filtered", JudgeExtension, files: subject =>
+            subject.WantsFilter || subject.Seen.HasFilterExtension ? [FilterExtension.StatusFile] : []
         ),
     ];
 
@@ -37,7 +35,7 @@ internal static class FilterChecks
             extension is not null,
             FilterExtension.Name,
             extension is null ? ListExtensions(subject) : $"{FilterExtension.Name} {extension.Version}",
-            SuggestRebuild(subject)
+            subject.SuggestWantedImage() ?? SuggestRebuild(subject)
         );
         if (extension is not null && subject.Spec?.Xdp.Version is { } wanted)
         {
@@ -104,9 +102,15 @@ internal static class FilterChecks
             yield return Warn("the NIC's interrupts on cpus.network", unmoved, fix, "interrupts");
         }
 
-        if (status.Stake is { } stake)
+        // A run reports an unprotected node among its warnings.
+        if (subject.Stage != CheckStages.AfterRun && HasCurrentStatus(subject))
         {
-            yield return JudgeStake(subject, stake);
+            yield return JudgeProtection(subject, status.DecideProtection());
+        }
+
+        if (status.Summarize() is { HasStakeSource: true } agent)
+        {
+            yield return JudgeStake(subject, agent);
         }
 
         // An agent that counts packets but records no observation predates the rate limits that follow the protocol.
@@ -141,23 +145,29 @@ internal static class FilterChecks
         };
     }
 
-    /// <summary>
-    /// An agent that does not find its own node in the table takes it for another cluster's, and limits no stranger by it.
-    /// </summary>
-    private static Verdict JudgeStake(NodeSubject subject, FilterStake stake) =>
-        PassIf(
-            stake.HasNode,
-            "this node is in the stake table",
-            stake switch
-            {
-                { HasNode: true } => "this node is in the stake table",
-                { AgeSeconds: null } => "the stake source has not responded yet, so unknown senders are not rate limited",
-                _ => "this node is not in the stake table, so unknown senders are not rate limited",
-            },
+    private static bool HasCurrentStatus(NodeSubject subject) =>
+        FilterJudge.DescribeProblem(subject.File(FilterExtension.StatusFile), subject.Detail.Clock?.Local, out _) is null;
+
+    private static Verdict JudgeProtection(NodeSubject subject, FilterProtection protection)
+    {
+        var withoutSpec = protection.NeedsUpgrade ? UpgradeImage : $"set the mode guard in {AgentSettings}";
+        var fix = subject.Spec is { } spec ? protection.WithStep(spec, subject.Node).Fix : withoutSpec;
+        return PassIf(protection.DropsFloods, "protecting", $"{protection}", fix, "protection", Outcome.Warning);
+    }
+
+    /// <summary>Checks that a configured stake source gives the agent a usable table.</summary>
+    private static Verdict JudgeStake(NodeSubject subject, FilterAgentObservation agent)
+    {
+        const string expected = "this node is in the stake table";
+        return PassIf(
+            agent.StakeProblem is null,
+            expected,
+            agent.StakeProblem is { } problem ? $"{problem}, so staked senders have no priority" : expected,
             $"start the validator, or add this node's address to the stake list; '{SuggestStatus(subject)}' shows the state of the source",
             "stake",
             Outcome.Warning
         );
+    }
 
     /// <summary>Describes the agent's status; its age is not checked if the node does not report its time.</summary>
     private static Verdict JudgeAgent(NodeSubject subject, ExtensionObservation extension)
@@ -168,9 +178,10 @@ internal static class FilterChecks
             return Unknown($"{FilterExtension.StatusFile}: {unread}", "agent");
         }
 
+        FilterMode? mode = subject.Spec is { } spec ? FilterJudge.ExpectMode(spec.Xdp, extension.Version) : null;
         var problems = FilterJudge.DescribeProblem(file, subject.Detail.Clock?.Local, out var status) is { } silent
             ? [silent]
-            : FilterJudge.Agent(subject.Node, subject.Spec?.Xdp.Mode, extension, status!);
+            : FilterJudge.Agent(subject.Node, mode, extension, status!);
         return PassIf(
             problems.Count == 0,
             "attached, as reported by the agent",
@@ -181,7 +192,7 @@ internal static class FilterChecks
     }
 
     private static string SuggestRebuild(NodeSubject subject) =>
-        subject.ChooseFix($"run '{InstallerTag.Command}', then 'slipway up'", UpgradeImage);
+        subject.Spec is { } spec ? $"{FilterProtection.SuggestUpgrade(spec, subject.Node)}" : UpgradeImage;
 
     private static string SuggestConfiguring(NodeSubject subject) =>
         subject.ChooseFix("run 'slipway up'", $"set the filter's mode in {AgentSettings}");

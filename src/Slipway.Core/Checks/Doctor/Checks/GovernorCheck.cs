@@ -57,8 +57,17 @@ internal static class GovernorCheck
         }
 
         var wanted = wrong[0].Wanted;
-        var fix = $"set cpus.governor: {wanted} in the node's profile; it adds the kernel argument cpufreq.default_governor={wanted}";
-        return Argument(subject) is null ? Warn(expected, found, fix) : Fail(expected, found, fix);
+        var argument = $"cpufreq.default_governor={wanted}";
+        if (Argument(subject) is null)
+        {
+            return Warn(expected, found, $"set cpus.governor: {wanted} in the node's profile; it adds the kernel argument {argument}");
+        }
+
+        return Fail(
+            expected,
+            found,
+            subject.SuggestWantedImage() ?? $"boot the node with the kernel argument {argument}, and check its firmware's power settings"
+        );
     }
 
     private static bool IsWanted(NodeSubject subject) =>

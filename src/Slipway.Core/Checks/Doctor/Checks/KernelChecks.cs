@@ -153,7 +153,8 @@ internal static class KernelChecks
             }
             else
             {
-                yield return CheckArgumentPresent(argument, present, missing.GetValueOrDefault(argument) ?? ArgumentFix(subject));
+                var fix = subject.SuggestWantedImage() ?? missing.GetValueOrDefault(argument) ?? ArgumentFix(subject);
+                yield return CheckArgumentPresent(argument, present, fix);
             }
         }
     }

@@ -1,3 +1,5 @@
+using Slipway.Core.Doctor;
+using Slipway.Core.Doctor.Checks;
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
 
@@ -6,6 +8,8 @@ namespace Slipway.Core.Evidence.Criteria;
 /// <summary>Criteria that the XDP filter is attached, sees traffic, prioritizes staked senders and enforces rate limits.</summary>
 internal static class FilterCriteria
 {
+    public const string Protection = "xdp.protection";
+
     private const string Status = "'slipway xdp status' shows all details";
 
     /// <summary>Driver counters lag slightly, so a smaller difference does not prove that packets bypass the filter.</summary>
@@ -13,8 +17,11 @@ internal static class FilterCriteria
 
     public static IReadOnlyList<Criterion> All { get; } =
     [
-        new("xdp.attached", "The XDP filter is attached to all NICs of validator nodes", answers => Judge(answers, JudgeAttached)),
+        new("xdp.attached", "The XDP filter is attached to all NICs of validator nodes", answers => JudgeInstalled(answers, JudgeAttached)),
         new("xdp.counters", "Its packet counters move", answers => Judge(answers, JudgeCounters)),
+        new(Protection, "The filter drops floods", answers =>
+            JudgeInstalled(answers, (node, samples) => JudgeProtection(answers.Desired.Spec, node, samples[^1]))
+        ),
         new("xdp.priorities", "Validators with stake have priority", JudgePriorities),
         new("xdp.limits", "Packets over a sender's rate limit are dropped", JudgeLimits),
     ];
@@ -31,7 +38,7 @@ internal static class FilterCriteria
         if (guarded.Count == 0)
         {
             var reason =
-                "the spec asks for no filter: set xdp.mode to observe, and give a worker "
+                "the spec asks for no filter: set xdp.mode to guard, and give a worker "
                 + $"'profile: {ValidatorNodes.SuggestProfile(spec)}'";
             return [Proof.From(null, Verdict.NotApplicable(reason))];
         }
@@ -48,6 +55,37 @@ internal static class FilterCriteria
 
             return judge(guarded[node.Node], samples);
         }
+    }
+
+    /// <summary>Evaluates a criterion that fails on a node whose image lacks the filter.</summary>
+    private static IEnumerable<Proof> JudgeInstalled(ClusterAnswers answers, Func<NodeSpec, IReadOnlyList<FilterStatus>, Verdict> judge)
+    {
+        var missing = answers.Nodes.Where(node => FindMissingExtension(node) is not null).ToList();
+        var failures = missing.Select(node =>
+            (node.Node, (string?)"talosctl get extensions", Verdict.Fail($"{FilterProtection.Missing}", FindMissingExtension(node)!.Fix!))
+        );
+        return [.. Proof.Group(failures), .. Judge(answers with { Nodes = [.. answers.Nodes.Except(missing)] }, judge)];
+
+        static CheckLine? FindMissingExtension(NodeAnswers node) =>
+            node.Checks.FirstOrDefault(line => line is { Check: FilterChecks.Id, Subject: null, Outcome: CheckOutcome.Fail });
+    }
+
+    /// <summary>An old agent that has its mode and only waits for a stake table is as the spec asks, so it does not fail.</summary>
+    private static Verdict JudgeProtection(ClusterSpec spec, NodeSpec node, FilterStatus status)
+    {
+        var protection = status.DecideProtection().WithStep(spec, node);
+        if (protection.DropsFloods)
+        {
+            return Verdict.Pass($"{protection}");
+        }
+
+        var lacksMode = spec.Xdp.Mode is FilterMode.Guard or FilterMode.Enforce && !status.Summarize().MayDrop;
+        return lacksMode
+            ? Verdict.Fail($"xdp.mode is {spec.Xdp.Mode.ToString().ToLowerInvariant()}, but the filter is {protection}", protection.Fix!)
+            : Verdict.NotApplicable($"{protection}") with
+            {
+                Step = protection.Step,
+            };
     }
 
     private static Verdict JudgeAttached(NodeSpec node, IReadOnlyList<FilterStatus> samples)
@@ -106,7 +144,7 @@ internal static class FilterCriteria
             return [Proof.From(null, Verdict.NotApplicable("xdp.stake is not set, so no stakes are known"))];
         }
 
-        var tried = answers.Nodes.ToLookup(node => node is { Trial: not null, Filter.Value: [.., var last] } && FindFault(last) is null);
+        var tried = answers.Nodes.ToLookup(node => node.Trial is not null && HasStakedSenders(node));
         return
         [
             .. Proof.PerNode(tried[true], node => node.Trial!, PriorityTrial.Judge),
@@ -116,7 +154,8 @@ internal static class FilterCriteria
         Verdict CheckStatus(NodeSpec node, FilterStatus status)
         {
             var isAbsent = answers.Nodes.Any(seen => seen.Node == node.Name && seen.IsValidatorAbsent);
-            if (isAbsent && NeedsLocalValidator(answers.Desired.Spec.Xdp.Stake, status.Stake))
+            var hasFailingSource = status.Stake?.AgeSeconds is null && answers.Desired.Spec.Xdp.Stake?.Rpc?.IsLoopback != true;
+            if (isAbsent && !hasFailingSource)
             {
                 return Verdict.Skipped("not measured: no validator runs on this node yet");
             }
@@ -132,67 +171,56 @@ internal static class FilterCriteria
             );
     }
 
-    /// <summary>True if the stake table comes from the node's own validator, or lists the node only once that validator runs.</summary>
-    private static bool NeedsLocalValidator(StakeSpec? source, FilterStake? stake) =>
-        source?.Rpc is { } rpc && (rpc.IsLoopback || stake is { AgeSeconds: not null, HasNode: false });
+    /// <summary>True if staked senders have a reason to send to the node, and its filter recognizes them.</summary>
+    private static bool HasStakedSenders(NodeAnswers node) =>
+        node is { IsValidatorAbsent: false, Filter.Value: [.., var last] }
+        && last.DecideProtection().State == FilterState.ProtectingWithPriority;
 
     /// <summary>Returns why the filter cannot prioritize staked senders, or null if its status shows no obstacle.</summary>
     private static Verdict? FindFault(FilterStatus status) =>
-        status switch
+        status.Summarize() switch
         {
-            { Stake: null } => Verdict.Unknown("the agent does not report it", fix: Status),
-            { Stake.AgeSeconds: null } => Verdict.Fail("the stake source has not responded yet", Status),
-            { Stake.HasNode: false } => Verdict.Fail(
-                "this node is not in the stake table",
-                "start the validator, or add the node to the stake list"
+            { HasStakeSource: false } => Verdict.Unknown("the agent does not report it", fix: Status),
+            { IsInStakeTable: false, StakeProblem: { } problem } => Verdict.Fail(
+                problem,
+                $"start the validator, or add the node to the stake list; {Status}"
             ),
-            { Mode: FilterMode.Guard, Stake.Stale: { } stale } => Verdict.Fail($"the guard cannot arm: {stale}", Status),
-            { Mode: FilterMode.Enforce or FilterMode.Guard } => null,
-            _ => Verdict.NotApplicable("stakes are known, but the filter observes: it lets all senders pass"),
+            { Mode: FilterMode.Guard, StakeProblem: { } stale } => Verdict.Fail($"the stake table is stale: {stale}", Status),
+            { MayDrop: false } => Verdict.NotApplicable("stakes are known, but the filter observes: it lets all senders pass"),
+            { StakeProblem: { } stale } => Verdict.Skipped($"not measured: the stake table is stale: {stale}"),
+            _ => null,
         };
 
     private static IEnumerable<Proof> JudgeLimits(ClusterAnswers answers)
     {
         var tried = answers.Nodes.Where(node => node.Trial is not null).ToList();
+        var withStakedSenders = tried.Where(node => node.Trial!.Value is not null && HasStakedSenders(node));
         var hasOwnLimits = answers.Desired.Spec.Xdp.Limits is not null;
         return
         [
             .. Proof.PerNode(tried, node => node.Trial!, trial => trial.JudgeStranger(hasOwnLimits)),
-            .. Proof.PerNode(tried.Where(node => node.Trial!.Value is not null), node => node.Trial!, trial => trial.JudgeStakeholders()),
+            .. Proof.PerNode(withStakedSenders, node => node.Trial!, trial => trial.JudgeStakeholders()),
             .. Judge(answers with { Nodes = [.. answers.Nodes.Where(node => node.Trial is null)] }, (node, samples) =>
-                JudgeDrops(answers.Desired.Spec.Xdp, node, samples[^1])
+                JudgeDrops(answers.Desired.Spec, node, samples[^1])
             ),
         ];
     }
 
-    private static Verdict JudgeDrops(XdpSpec wanted, NodeSpec node, FilterStatus last)
+    private static Verdict JudgeDrops(ClusterSpec spec, NodeSpec node, FilterStatus last)
     {
         // Malformed packets and banned sources are dropped without any limit.
         var dropped = Sum(last, counter => counter is { Verdict: "Drop", Reason: "SourceLimit" or "ClassLimit" });
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
-        var wouldDrop = Sum(last, counter => counter.Verdict == "WouldDrop");
-        var mode = wanted.UnmetMode ?? wanted.Mode;
-        var idle = $"xdp.mode is {mode.ToString().ToLowerInvariant()}, but the filter drops nothing";
-        return (Should: Drops(mode), Does: Drops(last.Mode)) switch
+        return last.Mode switch
         {
-            (Should: true, Does: false) when wanted.Stake is null => Verdict.Fail(
-                $"{idle}: it has no stake source",
-                "set xdp.stake.rpc or xdp.stake.file, or xdp.mode: observe; then run 'slipway up'"
-            ),
-            (Should: true, Does: false) => Verdict.Fail(idle, $"run 'slipway up'; {Status}"),
-            (Should: false, Does: false) when wouldDrop > 0 => Verdict.NotApplicable(
-                "the filter observes: it found packets to drop and let them pass. 'slipway xdp report' shows which"
-            ),
-            (Should: false, Does: false) => Verdict.NotApplicable("the filter observes, and found nothing to drop yet"),
+            _ when !last.DecideProtection().DropsFloods => JudgeProtection(spec, node, last),
             _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a rate limit"),
             _ when quarantined > 0 => Verdict.Counted(quarantined, "packets over a rate limit sent to the quarantine CPU"),
-            _ when last.Mode == FilterMode.Guard => Verdict.NotApplicable(
+            FilterMode.Guard => Verdict.NotApplicable(
                 "the guard drops packets only during a flood, and has not dropped any over a rate limit yet; test it with --provoke-guard"
             ),
             _ => Verdict.Skipped($"no source has exceeded a rate limit yet; test it with 'slipway verify --provoke-guard {node.Name}'"),
         };
-
-        static bool Drops(FilterMode mode) => mode is FilterMode.Enforce or FilterMode.Guard;
     }
 
     private static ulong Sum(FilterStatus status, Func<FilterCounter, bool> which) =>

@@ -93,17 +93,6 @@ public static class FilterModeOperation
 
     private static void ThrowIfImpossible(string file, ClusterSpec spec, FilterMode mode)
     {
-        if (mode is FilterMode.Enforce or FilterMode.Guard && spec.Xdp.Stake is null)
-        {
-            throw OperationInput.Invalid(
-                file,
-                $"xdp.mode: {mode.ToString().ToLowerInvariant()} needs a stake source: without one the filter cannot recognize validators "
-                    + "and would drop their packets",
-                "xdp.stake with 'rpc' or 'file'",
-                "'stake: {rpc: \"http://127.0.0.1:8899\"}' uses the validator on each node, which needs --full-rpc-api"
-            );
-        }
-
         if (mode != FilterMode.Off && !spec.Nodes.Any(node => AgentConfigJson.IsWanted(spec, node)))
         {
             throw OperationInput.Invalid(

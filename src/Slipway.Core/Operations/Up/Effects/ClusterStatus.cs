@@ -121,6 +121,7 @@ public sealed record ClusterStatus
             Approvals = [.. (Daemon?.Requests ?? []).Where(IsOpen)],
             Failures = Daemon?.Stopped ?? [],
             UnwellFilters = [.. Protection.Where(node => node.IsFilterUnwell).Select(node => node.Node)],
+            MissingFilters = [.. Protection.Where(node => node.IsFilterMissing).Select(node => node.Node)],
         };
 
     internal ClusterVerdict Judge() => ClusterVerdict.Decide(Facts);

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Filter;
@@ -9,7 +10,7 @@ namespace Slipway.Core.Observing.Effects;
 
 /// <summary>The modes of the network policies and the packet filter on a node, as its agents report them.</summary>
 /// <param name="Policies"><c>enforce</c>, <c>audit</c>, <c>off</c> or <c>unknown</c>; null for a node without a host policy.</param>
-/// <param name="Filter">The filter's mode, <c>stopped</c> or <c>unknown</c>; null where the spec wants none.</param>
+/// <param name="Filter">The filter's mode, <c>missing</c>, <c>stopped</c> or <c>unknown</c>; null where the spec wants none.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeProtection(string Node, string? Policies, string? Filter)
 {
@@ -18,20 +19,32 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
     /// <summary>True if the filter's agent is stopped, has no current status, or reports a problem.</summary>
     internal bool IsFilterUnwell { get; private init; }
 
+    /// <summary>What the filter does against a flood, whatever the spec says; null for a node that is not a validator node.</summary>
+    [JsonInclude]
+    internal FilterProtection? FilterProtection { get; private init; }
+
+    /// <summary>True if the spec wants a filter, and the node's image has none.</summary>
+    internal bool IsFilterMissing => Filter is not null && FilterProtection?.State == FilterState.Missing;
+
     internal static async Task<IReadOnlyList<NodeProtection>> AskAsync(RunContext run, CancellationToken cancellationToken)
     {
         var spec = run.Wanted.Spec;
         var guarded = GuardedNodes.Find(run.Wanted);
         var agents = run.Facts.Cluster.ApiReady ? await AgentPods.For(run).FindAsync(guarded, cancellationToken) : [];
         return await InParallel.SelectAsync(
-            [.. run.Wanted.ActiveNodes.Where(node => guarded.Contains(node) || AgentConfigJson.IsWanted(spec, node))],
+            [.. run.Wanted.ActiveNodes.Where(node => guarded.Contains(node) || ValidatorNodes.Contains(node))],
             async (NodeSpec node, CancellationToken token) =>
             {
-                var (filter, isUnhealthy) = await GetFilterStateAsync(run, node, token);
+                var filter = ValidatorNodes.Contains(node) ? await AskFilterAsync(run, node, token) : null;
+                var wanted = AgentConfigJson.IsWanted(spec, node) ? filter : null;
                 var policies = guarded.Contains(node)
                     ? await AskPoliciesAsync(agents.FirstOrDefault(pair => pair.Node == node).Agent, token)
                     : null;
-                return new NodeProtection(node.Name, policies, filter) { IsFilterUnwell = isUnhealthy };
+                return new NodeProtection(node.Name, policies, wanted?.Mode)
+                {
+                    IsFilterUnwell = wanted is { IsUnwell: true },
+                    FilterProtection = filter?.Protection.WithStep(spec, node),
+                };
             },
             cancellationToken
         );
@@ -54,40 +67,41 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
         };
     }
 
-    private static async Task<FilterState> GetFilterStateAsync(RunContext run, NodeSpec node, CancellationToken cancellationToken)
+    private static async Task<FilterAnswer> AskFilterAsync(RunContext run, NodeSpec node, CancellationToken cancellationToken)
     {
-        if (!AgentConfigJson.IsWanted(run.Wanted.Spec, node))
+        var seen = run.Facts.Nodes[node.Name];
+        var protection = FilterProtection.Decide(seen);
+        return seen switch
         {
-            return new(Mode: null, IsUnhealthy: false);
-        }
-
-        return run.Facts.Nodes[node.Name] switch
-        {
-            { Mode: not NodeMode.Configured } => new(Unknown, IsUnhealthy: false),
-            { IsFilterStopped: true } => new("stopped", IsUnhealthy: true),
-            _ => await AskFilterAsync(run.Ports.Fleet.Node(node), cancellationToken),
+            { Mode: not NodeMode.Configured } => new(protection, Unknown, IsUnwell: false),
+            { IsFilterStopped: true } => new(protection, "stopped", IsUnwell: true),
+            _ when protection.State == FilterState.Missing => new(protection, "missing", IsUnwell: false),
+            _ => await AskAgentAsync(run.Ports.Fleet.Node(node), cancellationToken),
         };
     }
 
-    private static async Task<FilterState> AskFilterAsync(ITalosNode node, CancellationToken cancellationToken)
+    /// <summary>Reads the status again, because the observation does not say whether it is current.</summary>
+    private static async Task<FilterAnswer> AskAgentAsync(ITalosNode node, CancellationToken cancellationToken)
     {
         try
         {
             var nodeTime = (await node.DetailAsync(cancellationToken)).Clock?.Local;
             var (file, now) = await TimedStatus.ReadAsync(node, nodeTime, cancellationToken);
-            if (FilterJudge.DescribeProblem(file, now, out var status) is not null)
+            if (FilterJudge.DescribeProblem(file, now, out var status) is { } problem)
             {
-                return new(Unknown, IsUnhealthy: true);
+                return new(FilterProtection.Unknown(problem), Unknown, IsUnwell: true);
             }
 
-            var isOff = status!.Guarded.All(link => link.Attach == "none");
-            return new(isOff ? "off" : status.Mode.ToString().ToLowerInvariant(), IsUnhealthy: status.Problems is [_, ..]);
+            var protection = status!.DecideProtection();
+            var mode = protection.State == FilterState.Off ? FilterMode.Off : status.Mode;
+            var isUnwell = status.Problems?.Any(found => !FilterStatus.IsFallback(found)) == true;
+            return new(protection, mode.ToString().ToLowerInvariant(), isUnwell);
         }
-        catch (SlipwayException)
+        catch (SlipwayException error)
         {
-            return new(Unknown, IsUnhealthy: false);
+            return new(FilterProtection.Unknown(error.Message), Unknown, IsUnwell: false);
         }
     }
 
-    private sealed record FilterState(string? Mode, bool IsUnhealthy);
+    private sealed record FilterAnswer(FilterProtection Protection, string Mode, bool IsUnwell);
 }

@@ -25,6 +25,11 @@ internal static class UpgradeWarnings
                 + $"which comes with this slipway; to upgrade it, run '{InstallerTag.Command}', then 'slipway up'";
         }
 
+        foreach (var warning in FindNewDrops(desired, observed))
+        {
+            yield return warning;
+        }
+
         var nodesByDoubt =
             from node in desired.ActiveNodes
             let doubt = DescribeDoubt(desired.Spec, node, observed)
@@ -65,6 +70,19 @@ internal static class UpgradeWarnings
             }
         }
     }
+
+    /// <summary>Says what the filter drops after an upgrade from an extension that needs a stake table to one that does not.</summary>
+    private static IEnumerable<string> FindNewDrops(DesiredState desired, ObservedState observed) =>
+        from node in desired.NodesInScope
+        let spec = desired.Spec
+        where spec.Xdp.Mode is FilterMode.Guard or FilterMode.Enforce && ValidatorNodes.Contains(node)
+        let seen = observed.Nodes.GetValueOrDefault(node.Name)
+        where FilterProtection.NeedsStakeTable(seen?.FilterVersion)
+        let next = NodeImage.Select(spec, node).FilterVersion
+        where !FilterProtection.NeedsStakeTable(next?.ToString())
+        where UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, spec, node, seen, observed.Local) is not null
+        group node.Name by next is null ? $"if the new image has {FilterExtension.Name} 0.7.0 or later" : "after the upgrade" into nodes
+        select $"{nodes.Key}, the filter on {ShortList.Names([.. nodes], 3)} also drops: {FilterWarnings.DescribeNewDrops(desired.Spec)}";
 
     /// <summary>Describes what the plan cannot determine about a node's image, or returns null.</summary>
     private static string? DescribeDoubt(ClusterSpec spec, NodeSpec node, ObservedState observed)

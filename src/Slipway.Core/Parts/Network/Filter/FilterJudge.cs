@@ -61,6 +61,10 @@ public static class FilterJudge
     internal static bool NeedsStart(ServiceObservation service) =>
         service is { Id: FilterExtension.Service, State: "Finished" or "Failed" };
 
+    /// <summary>Returns the mode that an agent of this version runs. Before 0.7.0, it observes without a stake source.</summary>
+    internal static FilterMode ExpectMode(XdpSpec wanted, string? version) =>
+        wanted is { Mode: not FilterMode.Off, Stake: null } && FilterProtection.NeedsStakeTable(version) ? FilterMode.Observe : wanted.Mode;
+
     /// <summary>Describes a defect of the booted image, which waiting cannot fix; null when the image is right.</summary>
     public static string? ImageProblem(ReleaseVersion? version, IReadOnlyList<ExtensionObservation> extensions)
     {
@@ -136,6 +140,7 @@ public static class FilterJudge
             { Config.HasFile: false } => "the agent started without a configuration",
             { Config.Findings: [var finding, ..] } => $"the agent rejected its configuration: {finding}",
             _ when mode == FilterMode.Off => FindActivity(status),
+            _ when status.Problems?.Any(FilterStatus.IsFallback) == true => null,
             _ when mode is { } wanted && status.Mode != wanted => DescribeMode(status, wanted),
             _ => null,
         };
@@ -174,7 +179,9 @@ public static class FilterJudge
         }
 
         // List the agent's own problems first, because they may explain a wrong mode.
-        problems.AddRange((status.Problems ?? []).Where(problem => problem != status.FindAffinityProblem()));
+        problems.AddRange(
+            (status.Problems ?? []).Where(problem => problem != status.FindAffinityProblem() && !FilterStatus.IsFallback(problem))
+        );
         if (FindOtherSettings(status, mode) is { } other)
         {
             problems.Add(other);

@@ -98,11 +98,24 @@ public static partial class FilterSettings
     /// <summary>
     /// The config that a node gets for a wanted one. The filter's settings are never removed, but switched off: without them, agents up
     /// to 0.3.1 go on with their last ones. For the same reason an agent that drops without any settings gets those of mode off.
+    /// An observing agent that could not act on the wanted mode keeps its settings until the node has a newer extension.
     /// </summary>
-    internal static Sensitive Complete(Sensitive wanted, NodeSpec node, NodeObservation seen) =>
-        !AreIn(wanted) && seen.Config is { } live && (AreIn(live) || seen.FilterAgent is { MayDrop: true })
-            ? SwitchOff(wanted, node)
-            : wanted;
+    internal static Sensitive Complete(Sensitive wanted, NodeSpec node, NodeObservation seen)
+    {
+        if (seen.Config is not { } live)
+        {
+            return wanted;
+        }
+
+        if (!AreIn(wanted))
+        {
+            return AreIn(live) || seen.FilterAgent is { MayDrop: true } ? SwitchOff(wanted, node) : wanted;
+        }
+
+        var keepsObserving =
+            FilterProtection.NeedsStakeTable(seen.FilterVersion) && DropsWithoutStake(wanted) && ReadMode(live) == FilterMode.Observe;
+        return keepsObserving ? Observing(wanted)! : wanted;
+    }
 
     /// <summary>Says what the node's agent needs before it sees the settings of this config; null for nothing.</summary>
     internal static string? FindStart(Sensitive config, NodeObservation seen) =>
@@ -143,30 +156,13 @@ public static partial class FilterSettings
             .LastOrDefault(file => file.Find("mountPath").Text() == FilterExtension.ConfigFile)
             ?.Find("content") as YamlScalarNode;
 
-    /// <summary>One line among many in a plan, and the one that undoes 'slipway xdp mode observe'.</summary>
-    internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
-    {
-        var nodes = desired
-            .NodesInScope.Where(node =>
-                ValidatorNodes.Contains(node)
-                && observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } live
-                && Rank(desired.Configs[node.Name]) > 0
-                && Rank(live) == 0
-            )
-            .Select(node => node.Name)
-            .ToList();
-        if (nodes.Count == 0)
-        {
-            return [];
-        }
-
-        var mode = $"{ReadMode(desired.Configs[nodes[0]])}".ToLowerInvariant();
-        var when = mode == "guard" ? " whenever the node is flooded" : "";
-        return [$"the filter on {ShortList.Names(nodes, 4)} begins to drop packets{when} (mode: {mode})"];
-    }
+    /// <inheritdoc cref="FilterWarnings"/>
+    internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) => FilterWarnings.Find(desired, observed);
 
     /// <summary>True from no filter or observe to guard or enforce, and from guard to enforce.</summary>
     internal static bool DropsMore(Sensitive wanted, Sensitive live) => Rank(wanted) > Rank(live);
+
+    private static bool DropsWithoutStake(Sensitive config) => Rank(config) > 0 && !StakeKey().IsMatch(FindFile(Parse(config))!.Value!);
 
     private static Sensitive Replace(Sensitive config, List<ConfigDocument> settings) =>
         new(MachineConfigText.Write([.. Parse(config).Where(document => document.Label != Document), .. settings]));
@@ -185,6 +181,9 @@ public static partial class FilterSettings
     // In the text, so that the file is byte for byte what the spec renders with the new mode.
     [GeneratedRegex("""(?<="mode"\s*:\s*")[a-z]+(?=")""")]
     private static partial Regex Mode();
+
+    [GeneratedRegex("""["]stake"\s*:""")]
+    private static partial Regex StakeKey();
 
     // A filter that observes has none. Left in, it would make an older agent refuse the emergency switch.
     [GeneratedRegex(""",\s*"quarantine"\s*:\s*\{[^{}]*"packetsPerSecond"[^{}]*\}""")]

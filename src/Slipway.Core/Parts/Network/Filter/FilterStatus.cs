@@ -52,6 +52,10 @@ public sealed record FilterStatus
     /// <summary>Null where the configuration names no stake source.</summary>
     public FilterStake? Stake { get; init; }
 
+    /// <summary>False for agents before 0.7.0, which drop a flood only with a fresh stake table that lists the node.</summary>
+    [JsonInclude]
+    internal bool LimitsWithoutStake { get; init; }
+
     /// <summary>As the agent reports them.</summary>
     public IReadOnlyList<string>? Problems { get; init; }
 
@@ -80,7 +84,30 @@ public sealed record FilterStatus
             && !problem.StartsWith("the configuration cannot be kept", StringComparison.Ordinal)
         );
 
-    internal FilterAgentObservation Summarize() => new(Config!.LoadedAt, Config.HasFile, Mode is FilterMode.Guard or FilterMode.Enforce);
+    /// <summary>
+    /// True for the problem with which an agent before 0.7.0 says that it observes for lack of a stake source. That is no fault of the
+    /// agent, and <see cref="FilterProtection"/> reports it.
+    /// </summary>
+    internal static bool IsFallback(string? problem) => problem?.StartsWith("mode is observe, not", StringComparison.Ordinal) == true;
+
+    internal FilterProtection DecideProtection() => FilterProtection.Decide(Summarize());
+
+    internal FilterAgentObservation Summarize() =>
+        new(Config?.LoadedAt ?? default, Config?.HasFile == true, Mode)
+        {
+            IsAttached = Guarded.Any(link => link.Attach != "none"),
+            Fault = HeartbeatStale ? "the filter lost contact with its agent" : BlindFilter.Find(this),
+            LimitsWithoutStake = LimitsWithoutStake,
+            HasStakeSource = Stake is not null,
+            IsInStakeTable = Stake is { AgeSeconds: not null, HasNode: true },
+            StakeProblem = Stake switch
+            {
+                null => "xdp.stake is not set",
+                { AgeSeconds: null } => "the stake source has not responded yet",
+                { HasNode: false } => "this node is not in the stake table",
+                _ => Stake.Stale,
+            },
+        };
 }
 
 /// <param name="Missing">True when there is no file.</param>
@@ -101,11 +128,11 @@ public sealed record FilterConfigStatus(bool Missing, IReadOnlyList<string>? Fin
 }
 
 /// <param name="AgeSeconds">Age of the stake table; null before the first good answer.</param>
-/// <param name="HasNode">An address of the node itself is in the table; only then do strangers have default limits.</param>
+/// <param name="HasNode">An address of the node itself is in the table, which shows that the table is of its Solana cluster.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterStake(double? AgeSeconds, bool HasNode)
 {
-    /// <summary>Why mode guard cannot arm with this table; null when it can.</summary>
+    /// <summary>Why this table gives staked senders no priority; null when it does.</summary>
     public string? Stale { get; init; }
 }
 

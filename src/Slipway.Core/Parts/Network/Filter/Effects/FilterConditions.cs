@@ -73,10 +73,11 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
                 return Verdict.Failed($"{node.Name}: {tooOld}") with { Node = node.Name };
             }
 
+            var version = detail.Extensions.First(extension => extension.Name == FilterExtension.Name).Version;
             return
                 FilterJudge.Problems(
                     node,
-                    desired.Spec.Xdp.Mode,
+                    FilterJudge.ExpectMode(desired.Spec.Xdp, version),
                     desired.Spec.Xdp.Version,
                     detail.Extensions,
                     detail.Services,

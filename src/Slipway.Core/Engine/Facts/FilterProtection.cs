@@ -1,0 +1,185 @@
+using System.Text.Json.Serialization;
+using Slipway.Core.Installers;
+
+namespace Slipway.Core.Filter;
+
+/// <summary>
+/// What the XDP filter on one node does against a flood. Every view shows this answer. The state follows only from what the node
+/// reports, and the spec only selects the next step.
+/// </summary>
+/// <param name="Cause">Why the filter does not do more; null if it protects with priority for stake.</param>
+internal sealed record FilterProtection(FilterState State, string? Cause)
+{
+    private static readonly ReleaseVersion s_limitsWithoutStake = new(0, 7, 0);
+
+    public static FilterProtection Missing { get; } =
+        new(FilterState.Missing, $"the node booted an image without the extension {FilterExtension.Name}");
+
+    public static FilterProtection Stopped { get; } = new(FilterState.Off, "its agent is stopped");
+
+    /// <summary>The next step for a filter that drops no flood; null until <see cref="WithStep"/>.</summary>
+    [JsonIgnore]
+    public NextStep? Step { get; private init; }
+
+    public string? Fix => Step?.ToString();
+
+    [JsonIgnore]
+    public bool DropsFloods => State is FilterState.Protecting or FilterState.ProtectingWithPriority;
+
+    /// <summary>True if the agent is too old to drop a flood without a stake table, and has no usable one.</summary>
+    [JsonIgnore]
+    public bool NeedsUpgrade { get; private init; }
+
+    [JsonIgnore]
+    public string Label =>
+        State == FilterState.ProtectingWithPriority ? "protecting with priority for stake" : $"{State}".ToLowerInvariant();
+
+    /// <summary>True if the agent has a fault, which neither a mode nor an image fixes.</summary>
+    private bool IsFaulty { get; init; }
+
+    public static FilterProtection Unknown(string? cause) => new(FilterState.Unknown, cause);
+
+    /// <summary>True for a version of the extension that drops a flood only with a fresh stake table that lists the node.</summary>
+    public static bool NeedsStakeTable(string? version) =>
+        ReleaseVersion.TryParse(version ?? "", out var found) && found < s_limitsWithoutStake;
+
+    public static FilterProtection Decide(NodeObservation? seen) =>
+        seen switch
+        {
+            not { Mode: NodeMode.Configured, Boot.Installing: false } => Unknown("the node was not seen running"),
+            { HasFilterExtension: false } => Missing,
+            { IsFilterStopped: true } => Stopped,
+            { FilterAgent: { } agent } => Decide(agent),
+            _ => Unknown("its agent has written no status"),
+        };
+
+    public static FilterProtection Decide(FilterAgentObservation agent)
+    {
+        var needsUpgrade = !agent.LimitsWithoutStake && agent.StakeProblem is not null;
+        // An old agent in mode enforce keeps its rate limits with a stale table, as long as the table lists the node.
+        var isHindered = needsUpgrade && agent is not { Mode: FilterMode.Enforce, IsInStakeTable: true };
+        FilterProtection protection = agent switch
+        {
+            { Mode: FilterMode.Off } => new(FilterState.Off, "its mode is off"),
+            { IsAttached: false } => new(FilterState.Off, "it is not attached to any interface") { IsFaulty = true },
+            { Fault: { } fault } => new(FilterState.Observing, fault) { IsFaulty = true },
+            _ when isHindered => new(
+                FilterState.Observing,
+                $"an extension before 0.7.0 drops no flood without a stake table, and {agent.StakeProblem}"
+            ),
+            { Mode: FilterMode.Observe } => new(FilterState.Observing, "mode observe drops nothing"),
+            { StakeProblem: null } => new(FilterState.ProtectingWithPriority, null),
+            { HasStakeSource: true, IsInStakeTable: false } => new(
+                FilterState.Protecting,
+                "without priority for stake until a validator runs and the stake table lists the node"
+            ),
+            _ => new(FilterState.Protecting, $"without priority for stake ({agent.StakeProblem})"),
+        };
+        return protection with { NeedsUpgrade = isHindered };
+    }
+
+    /// <summary>Suggests how to bring the extension of this Slipway onto a node.</summary>
+    public static NextStep SuggestUpgrade(ClusterSpec spec, NodeSpec node)
+    {
+        if (NodeImage.Select(spec, node).FilterVersion is { } next && next >= s_limitsWithoutStake)
+        {
+            return NextStep.Run(AdvisedCommand.Up);
+        }
+
+        var unpin = spec.Xdp.Version is null ? "" : "remove xdp.version, ";
+        return new($"{unpin}run '{FormatBuildCommand(spec, node)}', then", AdvisedCommand.Up);
+    }
+
+    /// <summary>Adds the step that makes the filter on this node drop floods.</summary>
+    public FilterProtection WithStep(ClusterSpec spec, NodeSpec node) =>
+        DropsFloods || !ValidatorNodes.Contains(node) ? this : this with { Step = SuggestStep(spec, node) };
+
+    public override string ToString() =>
+        (State, Cause) switch
+        {
+            (_, null) => Label,
+            (FilterState.Protecting, _) => $"{Label}, {Cause}",
+            _ => $"{Label}: {Cause}",
+        };
+
+    private static string FormatBuildCommand(ClusterSpec spec, NodeSpec node) =>
+        spec.TalosOf(node).IsAtLeast(1, 13) ? InstallerTag.Command : $"{InstallerTag.Command} --push REGISTRY/NAME";
+
+    /// <summary>'up' builds the installer only if the spec names none, and can send it to a node only from Talos 1.13 on.</summary>
+    private static NextStep SuggestEnabling(ClusterSpec spec, NodeSpec node)
+    {
+        var isBuiltByUp = NodeImage.Select(spec, node) is { IsOwn: false, Archive: null } && spec.TalosOf(node).IsAtLeast(1, 13);
+        var build = isBuiltByUp ? "" : $"run '{FormatBuildCommand(spec, node)}', ";
+        return new($"set xdp.mode: guard in the spec, {build}then run", AdvisedCommand.Up);
+    }
+
+    private NextStep SuggestStep(ClusterSpec spec, NodeSpec node)
+    {
+        if (State == FilterState.Unknown || IsFaulty)
+        {
+            return NextStep.SeeWhy(AdvisedCommand.Doctor(node.Name));
+        }
+
+        var isSpecDropping = spec.Xdp.Mode is FilterMode.Guard or FilterMode.Enforce;
+        if (NeedsUpgrade)
+        {
+            var upgrade = SuggestUpgrade(spec, node);
+            return isSpecDropping ? upgrade : upgrade.Append($" and '{AdvisedCommand.GuardFilter}'");
+        }
+
+        if (State == FilterState.Missing)
+        {
+            return spec.Xdp.Mode == FilterMode.Off
+                ? SuggestEnabling(spec, node)
+                : new("to upgrade the node to the spec's image, run", AdvisedCommand.Up);
+        }
+
+        var isAsInSpec = !isSpecDropping && this != Stopped;
+        return NextStep.Run(isAsInSpec ? AdvisedCommand.GuardFilter : AdvisedCommand.Up);
+    }
+}
+
+internal enum FilterState
+{
+    /// <summary>The node or its agent was not observed.</summary>
+    Unknown,
+
+    /// <summary>The node's image lacks the extension.</summary>
+    Missing,
+
+    /// <summary>The filter is switched off or detached, or its agent is stopped.</summary>
+    Off,
+
+    /// <summary>The filter counts packets, and lets a flood pass.</summary>
+    Observing,
+
+    /// <summary>The filter drops floods, but cannot tell staked senders from others.</summary>
+    Protecting,
+
+    ProtectingWithPriority,
+}
+
+/// <summary>The status of the filter's agent on a node.</summary>
+/// <param name="LoadedAt">When it last took a configuration, by the node's clock.</param>
+/// <param name="HasFile">False when it started without a file. It then sees none until it restarts.</param>
+/// <param name="Mode">The mode in force.</param>
+internal sealed record FilterAgentObservation(DateTimeOffset LoadedAt, bool HasFile, FilterMode Mode)
+{
+    public bool MayDrop => Mode is FilterMode.Guard or FilterMode.Enforce;
+
+    /// <summary>True if the filter is attached to at least one interface.</summary>
+    public bool IsAttached { get; init; }
+
+    /// <summary>Why the attached filter limits nothing in any mode; null if nothing prevents that.</summary>
+    public string? Fault { get; init; }
+
+    /// <summary>False for agents before 0.7.0.</summary>
+    public bool LimitsWithoutStake { get; init; }
+
+    public bool HasStakeSource { get; init; }
+
+    public bool IsInStakeTable { get; init; }
+
+    /// <summary>Why the agent cannot recognize staked senders; null if it has a fresh stake table that lists the node.</summary>
+    public string? StakeProblem { get; init; }
+}

@@ -1,0 +1,94 @@
+using Slipway.Core.Installers;
+
+namespace Slipway.Core.Filter;
+
+/// <summary>Tells in a plan where the XDP filter begins to drop packets, and where it drops no flood even after the plan.</summary>
+internal static class FilterWarnings
+{
+    private const int MaxNames = 4;
+
+    public static IEnumerable<string> Find(DesiredState desired, ObservedState observed) =>
+        from node in desired.NodesInScope
+        where ValidatorNodes.Contains(node)
+        let text = Describe(desired.Spec, node, desired.Configs[node.Name], observed.Nodes.GetValueOrDefault(node.Name))
+        where text is not null
+        group node.Name by text into nodes
+        select $"the filter on {ShortList.Names([.. nodes], MaxNames)} {nodes.Key}";
+
+    /// <summary>Lists what a filter in this mode drops from version 0.7.0 of the extension on, and did not drop before.</summary>
+    public static string DescribeNewDrops(ClusterSpec spec)
+    {
+        var isGuard = spec.Xdp.Mode == FilterMode.Guard;
+        var excess = isGuard ? "floods" : "packets over the rate limits";
+        List<string> drops =
+        [
+            spec.Xdp.Stake is null
+                ? $"{excess} without a stake source (xdp.mode: {(isGuard ? "guard" : "enforce")} takes effect)"
+                : $"{excess} while the stake table is stale or does not list the node",
+            "floods that are spread over many ports",
+        ];
+        if (isGuard && spec.Policies.DenyCidrs.Count > 0)
+        {
+            drops.Add("all packets from policies.denyCIDRs, even without a flood");
+        }
+
+        return string.Join("; ", drops);
+    }
+
+    private static string? Describe(ClusterSpec spec, NodeSpec node, Sensitive wanted, NodeObservation? seen)
+    {
+        var mode = FilterSettings.ReadMode(wanted);
+        // Without the extension, the plan's upgrade comes first, and 'slipway xdp mode' would be refused.
+        if (mode is null or FilterMode.Off || (mode == FilterMode.Observe && seen is not { HasFilterExtension: true }))
+        {
+            return null;
+        }
+
+        var nextVersion = NodeImage.Select(spec, node).FilterVersion?.ToString() ?? seen?.FilterVersion;
+        var needsStakeTable = FilterProtection.NeedsStakeTable(nextVersion);
+        if (mode == FilterMode.Observe)
+        {
+            var upgrade = needsStakeTable && spec.Xdp.Stake is null ? $"{FilterProtection.SuggestUpgrade(spec, node)} and" : "run";
+            return $"only observes, and drops nothing; to drop floods, {upgrade} '{AdvisedCommand.GuardFilter}'";
+        }
+
+        if (needsStakeTable && DescribeMissingTable(spec, seen) is { } missing)
+        {
+            return $"only observes: its extension drops no flood without a stake table, and {missing}; to get an extension that needs "
+                + $"none, {FilterProtection.SuggestUpgrade(spec, node)}";
+        }
+
+        if (seen?.Config is not { } live || FilterSettings.ReadMode(live) is FilterMode.Guard or FilterMode.Enforce)
+        {
+            return null;
+        }
+
+        var start = mode == FilterMode.Guard ? "whenever the node is flooded (mode: guard)" : "(mode: enforce)";
+        return $"begins to drop packets {start}{DescribePriority(spec, seen, needsStakeTable)}";
+    }
+
+    /// <summary>Returns why an old agent will have no usable stake table; null if it may have one.</summary>
+    private static string? DescribeMissingTable(ClusterSpec spec, NodeObservation? seen)
+    {
+        if (spec.Xdp.Stake is null)
+        {
+            return "xdp.stake is not set";
+        }
+
+        return seen?.FilterAgent is { HasStakeSource: true } agent && FilterProtection.Decide(agent).NeedsUpgrade
+            ? agent.StakeProblem
+            : null;
+    }
+
+    private static string DescribePriority(ClusterSpec spec, NodeObservation seen, bool needsStakeTable)
+    {
+        const string Listed = "until a validator runs and the stake table lists its node";
+        return (spec.Xdp.Stake, seen.FilterAgent) switch
+        {
+            (null, _) => "; staked senders get no priority, because xdp.stake is not set",
+            (_, { StakeProblem: null }) => "",
+            _ when needsStakeTable => $", but not {Listed}",
+            _ => $"; staked senders get no priority {Listed}",
+        };
+    }
+}
