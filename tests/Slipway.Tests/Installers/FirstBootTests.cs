@@ -1,8 +1,12 @@
 using Slipway.Core.Configs;
+using Slipway.Core.Daemon;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
+using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
+using Slipway.Core.Upgrades;
+using Slipway.MachineConfig;
 using Slipway.Talos.Cosi;
 using Slipway.Tests.Doctor;
 using Slipway.Tests.Planning;
@@ -16,7 +20,7 @@ public sealed class FirstBootTests
     private const string EmptyId = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";
 
     [Fact]
-    public void The_first_installer_has_the_kernel_arguments_except_possible_secrets()
+    public void The_first_installer_has_the_network_arguments_except_possible_secrets()
     {
         var spec = ReadSpec("installerArchive: a.tar, kernelArgs: [net.ifnames=0, 'vlan=eth0.7:eth0', vendor.token=abc, ip=10.9.8.7]");
 
@@ -27,19 +31,81 @@ public sealed class FirstBootTests
     }
 
     [Theory]
+    [InlineData("transparent_hugepage=never", false)]
+    [InlineData("mitigations=off", false)]
+    [InlineData("nosmt", false)]
+    [InlineData("iommu=pt", false)]
+    [InlineData("nvme_core.default_ps_max_latency_us=0", false)]
+    [InlineData("net.ifnames=0", true)]
+    [InlineData("ixgbe.allow_unsupported_sfp=1", true)]
+    [InlineData("intel_iommu=off", true)]
+    public void Only_an_argument_that_the_network_may_need_makes_the_factory_necessary(string argument, bool needsFactory)
+    {
+        var spec = ReadSpec($"installerArchive: a.tar, kernelArgs: [nowatchdog, {argument}]");
+
+        var image = NodeImage.Select(spec, spec.Nodes[0]);
+
+        Assert.Equal(needsFactory, image.Reference != Stock);
+        Assert.Equal(needsFactory ? [argument] : null, image.ReferenceSchematic?.KernelArguments);
+    }
+
+    [Theory]
+    [InlineData]
+    [InlineData("net.ifnames=0", "nosmt")]
+    public void Another_change_keeps_the_first_installer_of_a_previous_release(params string[] previousArguments)
+    {
+        var spec = ReadSpec("installerArchive: a.tar, kernelArgs: [net.ifnames=0, nosmt]");
+        var node = spec.Nodes[0];
+        var previous = FirstInstallerWith(previousArguments);
+        var desired = Render(spec, NodeImage.Select(spec, node).Reference, "  nodeLabels: {rack: a}\n");
+        var seen = Sample.Configured(Render(spec, previous), node);
+
+        var action = Assert.Single(ConfigPlanner.ControlPlanes(desired, Observe(seen)));
+
+        Assert.StartsWith("machine.nodeLabels", Assert.Single(action.Changes).Path, StringComparison.Ordinal);
+        Assert.Equal(previous, InstallImages.In(ConfigPlanner.Wanted(desired, node, seen)));
+    }
+
+    [Theory]
+    [InlineData]
+    [InlineData("net.ifnames=0", "nosmt")]
+    public void The_checksums_of_a_previous_release_still_identify_the_spec(params string[] previousArguments)
+    {
+        const string Keys = "installerArchive: a.tar, kernelArgs: [net.ifnames=0, nosmt]";
+        var spec = ReadSpec(Keys);
+        var desired = Render(spec, NodeImage.Select(spec, spec.Nodes[0]).Reference);
+
+        // A first installer that the spec names is hashed as it is rendered, as every first installer was in previous releases.
+        var installer = FirstInstallerWith(previousArguments);
+        var previous = Render(ReadSpec($"{Keys}, installer: '{installer}'"), installer);
+        var applied = new AppliedSpec(SpecChecksum.ForAll(previous), "", new("up", "operator", default));
+        var stored = new DaemonRecord
+        {
+            Spec = applied.Checksum,
+            Applied = applied,
+            Rested = SpecChecksum.ForWhole(previous),
+        };
+
+        var record = SpecChecksum.Migrate(stored.WithApplied(SpecParts.Hash(previous)), desired);
+
+        Assert.True(SpecChecksum.Matches(desired, applied.Checksum));
+        Assert.False(SpecChecksum.Matches(Render(spec, installer, "  nodeLabels: {rack: a}\n"), applied.Checksum));
+        Assert.Equal(SpecChecksum.ForAll(desired), record.Spec);
+        Assert.Equal(SpecChecksum.ForWhole(desired), record.Rested);
+        Assert.Null(RepairBlocks.FindHold(record, SpecChecksum.ForAll(desired)));
+        Assert.False(new RepairRules(desired, ObservedState.Nothing, record).IsNew("cp1"));
+    }
+
+    [Theory]
     [InlineData(Stock, 0)]
     [InlineData("r.example/drifted:v1.13.9", 1)]
     public void A_node_that_was_installed_without_the_arguments_needs_no_change(string live, int actions)
     {
         var spec = ReadSpec("installerArchive: a.tar, kernelArgs: [net.ifnames=0]");
-        var desired = Sample.Desired(1, 0) with { Spec = spec };
-        var wanted = CreateConfig(NodeImage.Select(spec, spec.Nodes[0]).Reference);
-        desired = desired with { Configs = desired.Configs.ToDictionary(config => config.Key, _ => wanted) };
-        var seen = Sample.Configured(desired, spec.Nodes[0]) with { Config = CreateConfig(live) };
+        var desired = Render(spec, NodeImage.Select(spec, spec.Nodes[0]).Reference);
+        var seen = Sample.Configured(Render(spec, live), spec.Nodes[0]);
 
         Assert.Equal(actions, ConfigPlanner.ControlPlanes(desired, Observe(seen)).Count);
-
-        static Slipway.MachineConfig.Sensitive CreateConfig(string image) => new($"machine:\n  install:\n    image: {image}\n");
     }
 
     [Theory]
@@ -77,6 +143,16 @@ public sealed class FirstBootTests
     [InlineData("talos.platform=metal pti=on console=ttyS0", "")]
     public void Without_the_table_only_an_appended_console_reveals_firmware_arguments(string cmdline, string expected) =>
         Assert.Equal(expected, string.Join(' ', FirmwareArguments.InferFromOrder(cmdline)));
+
+    private static string FirstInstallerWith(string[] arguments) =>
+        arguments.Length == 0 ? Stock : $"factory.talos.dev/metal-installer/{new Schematic { KernelArguments = arguments }.Id}:v1.13.9";
+
+    private static DesiredState Render(ClusterSpec spec, string installer, string more = "") =>
+        Sample.Desired(1, 0) with
+        {
+            Spec = spec,
+            Configs = new Dictionary<string, Sensitive> { ["cp1"] = new($"machine:\n  install:\n    image: {installer}\n{more}") },
+        };
 
     private static ObservedState Observe(NodeObservation seen) =>
         ObservedState.Nothing with

@@ -178,7 +178,7 @@ internal sealed class DaemonNotice(
             return false;
         }
 
-        await records.UpdateAsync(change, cancellationToken);
+        await records.UpdateAsync(record => change(SpecChecksum.Migrate(record, desired)), cancellationToken);
         return true;
     }
 

@@ -1,4 +1,5 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Configs;
 using Slipway.Core.Doctor;
 using Slipway.Core.Filter;
 using Slipway.Core.Maintenance;
@@ -138,7 +139,7 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
     private string? FindNodeObstacle(PlannedAction action, NodeSpec node)
     {
         var seen = observed.Nodes[node.Name];
-        var wanted = FilterSettings.Complete(desired.Configs[node.Name], node, seen);
+        var wanted = ConfigPlanner.Wanted(desired, node, seen);
         if (Disturbs(action) && observed.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: false })
         {
             return $"someone cordoned {node.Name}";

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Daemon;
 
 /// <summary>Delays acting on a spec until it has been unchanged for a while, because a partly written file can be valid.</summary>
-/// <param name="Checksum">See <see cref="SpecChecksum.ForWhole"/>.</param>
+/// <param name="Checksum">See <see cref="SpecChecksum.ForWhole(DesiredState)"/>.</param>
 /// <param name="IsFirst">True for the spec that this process began with.</param>
 internal sealed record SpecDebounce(string Checksum, DateTimeOffset Ends, bool IsFirst)
 {

@@ -1,6 +1,5 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Doctor;
-using Slipway.Core.Filter;
 using Slipway.Core.Refusals;
 using Slipway.Core.Upgrades;
 
@@ -20,7 +19,7 @@ internal static class ReinstallRules
             return action;
         }
 
-        var wanted = FilterSettings.Complete(desired.Configs[seen.Name], desired.Spec.Nodes.First(node => node.Name == seen.Name), seen);
+        var wanted = ConfigPlanner.Wanted(desired, desired.Spec.Nodes.First(node => node.Name == seen.Name), seen);
         if (ConfigPlanner.Start(seen, wanted) is not { } live)
         {
             return action;

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
-using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Installers;
 
@@ -47,11 +46,15 @@ public sealed partial record NodeImage
     /// <summary>The schematic that the image factory has to know for <see cref="Reference"/>, also before an archive.</summary>
     public Schematic? ReferenceSchematic { get; init; }
 
-    /// <summary>
-    /// The first installer of a node with an archive, without the kernel arguments. Earlier releases wrote this reference into the machine
-    /// config. Null if it does not differ from <see cref="Reference"/>.
-    /// </summary>
+    /// <summary>The first installer of a node with an archive, as releases up to format 7 chose it: without kernel arguments.</summary>
     internal string? ReferenceWithoutArguments { get; init; }
+
+    /// <summary>The first installer as the release after that chose it: with all kernel arguments that are not secret.</summary>
+    internal string? ReferenceWithAllArguments { get; init; }
+
+    /// <summary>Other first installers that previous releases wrote into the machine config for the same spec.</summary>
+    internal IEnumerable<string> PreviousReferences =>
+        new[] { ReferenceWithoutArguments, ReferenceWithAllArguments }.OfType<string>().Except([Reference]);
 
     /// <summary>Extensions of the cluster, the profile and the node, as <c>vendor/name</c>; sorted.</summary>
     public IReadOnlyList<string> ListedExtensions { get; init; } = [];
@@ -133,32 +136,23 @@ public sealed partial record NodeImage
 
     /// <summary>
     /// Chooses the system that a blank machine runs until it receives its archive. The archive arrives over the network, which may depend
-    /// on the NIC's firmware and on any of the kernelArgs. The CPU layout can wait, so it creates no need for an image factory.
+    /// on the NIC's firmware and on some kernel arguments. All other arguments can wait, so they create no need for an image factory.
     /// </summary>
     private static NodeImage WithFirstInstaller(ClusterSpec spec, NodeSpec node, NodeImage image)
     {
         var schematic = new Schematic { Extensions = [.. image.ListedExtensions.Where(IsOfficial)] };
-        var arguments = (node.Layout?.KernelArgs ?? [])
-            .Union(node.KernelArgs)
-            .Where(argument => CanBeSentToFactory(argument, node))
-            .ToList();
-        var first = FromFactory(spec, image, schematic with { KernelArguments = arguments });
+        var arguments = FirstBootArguments.ListPublic(node);
+        var first = Choose(arguments.Where(FirstBootArguments.AffectsNetwork));
         return image with
         {
             Reference = first.Reference,
             ReferenceSchematic = first.Schematic,
-            ReferenceWithoutArguments = arguments.Count == 0 ? null : FromFactory(spec, image, schematic).Reference,
+            ReferenceWithoutArguments = arguments.Count == 0 ? null : Choose([]).Reference,
+            ReferenceWithAllArguments = arguments.Count == 0 ? null : Choose(arguments).Reference,
         };
-    }
 
-    /// <summary>Possible secrets stay in the locally built archive. So do a node's addresses, if its machine config sets them.</summary>
-    private static bool CanBeSentToFactory(string argument, NodeSpec node) =>
-        argument.Split('=')[0] switch
-        {
-            "ip" => node.Interface is null,
-            "bond" or "vlan" or "module_blacklist" or "modprobe.blacklist" or "net.naming_scheme" => true,
-            _ => KernelArgumentText.Mask(argument) == argument,
-        };
+        NodeImage Choose(IEnumerable<string> chosen) => FromFactory(spec, image, schematic with { KernelArguments = [.. chosen] });
+    }
 
     /// <summary>Uses the stock installer if nothing is added to it. Talos 1.14 and later have no stock installer.</summary>
     private static NodeImage FromFactory(ClusterSpec spec, NodeImage image, Schematic schematic)

@@ -94,6 +94,7 @@ public sealed partial class Repairer
     private DaemonRecord Reconcile(DaemonRecord record, Review review, string location)
     {
         var checksum = review.Spec.Checksum;
+        record = SpecChecksum.Migrate(record, review.Desired);
         record = review.Spec.HoldIfOutdated(record, review.Now);
         if (record.Applied?.Checksum == checksum)
         {

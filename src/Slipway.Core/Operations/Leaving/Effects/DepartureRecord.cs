@@ -22,7 +22,7 @@ internal static class DepartureRecord
             return proposal;
         }
 
-        var lines = steps.Select(step => $"{step.Phase} {step.Target}").Prepend(Heading(wanted, names));
+        var lines = steps.Select(step => $"{step.Phase} {step.Target}").Prepend($"{SpecChecksum.ForAll(wanted)} {JoinNames(names)}");
         return proposal with
         {
             Phases = new(proposal.Phases.All)
@@ -43,7 +43,7 @@ internal static class DepartureRecord
         CancellationToken cancellationToken
     )
     {
-        if (FindLastRun(readOnly) is not { } folder || ReadSteps(folder, Heading(readOnly.Desired, names)) is not { } steps)
+        if (FindLastRun(readOnly) is not { } folder || ReadSteps(folder, readOnly.Desired, names) is not { } steps)
         {
             return null;
         }
@@ -57,7 +57,7 @@ internal static class DepartureRecord
     /// <summary>Lists the targets of the last run if it replaced this node in the spec, and then failed or was interrupted.</summary>
     public static List<string> ListUnfinishedTargets(RunContext readOnly, string name)
     {
-        if (FindLastRun(readOnly) is not { } folder || ReadSteps(folder, Heading(readOnly.Desired, [name])) is not { } steps)
+        if (FindLastRun(readOnly) is not { } folder || ReadSteps(folder, readOnly.Desired, [name]) is not { } steps)
         {
             return [];
         }
@@ -68,7 +68,7 @@ internal static class DepartureRecord
     private static string? FindLastRun(RunContext readOnly) =>
         JournalReader.FindLastLockedRun(readOnly.Folder, readOnly.Ports.Time.GetUtcNow());
 
-    private static HashSet<(string Phase, string Target)>? ReadSteps(string folder, string heading)
+    private static HashSet<(string Phase, string Target)>? ReadSteps(string folder, DesiredState wanted, IReadOnlyList<string> names)
     {
         var path = Path.Combine(folder, FileName);
         if (!File.Exists(path))
@@ -77,7 +77,11 @@ internal static class DepartureRecord
         }
 
         var lines = RegularFile.ReadText(path).Split('\n');
-        if (lines[0] != heading)
+        if (
+            lines[0].Split(' ', 2) is not [var checksum, var removed]
+            || removed != JoinNames(names)
+            || !SpecChecksum.Matches(wanted, checksum)
+        )
         {
             return null;
         }
@@ -85,6 +89,5 @@ internal static class DepartureRecord
         return [.. lines.Skip(1).Select(line => line.Split(' ', 2)).Select(words => (words[0], words[^1]))];
     }
 
-    private static string Heading(DesiredState wanted, IReadOnlyList<string> names) =>
-        $"{SpecChecksum.ForAll(wanted)} {string.Join(' ', names.Order(StringComparer.Ordinal))}";
+    private static string JoinNames(IReadOnlyList<string> names) => string.Join(' ', names.Order(StringComparer.Ordinal));
 }

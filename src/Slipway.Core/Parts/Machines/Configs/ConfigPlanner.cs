@@ -84,9 +84,16 @@ public static class ConfigPlanner
         seen.Mode switch
         {
             NodeMode.Maintenance => Install(desired, node, seen),
-            NodeMode.Configured => Change(desired, node, seen, FilterSettings.Complete(desired.Configs[node.Name], node, seen)),
+            NodeMode.Configured => Change(desired, node, seen, Wanted(desired, node, seen)),
             _ => null,
         };
+
+    /// <summary>Returns the config that a run sends: the rendered config, with the settings that the node keeps.</summary>
+    internal static Sensitive Wanted(DesiredState desired, NodeSpec node, NodeObservation seen)
+    {
+        var config = FilterSettings.Complete(desired.Configs[node.Name], node, seen);
+        return InstallImages.KeepFirstInstaller(desired.Spec, node, seen, config);
+    }
 
     /// <summary>
     /// The config that a change to <paramref name="wanted"/> starts from: the one in force, or the saved one when only that one has to
@@ -160,7 +167,6 @@ public static class ConfigPlanner
         }
 
         var wanted = config.Reveal();
-        live = InstallImages.AlignFirstInstaller(NodeImage.Select(desired.Spec, node), live, wanted);
         var differences = ConfigDiff.Compare(live, wanted);
         if (differences.Count > 0 && KubernetesImages.Compare(live, wanted) is { Count: > 0 } images)
         {

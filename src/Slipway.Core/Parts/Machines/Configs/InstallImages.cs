@@ -14,12 +14,26 @@ internal static class InstallImages
     public static string? In(Sensitive config) => s_known.GetValue(config, Read);
 
     /// <summary>
-    /// Returns the live config with the wanted first installer, if the two installers differ only in their kernel arguments. An installed
-    /// node no longer uses its first installer, so that difference alone is no reason to send a config.
+    /// Returns the wanted config with the node's current first installer, if that is only another choice for the same image. An installed
+    /// node no longer uses its first installer, so there is no reason to change it.
     /// </summary>
+    public static Sensitive KeepFirstInstaller(ClusterSpec spec, NodeSpec node, NodeObservation seen, Sensitive wanted)
+    {
+        var image = NodeImage.Select(spec, node);
+        var equivalents = image.PreviousReferences.ToList();
+        if (equivalents.Count == 0 || seen.Config is null || In(seen.Config) is not { } current || !equivalents.Contains(current))
+        {
+            return wanted;
+        }
+
+        // If the config also uses the reference elsewhere, such as in a manifest, the plan lists the change of the installer instead.
+        return wanted.Reveal().Split(image.Reference) is [var before, var after] ? new Sensitive(before + current + after) : wanted;
+    }
+
+    /// <summary>Returns the live config with the wanted first installer, if it has the one that a previous release chose.</summary>
     public static string AlignFirstInstaller(NodeImage image, string live, string wanted) =>
-        image.ReferenceWithoutArguments is { } previous && wanted.Contains(image.Reference, StringComparison.Ordinal)
-            ? live.Replace(previous, image.Reference, StringComparison.Ordinal)
+        wanted.Contains(image.Reference, StringComparison.Ordinal)
+            ? image.PreviousReferences.Aggregate(live, (text, other) => text.Replace(other, image.Reference, StringComparison.Ordinal))
             : live;
 
     private static string? Read(Sensitive config)

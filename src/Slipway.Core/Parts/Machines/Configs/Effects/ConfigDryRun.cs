@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Slipway.Core.Filter;
 using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Configs.Effects;
@@ -111,7 +110,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
             .Node(node)
             .ApplyConfigurationAsync(
                 new ApplyRequest(
-                    FilterSettings.Complete(desired.Configs[node.Name], node, seen),
+                    ConfigPlanner.Wanted(desired, node, seen),
                     ApplyMode.Auto,
                     seen.Mode == NodeMode.Maintenance,
                     DryRun: true,

@@ -62,7 +62,7 @@ internal sealed class NodeConfigurer(
         CancellationToken cancellationToken
     )
     {
-        var wanted = FilterSettings.Complete(desired.Configs[node.Name], node, before);
+        var wanted = ConfigPlanner.Wanted(desired, node, before);
         Record(node, before, wanted);
         if (action.Kind == ActionKind.Execute)
         {

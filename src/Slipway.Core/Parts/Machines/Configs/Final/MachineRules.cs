@@ -106,7 +106,7 @@ internal static class MachineRules
         var (image, path) = config.Setting(Kind, "installer.image", "machine.install.image");
         var wanted = NodeImage.Select(request.Spec, request.Node);
         var expected = wanted.Reference;
-        if (image.Text() != expected && image.Text() != (wanted.ReferenceWithoutArguments ?? expected))
+        if (image.Text() != expected && !wanted.PreviousReferences.Contains(image.Text()))
         {
             config.Error(
                 image,
