@@ -13,7 +13,7 @@ public static class SpecInstallers
     /// <returns>Knows an archive by <c>sha256:</c> and the digest of its file.</returns>
     public static Func<string, IReadOnlyList<string>?> In(string path) => image => Find(path, image)?.Extensions;
 
-    /// <summary>The kernel arguments of those that 'slipway extension installer' built and named; others have none.</summary>
+    /// <summary>The kernel arguments of those that Slipway built and named; others have none.</summary>
     public static Func<string, IReadOnlyList<string>?> ArgumentsIn(string path) =>
         image => Find(path, image) is { IsBuiltHere: true } known ? ListArguments(known) : null;
 

@@ -80,7 +80,7 @@ internal static class CommandGuesses
             "did you mean 'slipway xdp mode observe'? If the nodes do not have the XDP filter yet, "
                 + "see docs/how-to/enable-the-xdp-filter.md"
         ),
-        (["xdp install"], "did you mean 'slipway extension installer'? 'slipway up' then installs the XDP filter on the nodes"),
+        (["xdp install"], "set xdp.mode in the spec; 'slipway up' then installs the XDP filter on the nodes"),
         (["xdp disable", "xdp off", "filter disable"], "did you mean 'slipway xdp mode off'?"),
         (["xdp observe"], "did you mean 'slipway xdp mode observe'?"),
         (["xdp guard"], "did you mean 'slipway xdp mode guard'?"),

@@ -5,10 +5,7 @@ internal static class HelpGroups
 {
     public static IReadOnlyList<(string Title, string[] Commands)> All { get; } =
     [
-        (
-            "Build a cluster (start with init or import, then continue in this order)",
-            ["init", "import", "extension installer", "up", "policy enforce", "verify"]
-        ),
+        ("Build a cluster (start with init or import, then continue in this order)", ["init", "import", "up", "policy enforce", "verify"]),
         ("Try Slipway without hardware", ["rehearse"]),
         ("Operate a cluster", ["status", "plan", "doctor", "validator", "versions"]),
         ("Manage Cilium, network policies and the XDP filter", ["cilium", "policy", "flows", "hubble", "xdp", "extension", "bench"]),

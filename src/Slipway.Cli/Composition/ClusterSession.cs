@@ -1,6 +1,7 @@
 using Slipway.Cli.Commands;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Input;
+using Slipway.Cli.Installers;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Cli.Reporting;
@@ -33,6 +34,9 @@ public sealed partial record ClusterSession : IAsyncDisposable
     /// <summary>Null when schematics need not be registered.</summary>
     public ImageFactoryClient? Factory { get; init; }
 
+    /// <inheritdoc cref="RunPorts.Installers"/>
+    internal IInstallerBuilder? Installers { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     public required RunOptions Options { get; set; }
@@ -59,7 +63,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
     {
         var session = context.Environment.Sessions(input);
         session.PrepareOutput(context);
-        return session;
+        return session with { Installers = session.Installers ?? new LocalInstallerBuilder(context, input.Folder) };
     }
 
     private void PrepareOutput(CommandContext context)
@@ -114,6 +118,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
             Clusters = Clusters,
             Helm = Helm,
             Factory = Factory,
+            Installers = Installers,
             Reporter = reporter,
             Time = Time,
         };

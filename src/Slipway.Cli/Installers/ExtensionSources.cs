@@ -23,7 +23,7 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
 {
     public const string FilterFile = $"{FilterExtension.Name}.tar";
 
-    private const string BuildHint = $"a release includes it next to slipway; in Slipway's sources, image/build.sh builds {FilterFile}";
+    public const string BuildHint = $"a release includes it next to slipway; in Slipway's sources, image/build.sh builds {FilterFile}";
 
     private readonly Dictionary<ReleaseVersion, IReadOnlyDictionary<string, string>> _official = [];
 
@@ -108,7 +108,8 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
     private static string ShortName(string name) => name[(name.LastIndexOf('/') + 1)..];
 
     private static string GiveHint(List<string> missing) =>
-        $"name the images yourself: {string.Join(' ', missing.Select(name => $"--extension REGISTRY/{name}:VERSION"))}";
+        $"name the images yourself: {InstallerTag.Command} "
+        + string.Join(' ', missing.Select(name => $"--extension REGISTRY/{name}:VERSION"));
 
     private static ExtensionSource FindFilter(CommandContext context, string home, bool isPrinted)
     {
@@ -136,7 +137,8 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
         return new ExtensionSource(FilterExtension.Name, places[0], IsLocal: true);
     }
 
-    private static ExtensionSource Read(CommandContext context, string argument)
+    /// <param name="argument">A path or an image reference.</param>
+    public static ExtensionSource Read(CommandContext context, string argument)
     {
         var path = context.FullPath(argument);
         if (!Path.Exists(path))

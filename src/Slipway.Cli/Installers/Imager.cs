@@ -90,42 +90,44 @@ internal sealed record Imager(string Program)
         );
     }
 
+    /// <param name="note">Is told whether and why the installer is built.</param>
+    /// <param name="line">Called for each line that the imager prints.</param>
     /// <returns>Path of the installer. One that was there is replaced only by a whole one.</returns>
     public async Task<string> BuildAsync(
-        CommandContext context,
         InstallerRequest request,
         string target,
         string keys,
+        Action<string> note,
+        Action<string> line,
         CancellationToken cancellationToken
     )
     {
-        // Beside the file, so that the rename is atomic; unique, because another run may be building too.
         var file = request.FileIn(target);
-        var draft = $"{file}.{Guid.NewGuid():N}.work";
-        var run = Prepare(request, draft, $"{draft}/out", keys);
         try
         {
             var record = BuildRecord.Create(file, this, request, keys);
             if (record.IsUpToDate())
             {
-                context.Output.Note($"{file} is up to date; to force a rebuild, delete it");
+                note($"{file} is up to date; to force a rebuild, delete it");
                 return file;
             }
 
             if (File.Exists(file))
             {
-                context.Output.Note($"replacing {file}; 'slipway up' then upgrades and reboots the nodes that run it");
+                note($"replacing {file}; 'slipway up' then upgrades and reboots the nodes that run it");
             }
 
             var extensions = string.Join(", ", request.Extensions.Select(source => source.Name));
-            context.Output.Note($"building for {string.Join(", ", request.Nodes)} with {extensions}");
+            note($"building for {string.Join(", ", request.Nodes)} with {extensions}");
+            using var draft = BuildFolder.Create(file);
+            var run = Prepare(request, draft.Path, $"{draft.Path}/out", keys);
             Directory.CreateDirectory(run.Output);
             foreach (var (archive, folder) in run.Unpacked)
             {
                 await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(folder).FullName, false, cancellationToken);
             }
 
-            await RunAsync(run.Arguments, run.Profile, line => context.Output.Note($"  {line}"), cancellationToken);
+            await RunAsync(run.Arguments, run.Profile, line, cancellationToken);
             File.Move(ImageArchive.In(run.Output), file, overwrite: true);
             record.Write();
             return file;
@@ -136,13 +138,6 @@ internal sealed record Imager(string Program)
             {
                 Hint = "free disk space, or make that directory writable; the spec was not changed",
             };
-        }
-        finally
-        {
-            if (Directory.Exists(draft))
-            {
-                Directory.Delete(draft, recursive: true);
-            }
         }
     }
 
@@ -187,7 +182,7 @@ internal sealed record Imager(string Program)
         {
             throw new SlipwayException(FailureReason.LocalState, $"could not start {Program}: {error.Message}", error)
             {
-                Hint = $"set --imager or {Variable} to a working imager, docker or podman",
+                Hint = $"name a working imager, docker or podman in {Variable}",
             };
         }
     }

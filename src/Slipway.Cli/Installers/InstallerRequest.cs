@@ -7,6 +7,9 @@ namespace Slipway.Cli.Installers;
 /// <summary>One installer to build, and the nodes that it is for.</summary>
 internal sealed record InstallerRequest
 {
+    /// <summary>Where 'talosctl gen secureboot' writes the keys by default.</summary>
+    public const string DefaultKeysFolder = "_out";
+
     /// <summary>Files that 'talosctl gen secureboot' writes and the imager reads (Talos: pkg/machinery/constants).</summary>
     public static readonly string[] SecureBootFiles = ["uki-signing-key.pem", "uki-signing-cert.pem", "pcr-signing-key.pem"];
 

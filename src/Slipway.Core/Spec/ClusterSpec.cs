@@ -42,6 +42,11 @@ public sealed record ClusterSpec
     /// </summary>
     public string? InstallerArchive { get; init; }
 
+    /// <summary>The directory of the installers that 'up' builds, absolute or relative to cluster.yaml.</summary>
+    internal string InstallerFolder { get; init; } = DefaultInstallerFolder;
+
+    internal const string DefaultInstallerFolder = "installers";
+
     /// <summary>Host of the image factory that makes installers with kernel arguments and extensions in them.</summary>
     public string ImageFactory { get; init; } = PublicFactory;
 
@@ -131,7 +136,12 @@ public sealed record ClusterSpec
     /// <summary>The spec with another path for every installer's archive.</summary>
     public ClusterSpec WithArchives(Func<string, string> place)
     {
-        return this with { InstallerArchive = Place(InstallerArchive), Nodes = [.. Nodes.Select(Node)] };
+        return this with
+        {
+            InstallerArchive = Place(InstallerArchive),
+            InstallerFolder = place(InstallerFolder),
+            Nodes = [.. Nodes.Select(Node)],
+        };
 
         NodeSpec Node(NodeSpec node) =>
             node with

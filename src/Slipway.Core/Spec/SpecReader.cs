@@ -21,12 +21,15 @@ public static class SpecReader
     /// <summary>For making installers with the filter, which the spec can name only once they are made.</summary>
     public static SpecResult ReadForInstallers(string file, string text) =>
         Open(
-            Read(file, text, SpecRules.All.Where(rule => rule != ExtensionRules.CheckExtension && rule != VersionRules.CheckInstallerArchive))
+            Read(
+                file,
+                text,
+                SpecRules.All.Where(rule => rule != ExtensionRules.CheckExtension && rule != VersionRules.CheckInstallerArchive)
+            )
         );
 
-    /// <summary>Reads a spec whose installer may still have to be built: that is a warning, so that it hides no mistake.</summary>
-    internal static SpecResult ReadForValidation(string file, string text) =>
-        Read(file, text, SpecRules.All.Select(rule => rule == ExtensionRules.CheckExtension ? ExtensionRules.WarnOfExtension : rule));
+    /// <summary>Reads a spec to check it: an error that stops only one change is still reported as an error.</summary>
+    internal static SpecResult ReadForValidation(string file, string text) => Read(file, text, SpecRules.All);
 
     /// <summary>For a cluster that runs although it breaks a rule: its configs must still be compared with the spec.</summary>
     internal static SpecResult ReadWithoutRules(string file, string text) => Read(file, text, []);

@@ -90,6 +90,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
                 Helm = BusyPort.Create(cluster.Helm, time),
                 // Rehearsed machines have their own image factory.
                 Factory = null,
+                Installers = new StubInstallerBuilder(),
             };
             return new RehearsalSession(options.Time, host, cluster, folder);
         }

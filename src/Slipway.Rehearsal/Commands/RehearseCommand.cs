@@ -293,7 +293,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         {
             // This is not part of the first command, because building an installer requires Docker or Podman.
             context.Output.Note(
-                $"To include the XDP filter, add --filter observe to 'slipway init', and then run 'slipway extension installer'."
+                $"To include the XDP filter, add --filter guard to 'slipway init'. 'slipway up' then needs Docker or Podman."
             );
         }
 

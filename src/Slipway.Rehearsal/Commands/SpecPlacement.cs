@@ -26,6 +26,7 @@ internal static class SpecPlacement
             Nodes = [.. spec.Nodes.Select(node => Place(node, machines[node.Name]))],
             // Secrets of the real cluster are used where its own base configs need them, and never made anew beside the spec.
             SecretsFile = TakesSecrets(spec) ? Path.Combine(folder, SecretsFile) : spec.SecretsFile,
+            InstallerFolder = Path.Combine(folder, ClusterSpec.DefaultInstallerFolder),
             Cilium = spec.Cilium with { Chart = AtHand(spec.Cilium.Chart) },
         };
     }

@@ -22,12 +22,14 @@ public sealed class OwnSpecTests : IDisposable
             kubernetes: {version: v1.34.1}
             network: {operatorCIDRs: [192.0.2.0/24]}
             patches: {all: [labels.yaml]}
+            xdp: {mode: observe}
             nodes:
               - {name: fra-cp-1, address: 10.0.0.11, role: controlplane, install: {disk: /dev/sda}}
               - name: fra-val-1
                 address: 10.0.0.21
                 role: worker
                 profile: agave
+                talos: {version: v1.13.9}
                 install: {serial: S1}
                 interface: {name: eth7, addresses: [10.0.0.21/24], gateway: 10.0.0.1}
             """

@@ -1,10 +1,11 @@
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
+using Slipway.Tests.Extension;
 using Slipway.Tests.Installers;
 
 namespace Slipway.EndToEnd.Tests.Xdp;
 
-/// <summary>Nodes with an installer from 'slipway extension installer', and machines that change their role.</summary>
+/// <summary>Nodes with an installer that Slipway builds, and machines that change their role.</summary>
 public sealed class BuiltInstallerTests
 {
     private const string Filter = "profiles: {agave: {installer: registry.example/installer-xdp:v1.13.9}}\nxdp: {mode: observe}\n";
@@ -12,13 +13,49 @@ public sealed class BuiltInstallerTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_hints_lead_from_a_cluster_without_the_filter_to_one_with_it_and_an_outdated_installer_is_refused()
+    public async Task Up_builds_an_installer_only_when_a_node_needs_it_and_before_any_change()
+    {
+        await using var lab = await Lab.StartAsync(1, 1, Cancel);
+        await lab.ChangeSpecAsync(spec => spec + "xdp: {mode: observe}\nprofiles: {agave: {kernelArgs: [nowatchdog]}}\n", Cancel);
+        await File.WriteAllBytesAsync(Path.Combine(lab.Folder, "agent"), SampleParts.Content().Agent.ToArray(), Cancel);
+        await File.WriteAllBytesAsync(Path.Combine(lab.Folder, "filter.o"), SampleParts.Content().XdpObject.ToArray(), Cancel);
+        await SucceedAsync(lab.SlipwayAsync("extension", "build", "--agent", "agent", "--object", "filter.o"));
+        var imager = StandInImager.Write(lab.Folder);
+        var installers = Path.Combine(lab.Folder, "installers");
+
+        var refused = await RunWithImagerAsync(lab, "missing-imager", "up", "--yes");
+        Assert.Contains("cannot build the installer", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(0, lab.Count(LedgerKind.InstallStarted));
+        await SucceedAsync(RunWithImagerAsync(lab, imager, "up", "--yes"));
+        Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
+
+        // A fresh clone has neither directory.
+        Directory.Delete(installers, recursive: true);
+        Directory.Delete(Path.Combine(lab.Folder, ".slipway"), recursive: true);
+        await SucceedAsync(lab.UpAsync());
+        await SucceedAsync(lab.SlipwayAsync("xdp", "mode", "off", "--yes"));
+        await SucceedAsync(lab.PlanAsync());
+        await SucceedAsync(lab.SlipwayAsync("xdp", "mode", "observe", "--yes"));
+        Assert.False(Directory.Exists(installers));
+        Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
+
+        await lab.ChangeSpecAsync(spec => spec.Replace("[nowatchdog]", "[nowatchdog, nosmt]", StringComparison.Ordinal), Cancel);
+        var failed = await RunWithImagerAsync(lab, "/bin/false", "reprovision", "w1", "--yes");
+        Assert.Contains("phase installers", failed.Error, StringComparison.Ordinal);
+        Assert.Equal(0, lab.Count(LedgerKind.Reset));
+        await SucceedAsync(RunWithImagerAsync(lab, imager, "reprovision", "w1", "--yes"));
+        Assert.Equal(2, lab.Count(LedgerKind.Upgraded));
+        await SucceedAsync(lab.PlanAsync());
+    }
+
+    [Fact]
+    public async Task A_named_installer_brings_the_filter_and_is_refused_once_it_is_outdated()
     {
         await using var lab = await Lab.StartAsync(1, 1, Cancel);
         await lab.ChangeSpecAsync(spec => spec + "profiles: {agave: {kernelArgs: [nowatchdog]}}\n", Cancel);
         await SucceedAsync(lab.UpAsync());
         Assert.Contains(
-            "run 'slipway extension installer'",
+            "'slipway up' applies them",
             (await lab.SlipwayAsync("xdp", "mode", "observe", "--yes")).Error,
             StringComparison.Ordinal
         );
@@ -76,6 +113,16 @@ public sealed class BuiltInstallerTests
         Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
         await SucceedAsync(lab.PlanAsync());
     }
+
+    private static Task<SlipwayProcess> RunWithImagerAsync(Lab lab, string imager, params string[] args) =>
+        SlipwayProcess.RunAsync(
+            new SlipwayProcess.Start
+            {
+                Folder = lab.Folder,
+                Variables = new Dictionary<string, string> { ["SLIPWAY_IMAGER"] = imager },
+            },
+            args
+        );
 
     private static async Task<Lab> StartWithFilterAsync(int controlPlanes)
     {

@@ -53,8 +53,14 @@ public sealed class SentInstallerTests
         Assert.Equal((2, 2), (lab.Count(LedgerKind.ImageImported), lab.Count(LedgerKind.Upgraded)));
         Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
 
+        // Only the control plane is upgraded, and it does not need the archive.
         File.Delete(archive);
+        await lab.ChangeSpecAsync(
+            spec => spec.Replace("role: controlplane", "role: controlplane\n  talos: {kernelArgs: [nosmt]}", StringComparison.Ordinal),
+            cancellationToken
+        );
         var withoutFile = await lab.UpAsync();
         Assert.True(withoutFile.ExitCode == 0, withoutFile.Error);
+        Assert.Equal((2, 3), (lab.Count(LedgerKind.ImageImported), lab.Count(LedgerKind.Upgraded)));
     }
 }

@@ -36,7 +36,7 @@ public sealed class HelpPageTests
     {
         var listed = await ListMainCommandsAsync();
 
-        Assert.Equal(["init", "import", "extension installer", "up", "policy enforce", "verify"], listed.Take(6));
+        Assert.Equal(["init", "import", "up", "policy enforce", "verify"], listed.Take(5));
     }
 
     [Fact]

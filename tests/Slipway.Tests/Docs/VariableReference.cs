@@ -26,8 +26,8 @@ internal static partial class VariableReference
         ("SLIPWAY_CILIUM", $"The path of the Cilium CLI, for `verify --connectivity-test`. {Search}"),
         (
             "SLIPWAY_IMAGER",
-            "The path of Talos' imager, or of `docker` or `podman` to run the imager's container, like `extension installer "
-                + "--imager`. By default, Slipway looks for `imager`, `docker` and `podman`, in that order."
+            "The path of Talos' imager, or of `docker` or `podman` to run the imager's container, for `up` and `extension "
+                + "installer`. By default, Slipway looks for `imager`, `docker` and `podman`, in that order."
         ),
         ("SLIPWAY_PROBE", "The path of `slipway-probe`, which runs in pods to take measurements. Defaults to the copy next to `slipway`."),
         (

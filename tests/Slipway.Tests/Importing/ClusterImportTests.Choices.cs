@@ -66,6 +66,38 @@ public sealed partial class ClusterImportTests
         Assert.Contains(error.Diagnostics, finding => finding.File == "w1" && finding.Message.StartsWith("GRUB", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("factory.talos.dev/installer", true)]
+    [InlineData("registry.example/installer", false)]
+    public void A_chosen_filter_replaces_the_public_installer_of_workers_only(string repository, bool isBuiltByUp)
+    {
+        var schematic = new Schematic { Extensions = ["siderolabs/nvme-cli"] };
+        var boot = new BootObservation
+        {
+            SchematicId = schematic.Id,
+            Schematic = schematic,
+            Uki = true,
+        };
+        var installer = $"{repository}/{schematic.Id}:v1.13.9";
+        var install = $"machine: {{install: {{image: '{installer}'}}}}";
+        var cluster = Patched(CreateHandMade("v1.13.9", install), "cp1", install);
+        DiskObservation disk = new("/dev/sda", "S1", null, "disk", 500_000_000_000, true, false);
+        var nodes = cluster.Nodes.Select(node => new LiveNode(node.Seen with { Boot = boot, Disks = [disk] }, node.Address, null));
+        var choices = new DraftChoices
+        {
+            Client = ValidatorClient.Agave,
+            Filter = FilterMode.Observe,
+            OperatorCidrs = ["198.51.100.0/24"],
+        };
+
+        var spec = SpecReader.Read("cluster.yaml", ClusterImport.Create(cluster with { Nodes = [.. nodes] }, choices).Text).Spec!;
+
+        var worker = NodeImage.Select(spec, spec.Workers.First());
+        Assert.Equal(isBuiltByUp, worker.IsBuiltByUp);
+        Assert.Equal(["siderolabs/nvme-cli"], worker.ListedExtensions);
+        Assert.Equal(installer, NodeImage.Select(spec, spec.ControlPlanes.First()).Reference);
+    }
+
     [Fact]
     public void An_upgraded_cluster_with_a_factory_image_follows_the_versions_of_its_spec()
     {

@@ -12,7 +12,7 @@ public sealed class DayZeroTests
                 .GetFields()
                 .Select(field => (string)field.GetRawConstantValue()!)
                 .Concat([PhaseIds.ValidatorSettings, PhaseIds.Keys, PhaseIds.Validators, PhaseIds.ValidatorRestart, PhaseIds.Identities])
-                .Concat([PhaseIds.KeptNetwork, PhaseIds.InstallWorkers, PhaseIds.UpgradeWorkers])
+                .Concat([PhaseIds.Installers, PhaseIds.KeptNetwork, PhaseIds.InstallWorkers, PhaseIds.UpgradeWorkers])
                 .Order(StringComparer.Ordinal),
             DayZero.Phases.Select(phase => phase.Id).Order(StringComparer.Ordinal)
         );

@@ -52,9 +52,11 @@ public sealed class SinglePhaseTests : IDisposable
             },
         };
 
-        var error = await Assert.ThrowsAsync<SlipwayException>(() =>
-            new ArchiveCheck(Upgrades.UpgradePlannerTests.Desired(), state).RunAsync(TestContext.Current.CancellationToken)
-        );
+        var desired = Upgrades.UpgradePlannerTests.Desired();
+        desired = desired with { Spec = desired.Spec with { InstallerArchive = "installer.tar" } };
+        var check = new ArchiveCheck(desired, state, builder: null, approved: null, wipes: false);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => check.RunAsync(TestContext.Current.CancellationToken));
 
         Assert.Equal((FailureReason.Preflight, "it is empty"), (error.Reason, error.Found));
     }

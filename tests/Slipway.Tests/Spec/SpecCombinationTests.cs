@@ -56,18 +56,13 @@ public sealed class SpecCombinationTests
     }
 
     [Theory]
-    [InlineData(
-        "profile: agave",
-        "mode: observe",
-        "error: xdp.mode: the XDP filter needs the extension slipway-xdp, which standard installers do not include; "
-            + "no other installer is set for sol-1"
-    )]
+    [InlineData("profile: agave", "mode: observe", "warning: xdp.mode: Talos before 1.13 can get the XDP")]
     [InlineData("profile: agave", "mode: off", null)]
     [InlineData("profile: none", "mode: enforce, stake: {file: stake.json}", null)]
-    [InlineData("labels: {slipway/role: validator}", "mode: observe", "error: xdp.mode: the XDP filter needs the extension")]
+    [InlineData("labels: {slipway/role: validator}", "mode: observe", "but none is set for sol-1")]
     [InlineData("profile: agave, labels: {slipway/role: other}", "mode: observe", null)]
     [InlineData("profile: agave, talos: {version: v1.12.4, installer: \"registry.internal/installer:v1.12.4\"}", "mode: observe", null)]
-    public void The_filter_needs_an_installer_that_brings_it(string node, string mode, string? finding)
+    public void Talos_before_1_13_needs_a_named_installer_for_the_filter(string node, string mode, string? finding)
     {
         var text =
             $"{GoodSpecs.Minimal}\n  - {{name: sol-1, address: 10.0.0.21, role: worker, install: {{disk: /dev/sda}}, {node}}}\nxdp: "

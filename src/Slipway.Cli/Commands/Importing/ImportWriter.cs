@@ -4,6 +4,8 @@ using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Importing;
+using Slipway.Core.Installers;
+using Slipway.Core.Policies;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
@@ -142,9 +144,15 @@ internal static class ImportWriter
             return $"'slipway plan{option}' shows what 'slipway up' would change in the cluster";
         }
 
-        var commands = SpecWriter.ListNextCommands(imported.Draft).Select(command => $"'{command}{option}'");
+        var needsRegistry = SpecWriter.NeedsRegistry(imported.Draft) || NamesInstallerOfValidator(imported);
+        var commands = SpecWriter.ListNextCommands(imported.Draft, needsRegistry).Select(command => $"'{command}{option}'");
         return $"run {string.Join(", then ", commands)}, which shows its plan before it changes anything";
     }
+
+    /// <summary>An import keeps an installer from the operator's own registry, and that image lacks a newly chosen filter.</summary>
+    private static bool NamesInstallerOfValidator(ImportedSpec imported) =>
+        SpecReader.Read(GlobalOptions.DefaultFile, imported.Text).Spec is { } spec
+        && ValidatorNodes.Find(spec).Any(node => !NodeImage.Select(spec, node).IsBuiltByUp);
 
     /// <summary>An error may quote a secret of its patch, and cluster.yaml goes into git.</summary>
     private static string WithoutValues(Diagnostic error) =>
@@ -157,10 +165,6 @@ internal static class ImportWriter
         {
             File = GlobalOptions.DefaultFile,
             Text = imported.Text,
-            // 'extension installer' has yet to build the installer that a newly chosen filter needs.
-            Read = imported.Draft is { Filter: not FilterMode.Off }
-                ? SpecReader.ReadForValidation(GlobalOptions.DefaultFile, imported.Text)
-                : null,
             Folder = folder,
             StateFolder = Path.Combine(folder, ".slipway"),
             Time = context.Environment.Time,

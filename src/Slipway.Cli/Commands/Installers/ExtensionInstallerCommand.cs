@@ -43,7 +43,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
     private readonly Option<string> _keys = new("--secure-boot-keys")
     {
         Description = "directory with the keys from 'talosctl gen secureboot uki' and 'talosctl gen secureboot pcr'",
-        DefaultValueFactory = _ => "_out",
+        DefaultValueFactory = _ => InstallerRequest.DefaultKeysFolder,
         HelpName = "directory",
         CompletionSources = { FileCompletions.Folders },
     };
@@ -51,7 +51,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
     private readonly Option<string> _target = new("--to")
     {
         Description = "output directory",
-        DefaultValueFactory = _ => "installers",
+        DefaultValueFactory = _ => ClusterSpec.DefaultInstallerFolder,
         HelpName = "directory",
         CompletionSources = { FileCompletions.Folders },
     };
@@ -67,7 +67,10 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
     private readonly Option<bool> _print = new("--print") { Description = "print the commands without running them" };
 
     public ExtensionInstallerCommand()
-        : base("installer", "Build Talos installers that include the XDP filter. Adds them to the spec for the validator nodes")
+        : base(
+            "installer",
+            "Build Talos installers with the XDP filter for a registry or for CI. Adds them to the spec, so that 'slipway up' builds none"
+        )
     {
         AddOptions(_nodes, _push, _extensions, _keys, _target, _imager, _print);
     }
@@ -128,7 +131,14 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         foreach (var request in requests)
         {
             GitIgnore.TryAddImage(input.Folder, request.FileIn(target));
-            var file = await imager.BuildAsync(context, request, target, keys, cancellationToken);
+            var file = await imager.BuildAsync(
+                request,
+                target,
+                keys,
+                note: text => context.Output.Note($"{text}"),
+                line: text => context.Output.Note($"  {text}"),
+                cancellationToken
+            );
             built.Add(await DeliverAsync(context, request, file, cancellationToken));
         }
 

@@ -60,20 +60,26 @@ internal sealed class SchematicCommand : SlipwayCommand
             image.KernelArguments,
             image.Extensions,
             ArgumentPlaces.Find(spec, node)
-        );
+        )
+        {
+            IsBuiltByUp = image.IsBuiltByUp,
+        };
     }
 
     /// <summary>YAML that an image factory accepts; explanations are comments.</summary>
     private static string Text(IEnumerable<NodeInstaller> same)
     {
         var first = same.First();
+        var contents = first.IsBuiltByUp
+            ? $"# 'slipway up' builds it with:\n{Wanted(first)}"
+            : $"# your own image; it must include:\n{Wanted(first)}";
         var what =
             first is { Schematic: not null, SchematicId: null }
-                ? $"# your own image; it must include:\n{Wanted(first)}"
+                ? contents
                     + $"# a blank machine is first installed from schematic {Schematic.ComputeId(first.Schematic)}:\n{first.Schematic}"
             : first.Schematic is not null ? $"# schematic {first.SchematicId}\n{first.Schematic}"
             : first.SchematicId is not null ? $"# your own image, built from schematic {first.SchematicId}; its contents are unknown\n"
-            : first.KernelArguments.Count + first.Extensions.Count > 0 ? $"# your own image; it must include:\n{Wanted(first)}"
+            : first.KernelArguments.Count + first.Extensions.Count > 0 ? contents
             : "# standard image, no schematic needed\n";
         var place =
             first.KernelArguments.Count > 0 && first.ArgumentPlace == ArgumentPlace.MachineConfig
@@ -100,5 +106,8 @@ internal sealed class SchematicCommand : SlipwayCommand
         IReadOnlyList<string> KernelArguments,
         IReadOnlyList<string> Extensions,
         ArgumentPlace ArgumentPlace
-    );
+    )
+    {
+        internal bool IsBuiltByUp { get; init; }
+    }
 }

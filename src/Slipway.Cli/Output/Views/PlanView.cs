@@ -148,6 +148,7 @@ internal static class PlanView
     public static string Totals(Plan plan)
     {
         var live = plan.Actions.Where(action => action.Cost == ActionCost.Live && !IsOnNode(action)).ToLookup(action => action.Kind);
+        var builds = plan.Actions.Count(action => action.Phase == PhaseIds.Installers);
         var restarted = plan.Actions.Where(action => action.Cost != ActionCost.Live).Select(action => action.Target);
         var installs = Machines(ActionCost.Install);
         var downgraded = plan
@@ -174,7 +175,8 @@ internal static class PlanView
                 "node",
                 "reconfigured without a reboot"
             ),
-            (live[ActionKind.Create].Count(), "object", "created"),
+            (builds, "installer", "built"),
+            (live[ActionKind.Create].Count() - builds, "object", "created"),
             (live[ActionKind.Update].Count(), "object", "updated"),
             (live[ActionKind.Delete].Count(), "object", "deleted"),
             (plan.Actions.Count(action => action.Phase == PhaseIds.Bootstrap), "etcd cluster", "bootstrapped"),

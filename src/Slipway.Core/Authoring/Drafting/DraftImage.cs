@@ -32,7 +32,7 @@ internal sealed record DraftImage
     {
         var boot = node.Detail.BootedImage ?? new BootObservation();
         var firmware = node.Observation.Links.SelectMany(link => NicDriver.Find(link.Driver)?.Extensions ?? []).ToList();
-        // 'extension installer' adds the filter. A machine names no vendors, but an image factory has only official extensions.
+        // Slipway adds the filter itself. A machine names no vendors, but an image factory has only official extensions.
         var names = boot.Extensions.Select(extension => extension.Name).Where(name => name != FilterExtension.Name).ToList();
         var official = boot.Schematic?.Extensions ?? (boot.SchematicId is null ? [] : names.ConvertAll(name => $"siderolabs/{name}"));
         var foreign = boot.SchematicId is null ? names.FindAll(name => !firmware.Contains($"siderolabs/{name}")) : [];

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using Slipway.Core.Cilium;
+using Slipway.Core.Installers;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 
@@ -77,18 +78,18 @@ public static class SpecWriter
 
     internal static string DescribeNextSteps(SpecDraft draft)
     {
-        var commands = ListNextCommands(draft);
+        var commands = ListNextCommands(draft, NeedsRegistry(draft));
         return commands is [var installer, var up]
             ? $"Run '{installer}', then '{up}', and check the disks in its plan"
             : $"Review it, then run: {commands[0]}";
     }
 
     /// <summary>Lists the commands that turn the draft into a cluster.</summary>
-    internal static IReadOnlyList<string> ListNextCommands(SpecDraft draft)
+    /// <param name="needsRegistry">True if 'up' could not build and send the installer of a validator node.</param>
+    internal static IReadOnlyList<string> ListNextCommands(SpecDraft draft, bool needsRegistry)
     {
         var up = draft.Validator is null ? "slipway up" : "slipway up --identity FILE";
-        var installer = $"slipway extension installer{(NeedsRegistry(draft) ? " --push REGISTRY/NAME" : "")}";
-        return draft.Filter == FilterMode.Off ? [up] : [installer, up];
+        return draft.Filter != FilterMode.Off && needsRegistry ? [InstallerTag.PushCommand, up] : [up];
     }
 
     /// <summary>Only the entries of nodes, for a cluster.yaml that is there already.</summary>
@@ -108,7 +109,7 @@ public static class SpecWriter
         DraftProfiles.Write(lines, profiles, asComment: isAddition);
     }
 
-    private static bool NeedsRegistry(SpecDraft draft) =>
+    internal static bool NeedsRegistry(SpecDraft draft) =>
         draft.Nodes.Any(node => node.Client is not null && !(node.Talos ?? draft.Talos).IsAtLeast(1, 13));
 
     private static bool IsSimulated(IReadOnlyList<DraftNode> nodes) => nodes.Any(node => node.Observation.IsRehearsed);

@@ -85,6 +85,11 @@ internal sealed class ImportDraft(LiveCluster cluster, DraftChoices choices)
             }
         }
 
+        if (Draft.Filter != FilterMode.Off)
+        {
+            ImportedImage.RemovePublicInstallers(spec, node => node.Find("profile") is not null);
+        }
+
         spec.Put("profiles", Root.FindPath("profiles")?.Copy());
         spec.Put("xdp", Root.FindPath("xdp")?.Copy());
         if (spec.FindPath("network.operatorCIDRs") is null)

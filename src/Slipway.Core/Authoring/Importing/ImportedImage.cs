@@ -48,6 +48,38 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
         return spec;
     }
 
+    /// <summary>
+    /// Removes Sidero Labs' installers from the selected nodes, so that 'up' builds installers with the XDP filter for them. The spec lists
+    /// the contents of the removed installers already.
+    /// </summary>
+    public static void RemovePublicInstallers(YamlMappingNode spec, Func<YamlMappingNode, bool> isSelected)
+    {
+        var shared = spec.FindPath("talos.installer").Text();
+        if (shared is not null && !NodeImage.IsPublic(shared))
+        {
+            return;
+        }
+
+        ((YamlMappingNode)spec["talos"]).Put("installer", null);
+        foreach (var node in spec.Find("nodes").Maps())
+        {
+            var talos = node.Find("talos") as YamlMappingNode ?? [];
+            if ((talos.Find("installer").Text() ?? shared) is not { } installer)
+            {
+                continue;
+            }
+
+            var isRemoved = isSelected(node) && NodeImage.IsPublic(installer);
+            talos.Put("installer", isRemoved ? null : Tree.Text(installer));
+            if (isRemoved && NodeImage.PlatformIn(installer) is { } platform and not TalosPlatforms.Metal)
+            {
+                talos.Put("platform", Tree.Text(platform));
+            }
+
+            node.Put("talos", talos.Children.Count > 0 ? talos : null);
+        }
+    }
+
     /// <summary>The node's 'talos' in the spec; null when it has nothing of its own.</summary>
     /// <param name="ownVersion">Null when the node has the cluster's: with a version of its own it follows no upgrade.</param>
     /// <param name="allSecureBoot">The spec sets talos.secureBoot.</param>

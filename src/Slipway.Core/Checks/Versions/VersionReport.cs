@@ -61,7 +61,10 @@ internal sealed record VersionReport(
 
         if (step is not null)
         {
-            var needsInstaller = step.Key.EndsWith("talos.version", StringComparison.Ordinal) && spec.Xdp.Mode != FilterMode.Off;
+            var needsInstaller =
+                step.Key.EndsWith("talos.version", StringComparison.Ordinal)
+                && spec.Xdp.Mode != FilterMode.Off
+                && ValidatorNodes.Find(spec).Any(node => !NodeImage.Select(spec, node).IsBuiltByUp);
             var build = needsInstaller ? $"'{InstallerTag.Command}' and " : "";
             return $"set {step.Key} to {step.Version}, then run {build}'slipway up'";
         }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Etcd;
+using Slipway.Core.Installers;
 
 namespace Slipway.Core.Observing;
 
@@ -36,7 +37,7 @@ public sealed record LocalObservation
     /// <summary>Why the record of the bootstrap cannot be used; null when it can, or when there is none.</summary>
     public string? BootstrapProblem { get; init; }
 
-    /// <summary>Installers' archives that the spec names, by their path in it.</summary>
+    /// <summary>The installer archives that the spec names, and those that 'up' has built, by their paths.</summary>
     public IReadOnlyDictionary<string, ArchiveObservation> Archives { get; init; } = new Dictionary<string, ArchiveObservation>();
 
     /// <summary>Nodes that a run has upgraded, or installed by an image that they are to be upgraded from.</summary>
@@ -50,6 +51,16 @@ public sealed record LocalObservation
 
     /// <summary>By the name of the Node; null until Kubernetes has answered.</summary>
     internal IReadOnlyDictionary<string, UpgradeMark>? Marks { get; init; }
+
+    /// <summary>Identifies the image's archive as an <see cref="UpgradeRecord"/> does; null without a usable archive.</summary>
+    internal string? IdentifyArchive(NodeImage image) =>
+        image switch
+        {
+            { IsBuiltByUp: true } => image.Name,
+            // Many archives that a spec names have the same file name and image name.
+            { Archive: { } path } => Archives.GetValueOrDefault(path)?.Digest,
+            _ => null,
+        };
 
     /// <summary>The mark on the node's Node, and the state folder's copy.</summary>
     internal IEnumerable<UpgradeMark> FindMarks(NodeObservation seen) =>
@@ -70,7 +81,7 @@ public sealed record LocalObservation
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ArchiveObservation(string? Digest, long Bytes, string? Problem);
 
-/// <param name="Image">The image that the node was last upgraded to: its reference, or the digest of its archive.</param>
+/// <param name="Image">The image that the node was last upgraded to: its reference, or the digest or name of its archive.</param>
 /// <param name="WrittenIn">Id of the boot in which it was written and which it was not seen to come back from; null once it was.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpgradeRecord(string Image, string? WrittenIn)

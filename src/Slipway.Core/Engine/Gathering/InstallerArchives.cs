@@ -9,17 +9,28 @@ internal static class InstallerArchives
     /// <summary>An archive is looked at many times in a run and is some 200 MB: it is read anew only when it may have changed.</summary>
     private static readonly ConcurrentDictionary<(string Path, long Bytes, DateTime Written), Archive> s_seen = new();
 
-    /// <summary>Every archive that one of the nodes shall be upgraded to, by its path.</summary>
-    public static IReadOnlyDictionary<string, ArchiveObservation> Observe(ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>
-        nodes
-            .Select(node => (Node: node, NodeImage.Select(spec, node).Archive))
-            .Where(pair => pair.Archive is not null)
-            .GroupBy(pair => pair.Archive!, StringComparer.Ordinal)
-            .ToDictionary(
-                same => same.Key,
-                same => Evaluate(Inspect(same.Key), spec, same.Select(pair => pair.Node)),
-                StringComparer.Ordinal
-            );
+    /// <summary>
+    /// Every archive that one of the nodes shall be upgraded to, by its path. An archive that 'up' builds is listed only once it is usable:
+    /// until then it is pending work, and not a problem.
+    /// </summary>
+    public static IReadOnlyDictionary<string, ArchiveObservation> Observe(ClusterSpec spec, IEnumerable<NodeSpec> nodes)
+    {
+        var archives = new Dictionary<string, ArchiveObservation>(StringComparer.Ordinal);
+        var users = nodes.Select(node => (Node: node, Image: NodeImage.Select(spec, node))).Where(user => user.Image.Archive is not null);
+        foreach (var same in users.GroupBy(user => user.Image.Archive!, StringComparer.Ordinal))
+        {
+            var archive = Evaluate(Inspect(same.Key), spec, same.Select(user => user.Node));
+            if (archive.Problem is null || same.Any(user => !user.Image.IsBuiltByUp))
+            {
+                archives[same.Key] = archive;
+            }
+        }
+
+        return archives;
+    }
+
+    /// <summary>Returns why the node cannot use this archive, or null if it can.</summary>
+    public static string? FindProblem(string path, ClusterSpec spec, NodeSpec node) => Evaluate(Inspect(path), spec, [node]).Problem;
 
     /// <summary>An installer installs the Talos that it is named after, whatever the spec says beside it.</summary>
     private static ArchiveObservation Evaluate(Archive archive, ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>

@@ -15,7 +15,7 @@ internal sealed record PhaseDefinition(
     Func<RunContext, Phase> Create
 )
 {
-    /// <summary>True when a run for some nodes may change others here.</summary>
+    /// <summary>True when a run for some nodes may change other targets here, which the planner derives from those nodes.</summary>
     public bool ReachesOthers { get; init; }
 
     /// <summary>True if an earlier phase of the run creates the validators' missing StatefulSets.</summary>

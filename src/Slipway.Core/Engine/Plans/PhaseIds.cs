@@ -28,6 +28,7 @@ public static class PhaseIds
     public const string Policies = "policies";
     public const string Verify = "verify";
 
+    internal const string Installers = "installers";
     internal const string KeptNetwork = "kept-network";
     internal const string InstallWorkers = "install-workers";
     internal const string UpgradeWorkers = "upgrade-workers";

@@ -108,6 +108,10 @@ internal static class SpecChecksum
     private static string DescribeImage(ClusterSpec spec, NodeSpec node)
     {
         var image = NodeImage.Select(spec, node);
-        return $"{node.Name} {image.Talos} {image.Name} {image.FilterVersion}";
+
+        // Unless the spec pins it, the filter's version in an image that 'up' builds depends on the release of Slipway.
+        return image.IsBuiltByUp
+            ? $"{node.Name} {InstallerTag.For(image, spec.Xdp.Version)}"
+            : $"{node.Name} {image.Talos} {image.Name} {image.FilterVersion}";
     }
 }

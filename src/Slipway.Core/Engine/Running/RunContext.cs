@@ -139,6 +139,9 @@ public sealed record RunPorts
     /// <summary>Null where installers come from nowhere: in a rehearsal.</summary>
     public IImageFactory? Factory { get; init; }
 
+    /// <summary>Null in the daemon, which builds nothing.</summary>
+    internal IInstallerBuilder? Installers { get; init; }
+
     /// <summary>Null unless a daemon makes the run.</summary>
     public ILeader? Leader { get; init; }
 

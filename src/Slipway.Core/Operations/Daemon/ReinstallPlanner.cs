@@ -51,6 +51,11 @@ internal static class ReinstallPlanner
             return new Reinstall.Refused(node.Name, $"{refusal}; {refusal.Hint}");
         }
 
+        if (plan.Actions.Any(action => action.Phase == PhaseIds.Installers))
+        {
+            return new Reinstall.Refused(node.Name, $"the daemon builds no installer: run 'slipway reprovision {node.Name}'");
+        }
+
         var approvalReason = FindNodeRisk(desired.Spec.Daemon, node, seen, registered)
             ?? FindPlanRisk(node, plan)
             ?? FindValidatorRisk(node, observed)

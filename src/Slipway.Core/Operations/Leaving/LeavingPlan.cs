@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Slipway.Core.Access;
 using Slipway.Core.Refusals;
+using Slipway.Core.Upgrades;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Leaving;
@@ -69,6 +70,9 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 
             // A run that is limited to some nodes changes no validator.
             var actions = Planner.Plan(desired, _predicted).Actions.Where(action => action.Phase != PhaseIds.ValidatorRestart).ToList();
+
+            // PlanBuilds selects the installers that this run needs.
+            actions.RemoveAll(action => action.Phase == PhaseIds.Installers);
             var included = actions.Where(action => BelongsToThisRun(action, pending));
             var deferred = actions.Where(action => !BelongsToThisRun(action, pending));
             return new([.. included], [.. deferred.Select(action => action.Target).Distinct()]);
@@ -76,7 +80,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 
         public List<PlannedAction> PlanActions(FollowUp followUp)
         {
-            var actions = new List<PlannedAction>();
+            var actions = PlanBuilds(followUp);
             foreach (var (index, departure) in departures.Index())
             {
                 var afterEarlierDepartures = DeparturePrediction.Predict(departures.Take(index), observed);
@@ -89,6 +93,18 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 
             actions.AddRange(followUp.Actions.Select(action => ReinstallRules.AddChanges(action, desired, observed)));
             return actions;
+        }
+
+        /// <summary>The builds come first, so that no machine is wiped for an installer that cannot be built.</summary>
+        private List<PlannedAction> PlanBuilds(FollowUp followUp)
+        {
+            var upgraded = followUp.Actions.Where(action => action.Cost == ActionCost.Upgrade).Select(action => action.Node).ToHashSet();
+            var builds = InstallerPlanner.ForNodes(
+                desired.Spec,
+                desired.ActiveNodes.Where(node => upgraded.Contains(node.Name)),
+                observed.Local
+            );
+            return [.. builds.Select(build => build with { Phase = PhaseIds.Installers })];
         }
 
         /// <summary>Only the first step that stops the validator moves the identity.</summary>

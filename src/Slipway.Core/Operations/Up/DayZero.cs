@@ -38,6 +38,7 @@ internal static class DayZero
     [
         new(PhaseIds.Connect, "Connect and identify nodes", null, run => new UpConnectPhase(run)),
         new(PhaseIds.Preflight, "Preflight", null, Preflight),
+        new(PhaseIds.Installers, InstallerPhase.Title, InstallerPlanner.Plan, InstallerPhase.For) { ReachesOthers = true },
         new(PhaseIds.Secrets, "Secrets", SecretsPlanner.Plan, SecretsPhase.For),
         new(PhaseIds.Registration, "Register nodes missing in Kubernetes", RegistrationPlanner.Plan, RegistrationPhase.For),
         new(PhaseIds.ValidatorSettings, "Change the settings of validators", ValidatorPlanner.Update, run =>

@@ -46,7 +46,7 @@ internal static class TalosKeys
             .Key(
                 "extensions",
                 List(Text(LayoutFormats.Extension)),
-                "System extensions for all nodes. The image factory and 'slipway extension installer' add official extensions to the "
+                "System extensions for all nodes. The image factory and Slipway add official extensions to the "
                     + "installers that they build. If you use your own installer, list the extensions that it contains.",
                 spec => spec.Extensions,
                 (spec, extensions) => spec with { Extensions = extensions }

@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// The name that 'slipway extension installer' gives an installer, as tag or in the name of its file: <c>v1.13.9-xdp0.2.0-1a2b3c4d</c>.
+/// The name that Slipway gives an installer that it builds, as tag or in the name of its file: <c>v1.13.9-xdp0.2.0-1a2b3c4d</c>.
 /// It tells without a registry that the installer has the filter, and whether the spec has changed since it was built.
 /// </summary>
 /// <param name="Filter">Version of the filter's extension; null when the command could not look into it.</param>
@@ -15,6 +15,8 @@ namespace Slipway.Core.Installers;
 public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? Filter, string Settings)
 {
     public const string Command = "slipway extension installer";
+
+    internal const string PushCommand = $"{Command} --push REGISTRY/NAME";
 
     public string FileName => $"installer-{this}.tar";
 
@@ -43,6 +45,7 @@ public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? 
     internal static IEnumerable<string> FindOutdated(ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>
         from node in nodes
         let image = NodeImage.Select(spec, node)
+        where !image.IsBuiltByUp
         let tag = Find(image.Name)
         where tag is not null && tag != For(image, tag.Filter)
         let cause = tag.Talos != image.Talos

@@ -31,8 +31,14 @@ public sealed partial record NodeImage
     /// <summary>True when <see cref="Reference"/> is in a repository of the operator's, not Siderolabs' or an image factory's.</summary>
     public bool IsOwn => IsOwnReference(Reference);
 
-    /// <summary>True for an installer that 'slipway extension installer' built and named.</summary>
+    /// <summary>True for an installer that Slipway builds and names.</summary>
     public bool IsBuiltHere => InstallerTag.Find(Name) is not null;
+
+    /// <summary>
+    /// True if the node needs the XDP filter and the spec names no installer for it. 'up' builds the <see cref="Archive"/> when a node
+    /// has to receive it. No two builds have the same digest, so its <see cref="Name"/>, which covers its inputs, identifies it.
+    /// </summary>
+    internal bool IsBuiltByUp { get; init; }
 
     public required ReleaseVersion Talos { get; init; }
 
@@ -101,6 +107,13 @@ public sealed partial record NodeImage
         else if (own is not null)
         {
             image = image with { Reference = own, SchematicId = IdIn(own) };
+        }
+        else if (AgentConfigJson.IsWanted(spec, node) && !extensions.Exists(FilterExtension.Is))
+        {
+            // An operator's own image factory may offer the filter. The spec then lists it as an extension.
+            var tag = InstallerTag.For(image, spec.Xdp.Version ?? ReleaseVersion.Parse(FilterExtension.Version));
+            image = WithFirstInstaller(spec, node, image);
+            image = image with { Archive = Path.Combine(spec.InstallerFolder, tag.FileName), IsBuiltByUp = true };
         }
         else
         {
@@ -205,6 +218,11 @@ public sealed partial record NodeImage
 
     /// <summary>True for an installer whose name shows that it is not signed for Secure Boot.</summary>
     internal static bool IsUnsigned(string reference) => !IsOwnReference(reference) && !NamesSecureBoot(reference);
+
+    /// <summary>True for the stock installer and for an installer of the public image factory. Neither can contain the filter.</summary>
+    internal static bool IsPublic(string reference) =>
+        Images.Repository(reference) == Images.PlainInstaller
+        || reference.StartsWith($"{ClusterSpec.PublicFactory}/", StringComparison.Ordinal);
 
     private static bool IsOwnReference(string reference) =>
         IdIn(reference) is null && Images.Repository(reference) != Images.PlainInstaller;

@@ -1,4 +1,3 @@
-using Slipway.Core.Configs.Generation;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Spec.Reading;
@@ -8,36 +7,24 @@ namespace Slipway.Core.Spec.Rules;
 /// <summary>Rules about the installer that brings the XDP filter's extension to the nodes.</summary>
 internal static class ExtensionRules
 {
-    /// <summary>
-    /// A spec that asks for the filter says how its extension gets onto the nodes: only the image that a node is installed by brings one.
-    /// </summary>
-    public static void CheckExtension(SpecValue root, SpecFindings findings) => FindMissingExtension(root, findings, findings.Error);
-
-    /// <summary>Reports the findings of <see cref="CheckExtension"/> as warnings.</summary>
-    public static void WarnOfExtension(SpecValue root, SpecFindings findings) => FindMissingExtension(root, findings, findings.Warning);
-
-    private static void FindMissingExtension(SpecValue root, SpecFindings findings, Action<SpecValue, string, string?, string?> report)
+    /// <summary>Warns about nodes that cannot get the filter. Only the installation or upgrade of such a node is refused.</summary>
+    public static void CheckExtension(SpecValue root, SpecFindings findings)
     {
         if (root.Find("xdp", "mode") is not { } mode || mode.Text == "off")
         {
             return;
         }
 
+        const string Expected = $"an installer with the extension {FilterExtension.Name}";
+        const string PushHint = $"run '{InstallerTag.PushCommand}': it builds the installer and adds it to the spec";
         var nodes = root.ItemsOf("nodes").Where(node => IsGuarded(root, node) && !ListsFilter(root, node)).ToList();
-        var isOld = nodes.Exists(node =>
-            (node.TextOf("talos", "version") ?? root.TextOf("talos", "version")) is { } talos
-            && !ReleaseVersion.Parse(talos).IsAtLeast(1, 13)
-        );
-        var hint = $"run '{InstallerTag.Command}{(isOld ? " --push REGISTRY/NAME" : "")}': it builds the installer and adds it to the spec";
-        var expected = $"an installer with the extension {FilterExtension.Name}";
-        if (nodes.FindAll(node => VersionRules.FindInstallerChoice(root, node) is null) is [_, ..] without)
+        if (nodes.FindAll(node => NeedsRegistry(root, node) && VersionRules.FindInstallerChoice(root, node) is null) is [_, ..] without)
         {
-            report(
+            findings.Warning(
                 mode,
-                $"the XDP filter needs the extension {FilterExtension.Name}, which standard installers do not include; no other installer "
-                    + $"is set for {Names(without)}",
-                expected,
-                hint
+                $"Talos before 1.13 can get the XDP filter only from an installer in a registry, but none is set for {Names(without)}",
+                Expected,
+                PushHint
             );
         }
 
@@ -46,13 +33,18 @@ internal static class ExtensionRules
             findings.Warning(
                 mode,
                 $"the installer of {Names(standard)} is a Sidero Labs image, which lacks the XDP filter",
-                expected,
-                hint
+                Expected,
+                standard.Exists(node => NeedsRegistry(root, node))
+                    ? PushHint
+                    : $"remove 'installer' so that 'slipway up' builds one, or run '{InstallerTag.Command}'"
             );
         }
 
         static string Names(List<SpecValue> nodes) => ShortList.Names([.. nodes.Select(node => $"{node.TextOf("name")}")], 3);
     }
+
+    private static bool NeedsRegistry(SpecValue root, SpecValue node) =>
+        (node.TextOf("talos", "version") ?? root.TextOf("talos", "version")) is { } talos && !ReleaseVersion.Parse(talos).IsAtLeast(1, 13);
 
     /// <summary>An image factory of the operator's own may have the filter.</summary>
     private static bool ListsFilter(SpecValue root, SpecValue node) =>
@@ -61,9 +53,7 @@ internal static class ExtensionRules
             .Any(extension => FilterExtension.Is(extension.Text));
 
     private static bool IsStandard(SpecValue? choice) =>
-        choice?.Find("installerArchive") is null
-        && choice?.TextOf("installer") is { } image
-        && (Images.Repository(image) == Images.PlainInstaller || image.StartsWith("factory.talos.dev/", StringComparison.Ordinal));
+        choice?.Find("installerArchive") is null && choice?.TextOf("installer") is { } image && NodeImage.IsPublic(image);
 
     /// <summary>Applies the rule of <see cref="ValidatorNodes.Contains"/> to a node that has not been built from its YAML yet.</summary>
     private static bool IsGuarded(SpecValue root, SpecValue node)

@@ -36,8 +36,7 @@ public sealed class InitValidatorTests : IDisposable
         using var wrong = new CommandFolder(draft.Out.Replace("[worker1, worker2]", "[worker1, worker3]", StringComparison.Ordinal));
         var validation = await right.Run("validate");
         Assert.True(validation.ExitCode == 0, validation.Error);
-        Assert.Matches("warning: xdp.mode.*slipway extension installer", validation.Error);
-        Assert.Matches("error: xdp.mode", (await right.Run("up")).Error);
+        Assert.DoesNotContain("extension installer", draft.Out + draft.Error + validation.Error, StringComparison.Ordinal);
         Assert.Matches("worker3 is not for a validator", (await wrong.Run("validate")).Error);
     }
 

@@ -2,6 +2,8 @@ using System.ComponentModel;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Refusals;
+using Slipway.Core.Upgrades;
+using Slipway.Core.Upgrades.Effects;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 
@@ -97,7 +99,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         var followUp = GoesOn ? DayZero.Phases : [];
 
         // The spec is written as soon as the old machines have left. A run that is interrupted earlier still finds them in the spec.
-        return new([.. departures, .. CreateEditPhases(), .. followUp]) { Work = DescribeWork() };
+        return new([.. CreateBuildPhases(), .. departures, .. CreateEditPhases(), .. followUp]) { Work = DescribeWork() };
     }
 
     /// <summary>Extends a proposal of 'up' so that it writes the spec after its checks and before its first change.</summary>
@@ -135,7 +137,8 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
             return plan;
         }
 
-        var departureActions = plan.Actions.TakeWhile(action => DeparturePlanner.Steps.Any(step => step.Id == action.Phase)).ToList();
+        var earlierPhases = DeparturePlanner.Steps.Select(step => step.Id).Append(PhaseIds.Installers).ToList();
+        var departureActions = plan.Actions.TakeWhile(action => earlierPhases.Contains(action.Phase)).ToList();
         var edit = Edit.Describe() with { Phase = SpecId };
         return plan with { Actions = [.. departureActions, edit, .. plan.Actions.Skip(departureActions.Count)] };
     }
@@ -203,6 +206,18 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     {
         var current = spec.Nodes.FirstOrDefault(node => node.Name == departure.Node.Name);
         return departure with { Node = current ?? departure.Node with { MaintenanceFingerprint = null } };
+    }
+
+    /// <summary>Builds installers while the nodes still run. <see cref="Limit"/> restricts the phase to the builds in the plan.</summary>
+    private IEnumerable<PhaseDefinition> CreateBuildPhases()
+    {
+        if (Departures.Any(departure => departure.Returns))
+        {
+            yield return new(PhaseIds.Installers, InstallerPhase.Title, PlanBuilds, InstallerPhase.For);
+        }
+
+        static IReadOnlyList<PlannedAction> PlanBuilds(DesiredState desired, ObservedState observed) =>
+            InstallerPlanner.ForNodes(desired.Spec, desired.ActiveNodes, observed.Local);
     }
 
     private IEnumerable<PhaseDefinition> CreateEditPhases() => Edit is null ? [] : [DeparturePhases.WriteSpec(Edit)];

@@ -21,6 +21,11 @@ internal static class InstallImages
     {
         var image = NodeImage.Select(spec, node);
         var equivalents = image.PreviousReferences.ToList();
+        if (SwitchedOffFilter.FindKeptImage(spec, node, seen) is { } kept)
+        {
+            equivalents.AddRange(kept.PreviousReferences.Append(kept.Reference));
+        }
+
         if (equivalents.Count == 0 || seen.Config is null || In(seen.Config) is not { } current || !equivalents.Contains(current))
         {
             return wanted;

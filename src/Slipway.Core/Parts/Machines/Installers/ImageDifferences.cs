@@ -30,7 +30,7 @@ internal static class ImageDifferences
     public static bool BootsArchive(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         var image = NodeImage.Select(spec, node);
-        if (image.Archive is null || local.Archives.GetValueOrDefault(image.Archive)?.Digest is not { } digest)
+        if (local.IdentifyArchive(image) is not { } archive)
         {
             return false;
         }
@@ -45,7 +45,8 @@ internal static class ImageDifferences
             return false;
         }
 
-        if (local.FindUpgrade(node.Name, seen)?.Image is { } installed && installed != digest)
+        var installed = local.FindUpgrade(node.Name, seen)?.Image ?? archive;
+        if (installed != archive && !(image.IsBuiltByUp && MayHaveSameInputs(image, installed)))
         {
             return false;
         }
@@ -59,6 +60,11 @@ internal static class ImageDifferences
         var lacksArguments = image.IsBuiltHere && MissingArguments(image, boot).Any();
         return !lacksArguments && RoleChanges(spec, node, image, boot).Count == 0;
     }
+
+    /// <summary>False if the recorded image was built from other inputs. The digest of an archive says nothing about them.</summary>
+    /// <param name="recorded">An <see cref="UpgradeRecord.Image"/>.</param>
+    public static bool MayHaveSameInputs(NodeImage image, string recorded) =>
+        recorded.StartsWith("sha256:", StringComparison.Ordinal) || InstallerTag.Find(recorded) == InstallerTag.Find(image.Name);
 
     public static IEnumerable<ConfigChange> MissingArguments(NodeImage image, BootObservation boot) =>
         boot.Cmdline is { } cmdline ? Differences("kernelArguments", [], [.. image.KernelArguments.Except(cmdline.Split())]) : [];

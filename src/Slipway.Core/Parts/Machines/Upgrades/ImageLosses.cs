@@ -1,5 +1,6 @@
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
+using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
@@ -65,6 +66,11 @@ internal static class ImageLosses
         var grubHint = grub.IgnoresImage ? $"GRUB ignores an image's arguments: first apply a patch with {UsesImage}: true; then " : "";
         var platformHint =
             boot.Platform is { } platform && platform != image.Platform ? $"set 'platform: {platform}' in the node's talos; " : "";
+        var extensions = FindExtensions(spec, node, image, boot);
+        var filterHint =
+            spec.Xdp.Mode == FilterMode.Off && extensions.Contains(FilterExtension.Name)
+                ? $"to keep {FilterExtension.Name}, set xdp.mode to observe; "
+                : "";
         (string Kind, List<string> Items, string Hint)[] all =
         [
             (
@@ -75,8 +81,10 @@ internal static class ImageLosses
             ),
             (
                 "extension",
-                FindExtensions(spec, node, image, boot),
-                "add extensions to talos.extensions (and to your own installer); list those that may be removed in talos.dropExtensions"
+                extensions,
+                filterHint
+                    + "add extensions to talos.extensions (and to your own installer); list those that may be removed in "
+                    + "talos.dropExtensions"
             ),
             (
                 "kernel argument",

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Configs;
+using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.MachineConfig.Comparing;
 using static Slipway.Core.Installers.ImageDifferences;
@@ -34,6 +35,11 @@ public static class UpgradePlanner
     /// <summary>Null when the node needs no upgrade at this moment, or is not in a state in which that can be known.</summary>
     public static PlannedAction? ForNode(UpgradeStage moment, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
+        if (SwitchedOffFilter.FindKeptImage(spec, node, seen) is not null)
+        {
+            return null;
+        }
+
         // In a new cluster, a node that is unreachable or still installing lacks its archive if the record says so. Only an upgrade
         // installs an archive.
         var isInstalling =
@@ -89,15 +95,31 @@ public static class UpgradePlanner
         return changes.Count == 0 ? null : Action(UpgradeStage.AfterConfig, spec, node, seen, local, changes);
     }
 
-    /// <summary>True when the archive cannot be compared with what the node was sent: the file or the record is not here.</summary>
-    private static bool IsArchiveUnknown(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local) =>
-        image.Archive is { } archive
-        && (local.Archives.GetValueOrDefault(archive)?.Digest is null || local.FindUpgrade(node.Name, seen) is null);
+    /// <summary>True unless the file and the record of the last upgrade show whether the node was sent this archive.</summary>
+    private static bool IsArchiveUnknown(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
+    {
+        var record = local.FindUpgrade(node.Name, seen);
+        if (image.IsBuiltByUp)
+        {
+            return record?.Image != image.Name;
+        }
+
+        return image.Archive is not null && (local.IdentifyArchive(image) is null || record is null);
+    }
 
     private static bool LacksArchive(NodeImage image, NodeSpec node, LocalObservation local) =>
-        image.Archive is { } archive
+        image.Archive is not null
         && local.Upgraded.GetValueOrDefault(node.Name) is { } record
-        && record.Image != local.Archives.GetValueOrDefault(archive)?.Digest;
+        && record.Image != local.IdentifyArchive(image);
+
+    /// <summary>An older Slipway would replace the filter that a newer one has installed, unless the spec pins its version.</summary>
+    private static Downgrade? FindFilterDowngrade(NodeImage image, NodeObservation seen)
+    {
+        var running = seen.Boot?.Extensions.FirstOrDefault(extension => extension.Name == FilterExtension.Name)?.Version;
+        return image is { IsBuiltByUp: true, FilterVersion: { } wanted } && ReleaseVersion.TryParse(running, out var runs)
+            ? Downgrade.Find(FilterExtension.Name, "xdp.version", runs, wanted)
+            : null;
+    }
 
     private static PlannedAction Action(
         UpgradeStage moment,
@@ -112,6 +134,7 @@ public static class UpgradePlanner
         var downgrade = changes.Any(change => change.Path == "talos")
             ? Downgrade.Find("Talos", "talos.version", seen.Talos, image.Talos)
             : null;
+        downgrade ??= FindFilterDowngrade(image, seen);
         var upgrade = PlannedAction
             .Update(node.Name, $"{(downgrade is null ? "upgrade" : "downgrade")} to {image.Name}{Size(image, local)}", ActionCost.Upgrade)
             .With([.. changes.Select(Assess)]) with
@@ -168,9 +191,12 @@ public static class UpgradePlanner
             return changes;
         }
 
-        var otherImage = image.Archive is { } archive
-            ? FindOtherImageByDigest(archive, node, seen, local)
-            : FindOtherImageByName(image, node, seen, local);
+        var otherImage = image switch
+        {
+            { IsBuiltByUp: true } => FindOtherImageByInputs(image, node, seen, local),
+            { Archive: { } archive } => FindOtherImageByDigest(archive, node, seen, local),
+            _ => FindOtherImageByName(image, node, seen, local),
+        };
         if (otherImage is not null)
         {
             changes.Add(Change("installer", otherImage, image.Name));
@@ -280,6 +306,31 @@ public static class UpgradePlanner
 
         var runsArchive = record.Image == digest && HasBooted(record, seen);
         return runsArchive ? null : record.Image;
+    }
+
+    /// <summary>
+    /// Returns the image that the node runs or will boot, if its last upgrade shows that it was built from other inputs. The node has all
+    /// that the wanted image contains, so it is not rebooted when the record says nothing about those inputs.
+    /// </summary>
+    private static string? FindOtherImageByInputs(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
+    {
+        if (local.FindUpgrade(node.Name, seen) is not { } record)
+        {
+            return null;
+        }
+
+        if (!HasBooted(record, seen))
+        {
+            return record.Image;
+        }
+
+        if (record.Image == UpgradeRecord.Former)
+        {
+            var leftImage = LastUpgrade.Find(seen, local)?.Mark.Image ?? record.Left;
+            return leftImage == image.Name ? record.Image : null;
+        }
+
+        return MayHaveSameInputs(image, record.Image) ? null : record.Image;
     }
 
     private static List<ConfigChange> ArgumentChanges(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot) =>

@@ -25,12 +25,23 @@ public static class UpgradeRefusals
     /// <summary>Why a node must not be upgraded as the spec wants; null when it may.</summary>
     public static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, NodeObservation seen)
     {
+        var image = NodeImage.Select(spec, node);
+        if (image.IsBuiltByUp && !image.Talos.IsAtLeast(1, 13))
+        {
+            return new ChangeRefusal(
+                [node.Name],
+                $"Talos {image.Talos} can get the XDP filter only from an installer in a registry",
+                "Talos 1.13 or later, or 'installer' in the spec",
+                $"Talos {image.Talos}",
+                $"run '{InstallerTag.PushCommand}': it builds the installer and adds it to the spec"
+            );
+        }
+
         if (seen is not { Talos: { } runs, Boot: { } boot })
         {
             return null;
         }
 
-        var image = NodeImage.Select(spec, node);
         if (ImageLosses.Find(spec, node, seen, boot) is { } losses)
         {
             return losses;
@@ -42,8 +53,7 @@ public static class UpgradeRefusals
                 $"Talos {runs} does not support installer archives",
                 "a node with Talos 1.13 or later",
                 $"Talos {runs}",
-                "first upgrade it to 1.13 with an installer from a registry: use 'installer' instead of 'installerArchive' for that "
-                    + $"run; '{InstallerTag.Command} --push REGISTRY/NAME' does that"
+                $"first upgrade it to 1.13 with an installer from a registry: '{InstallerTag.PushCommand}' adds one to the spec"
             )
             : Versions(node, runs, image.Talos) ?? Kubernetes(node, seen, runs, image.Talos);
     }

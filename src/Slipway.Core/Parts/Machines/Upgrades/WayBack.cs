@@ -17,15 +17,12 @@ internal static class WayBack
     public static UpgradeMark CreateMark(UpgradeStage stage, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         var image = NodeImage.Select(spec, node);
-
-        // Many archives have the same image name, so an archive is identified by its digest.
-        var archiveDigest = image.Archive is { } path ? local.Archives.GetValueOrDefault(path)?.Digest : null;
         var hasArgumentsInConfig = stage == UpgradeStage.AfterConfig && ArgumentPlaces.Find(spec, node) == ArgumentPlace.MachineConfig;
         var changesSchematic = image.SchematicId is { } id && id != seen.Boot?.SchematicId;
         return new()
         {
             Machine = seen.Uuid,
-            Image = archiveDigest ?? image.Reference,
+            Image = local.IdentifyArchive(image) ?? image.Reference,
             Arguments = hasArgumentsInConfig ? BootedSystem.Hash(image.KernelArguments.Select(KernelArgumentText.Mask)) : null,
             Talos = image.Talos.ToString(),
             Extensions = UpgradeResult.FindLostExtensions(spec, node, image, seen, seen with { Boot = new() }),

@@ -241,9 +241,18 @@ internal sealed partial class NodeUpgrader(
             return await PullFromRegistryAsync(node, image, cancellationToken);
         }
 
+        if (!latest.Local.Archives.TryGetValue(path, out var planned))
+        {
+            throw new SlipwayException(FailureReason.LocalState, $"the installer {path} is missing or damaged")
+            {
+                Node = node.Name,
+                Step = new NextStep("the node was not upgraded; build the installer and continue with", AdvisedCommand.Up),
+            };
+        }
+
         try
         {
-            await using var archive = new ArchiveReader(path, latest.Local.Archives[path], Progress(node));
+            await using var archive = new ArchiveReader(path, planned, Progress(node));
             var imported = await fleet.Node(node).ImportAsync(archive, cancellationToken);
             archive.RequireAll(node);
             return imported;
