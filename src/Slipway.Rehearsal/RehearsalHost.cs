@@ -53,6 +53,7 @@ public sealed class RehearsalHost : IAsyncDisposable
         {
             InstallerArguments = options.InstallerArguments,
             InstallerFilter = options.InstallerFilter,
+            OnSpec = options.OnSpec,
             ReadVolumeFile = options.Site is { } site ? site.ReadVolumeFile : null,
             AssumesServices = options.AssumesServices,
             Manifests = options.Manifests,

@@ -87,6 +87,9 @@ public sealed record RehearsalOptions
     /// <summary>A further spec whose images the machines can get, beside the rehearsal's own.</summary>
     internal string? OtherSpec { get; init; }
 
+    /// <summary>Called with the path of the spec of each Slipway command that calls a machine.</summary>
+    internal Action<string>? OnSpec { get; init; }
+
     /// <summary>Real time that the rehearsed run waits for one answer; null for the defaults.</summary>
     internal TimeSpan? RequestTimeout { get; init; }
 

@@ -33,7 +33,7 @@ public static class SpecInstallers
     {
         try
         {
-            return File.Exists(path) ? SpecReader.Read(path, File.ReadAllText(path)).Spec : null;
+            return File.Exists(path) ? SpecReader.Read(path, RegularFile.ReadText(path)).Spec : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

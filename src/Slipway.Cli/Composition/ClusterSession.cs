@@ -63,6 +63,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
     {
         var session = context.Environment.Sessions(input);
         session.PrepareOutput(context);
+        SimulationWatch.ShareSpec(input.FullPath);
         return session with { Installers = session.Installers ?? new LocalInstallerBuilder(context, input.Folder) };
     }
 

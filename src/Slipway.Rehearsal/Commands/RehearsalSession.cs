@@ -44,13 +44,13 @@ internal sealed class RehearsalSession : IAsyncDisposable
         {
             var specPath = Path.Combine(folder, GlobalOptions.DefaultFile);
             var otherPath = own is null ? options.OtherSpec : Path.Combine(own.Folder, Path.GetFileName(own.File));
-            string[] specPaths = otherPath is null ? [specPath] : [specPath, otherPath];
+            var specs = new KnownSpecs(otherPath is null ? [specPath] : [specPath, otherPath]);
             if (own is not null)
             {
                 options = SpecMachines.Fit(options, own);
             }
 
-            host = await RehearsalHost.StartAsync(CreateHostOptions(options, specPaths, isUsersSpec: own is not null), cancellationToken);
+            host = await RehearsalHost.StartAsync(CreateHostOptions(options, specs, isUsersSpec: own is not null), cancellationToken);
             if (options.LedgerPath is { } ledger)
             {
                 GitIgnore.TryAdd(ledger);
@@ -112,7 +112,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
     }
 
     /// <summary>Lets the rehearsed machines look up schematics and installer images in the spec files.</summary>
-    private static RehearsalOptions CreateHostOptions(RehearsalOptions options, string[] specPaths, bool isUsersSpec)
+    private static RehearsalOptions CreateHostOptions(RehearsalOptions options, KnownSpecs specs, bool isUsersSpec)
     {
         // The user's own installer cannot be inspected, so it is assumed to have the kernel arguments that the spec needs.
         var assumesArguments = isUsersSpec || options.HasCpuLayout;
@@ -121,17 +121,15 @@ internal sealed class RehearsalSession : IAsyncDisposable
             // The endpoint of the user's spec is in another network.
             HasLoadBalancer = options.HasLoadBalancer || isUsersSpec,
             AssumesServices = isUsersSpec,
-            Factory = id => FindFirst(specPaths, path => SpecSchematics.In(path)(id) ?? SpecSchematics.Assume(path, id)),
-            InstallerFilter = image => FindFirst(specPaths, path => SpecInstallers.FindFilter(path, image)),
-            Installers = image => FindFirst(specPaths, path => SpecInstallers.In(path)(image)),
+            OnSpec = specs.Add,
+            Factory = id => specs.Find(path => SpecSchematics.In(path)(id) ?? SpecSchematics.Assume(path, id)),
+            InstallerFilter = image => specs.Find(path => SpecInstallers.FindFilter(path, image)),
+            Installers = image => specs.Find(path => SpecInstallers.In(path)(image)),
             InstallerArguments = assumesArguments
-                ? image => FindFirst(specPaths, path => SpecInstallers.WantedArgumentsIn(path)(image))
-                : image => FindFirst(specPaths, path => SpecInstallers.ArgumentsIn(path)(image)),
+                ? image => specs.Find(path => SpecInstallers.WantedArgumentsIn(path)(image))
+                : image => specs.Find(path => SpecInstallers.ArgumentsIn(path)(image)),
         };
     }
-
-    private static T? FindFirst<T>(string[] specPaths, Func<string, T> find) =>
-        specPaths.Select(find).FirstOrDefault(found => found is not null);
 
     private static async Task<SpecInput> WriteSpecAsync(
         RehearsalHost host,

@@ -66,6 +66,9 @@ internal sealed class SimulationState(
     /// <inheritdoc cref="RehearsalOptions.InstallerFilter"/>
     public Func<string, ReleaseVersion?>? InstallerFilter { get; init; }
 
+    /// <inheritdoc cref="RehearsalOptions.OnSpec"/>
+    public Action<string>? OnSpec { get; init; }
+
     /// <summary>Reads a node's data disks by path, where real pods write to them; otherwise null.</summary>
     public Func<RehearsedNode, string, string?>? ReadVolumeFile { get; init; }
 

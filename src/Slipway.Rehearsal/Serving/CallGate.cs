@@ -3,6 +3,7 @@ using Grpc.Core.Interceptors;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Slipway.Core.Ports;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Talos.Wire.Machine;
 
@@ -97,6 +98,11 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         var connection = http.Features.Get<NodeConnection>()
             ?? throw new RpcException(new Status(StatusCode.Internal, "no node behind this connection"));
         Hold(connection, context, http);
+        if (context.RequestHeaders.GetValue(SimulationWatch.SpecHeader) is { } spec)
+        {
+            connection.Node.Simulation.OnSpec?.Invoke(Uri.UnescapeDataString(spec));
+        }
+
         // The node's connections are closed by another thread, and a call can be faster.
         if (connection.IsStale)
         {

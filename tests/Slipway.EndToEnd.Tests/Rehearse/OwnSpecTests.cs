@@ -99,6 +99,36 @@ public sealed class OwnSpecTests : IDisposable
     }
 
     [Fact]
+    public async Task Blank_machines_get_the_images_of_a_spec_in_any_directory()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        var lab = Path.Combine(_folder.FullName, "lab");
+        using var rehearsal = SlipwayProcess.Launch(
+            new(),
+            ["rehearse", "--blank", "--control-planes", "1", "--workers", "0", "--dir", lab]
+        );
+        try
+        {
+            await rehearsal.StandardError.ReadLineAsync(cancellationToken).AsTask().WaitAsync(SlipwayProcess.Patience, cancellationToken);
+            var spec = await File.ReadAllTextAsync(Path.Combine(lab, "cluster.yaml"), cancellationToken);
+            const string Role = "role: controlplane";
+            await WriteAsync("cluster.yaml", spec.Replace(Role, $"{Role}\n  talos: {{kernelArgs: [nosmt]}}", StringComparison.Ordinal));
+            SharedSecrets.CopyTo(_folder.FullName);
+
+            var up = await SlipwayProcess.InMemoryAsync(_folder.FullName, "up", "--yes");
+            var plan = await SlipwayProcess.InMemoryAsync(_folder.FullName, "plan", "--detailed-exitcode");
+
+            Assert.True(up.ExitCode == 0, up.Error);
+            Assert.True(plan.ExitCode == 0, plan.Out);
+        }
+        finally
+        {
+            rehearsal.Kill(entireProcessTree: true);
+            await rehearsal.WaitForExitAsync(CancellationToken.None);
+        }
+    }
+
+    [Fact]
     public async Task A_mistake_in_a_patch_is_told_before_anything_is_started()
     {
         await WriteAsync("bad.yaml", "machine:\n  kubelet: [not, a, map]\n");
