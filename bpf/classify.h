@@ -64,7 +64,6 @@ static __always_inline __u32 classify_fragment(struct packet *p, struct source_m
 	int over = WITHIN_LIMITS;
 
 	p->role = SLW_ROLE_FRAGMENT;
-	p->service = SLW_SERVICE_OF_ROLE(SLW_ROLE_FRAGMENT);
 	if (!is_trusted(source.class))
 		over = check_limits(p, source);
 	return over ? make_finding(p->role, source.class, over) : make_finding(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, SLW_FRAGMENT_REST);
@@ -99,7 +98,7 @@ static __always_inline __u32 classify_flow(struct packet *p, const struct slw_po
 		return make_finding(p->role, SLW_CLASS_UNKNOWN, reason);
 	source = look_up_source(p);
 	/* UDP sources can be spoofed, and gossip publishes node addresses, so trusted senders are treated as peers here. */
-	if (unlikely(is_trusted(source.class)) && p->protocol == IPPROTO_UDP && !is_tunnel(p->service))
+	if (unlikely(is_trusted(source.class)) && p->protocol == IPPROTO_UDP && !is_tunnel(p->udp_port))
 		source.class = source.rest & SLW_META_STAKED_TOO ? SLW_CLASS_STAKED : SLW_CLASS_KNOWN;
 	if (unlikely(source.class > SLW_CLASS_STAKED))
 		return classify_special(p->role, source.class, UNDECIDED);
@@ -151,12 +150,12 @@ static __always_inline __u32 classify_datagram(struct packet *p, const struct sl
 	/* Check the content before the source, so that the packet pointers need no registers during the map lookups. */
 	finding = make_finding(p->role, SLW_CLASS_UNKNOWN, check_content(p, policy, (const __u8 *)(udp + 1), p->rest - sizeof(*udp)));
 	finding = hide_from_verifier(p->config, finding);
-	p->service = bpf_ntohs(udp->dest);
 	hash_source(p);
 	barrier_var(p->address_hash); /* keeps the compiler from also preserving the intermediate values */
-	key = key_of_source(p->prefix_hash, p->service);
-	SPILL(role, hide_from_verifier(p->config, p->role));
-	SPILL(service, p->service);
+	p->role = hide_from_verifier(p->config, p->role);
+	key = key_of_source(p->prefix_hash, p->role);
+	SPILL(role, p->role);
+	SPILL(port, (__u32)bpf_ntohs(udp->dest));
 	SPILL(l3, p->l3);
 	SPILL(rules, policy);
 	peers = READ(p->config->peers);
@@ -166,7 +165,7 @@ static __always_inline __u32 classify_datagram(struct packet *p, const struct sl
 	if (likely(is_peer(source.class))) {
 		if (unlikely(is_drop(finding)) || likely(use_credit(key, p->cost)))
 			return from_peer(finding, source.class);
-		over = renew_credit(key, role, service, slot, p->cost);
+		over = renew_credit(key, role, port, slot, p->cost);
 		return over ? make_finding(role, source.class, over) : from_peer(finding, source.class);
 	}
 	p->l3 = l3;
@@ -177,7 +176,7 @@ static __always_inline __u32 classify_datagram(struct packet *p, const struct sl
 	if (unlikely(is_drop(finding)))
 		return finding;
 	prefix_hash = p->ipv6 ? p->prefix_hash : p->address_hash;
-	over = check_unknown_sender(key, prefix_hash, role, service, p->cost, rules);
+	over = check_unknown_sender(key, prefix_hash, role, port, p->cost, rules);
 	return over ? make_finding(role, SLW_CLASS_UNKNOWN, over) : finding;
 }
 

@@ -30,7 +30,7 @@ struct packet {
 	__u64 address_hash; /* hash of the full source address */
 	__u32 rest;         /* bytes after layer 2; once IP is parsed, the layer 4 length from its headers */
 	__u32 role;
-	__u32 service;      /* selects the source's rate limit bucket: see SLW_SERVICE_OF_ROLE */
+	__u32 udp_port;     /* the destination; 0 for TCP and later fragments */
 	__u32 cost;         /* number of packets charged to the rate limits */
 	__u32 datagrams;    /* number of datagrams that GRO joined, set by rule 9; otherwise 0 */
 	__u16 source_port;

@@ -42,18 +42,10 @@ OUT_OF_LINE int check_joined_content(struct __sk_buff *skb, __u32 role, __u32 of
 	return reason;
 }
 
-/* Adds debt in whole packets, because the lowest bits of a peer's debt store a credit. */
-static __always_inline void add_debt(__u64 *bucket, __u32 packets)
-{
-	__u64 room = (U32_MAX - (READ(*bucket) >> 32)) / SLW_PACKET_UNITS;
-
-	__sync_fetch_and_add(bucket, min_u64(packets, room) * SLW_PACKET_UNITS << 32);
-}
-
 /* Charges packets that pass although they are over a limit. Nothing more passes until that debt has drained. */
-OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 service, __u32 packets, __u32 meta)
+OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 packets, __u32 meta)
 {
-	__u64 group = unpack_meta(meta).class, *reserve = reserve_of(meta, service);
+	__u64 group = unpack_meta(meta).class, *reserve = reserve_of(meta, role);
 	__u64 *bucket = group == SLW_GROUP_UNKNOWN ? bucket_of_unknown(key) : bucket_of_peer(key);
 	const struct slw_limit *limit;
 
@@ -64,7 +56,7 @@ OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 service, __u32 packets, __
 	if (READ(limit->source))
 		add_debt(bucket, packets);
 	if (READ(limit->total))
-		add_debt(&pool_of(service, role, group)->bucket, packets);
+		add_debt(&pool_of(role, group)->bucket, packets);
 	if (READ(limit->total) && reserve)
 		add_debt(reserve, packets);
 	return WITHIN_LIMITS;
@@ -74,16 +66,16 @@ OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 service, __u32 packets, __
  * Charges the datagrams one by one, and lets the first decide. If all had to fit, a burst that is smaller than a joined packet
  * would never let one through.
  */
-OUT_OF_LINE int check_joined_limits(__u64 prefix_hash, __u32 role, __u32 service, __u32 datagrams, __u32 meta)
+OUT_OF_LINE int check_joined_limits(__u64 prefix_hash, __u32 role, __u32 port, __u32 datagrams, __u32 meta)
 {
-	int over = check_any_source(prefix_hash, role, service, 1, meta);
+	int over = check_any_source(prefix_hash, role, port, 1, meta);
 
 	if (over)
 		return over;
 #pragma nounroll
 	for (__u32 charged = 1; charged < datagrams; charged++)
-		if (charged == JOINED_MAX || check_any_source(prefix_hash, role, service, 1, meta))
-			return overdraw(key_of_source(prefix_hash, service), role, service, datagrams - charged, meta);
+		if (charged == JOINED_MAX || check_any_source(prefix_hash, role, port, 1, meta))
+			return overdraw(key_of_source(prefix_hash, role), role, datagrams - charged, meta);
 	return WITHIN_LIMITS;
 }
 

@@ -44,29 +44,19 @@ static __always_inline __u64 ticks_since(__u64 bucket, __u32 tick)
 	return tick - (__u32)bucket;
 }
 
-/* Returns the key of a source and service. Its low bits select the source's bucket and credit slot. */
-static __always_inline __u32 key_of_source(__u64 prefix_hash, __u32 service)
+/* Returns the key of a source and role. Its low bits select the source's bucket and credit slot. */
+static __always_inline __u32 key_of_source(__u64 prefix_hash, __u32 role)
 {
-	return (__u32)(prefix_hash >> 16) + service;
+	return (__u32)(prefix_hash >> 16) + role;
 }
 
-static __always_inline struct slw_lane *lane_of(__u64 service, __u64 role)
+static __always_inline struct slw_total *pool_of(__u64 role, __u64 group)
 {
-	__u64 own = 0;
-
-	barrier_var(service); /* keeps the bounds check, which the verifier needs for a byte-swapped number */
-	if (likely(service < SLW_PORTS))
-		own = READ(slw_ports.lane[service]);
-	return &slw_totals.lane[own ?: role];
-}
-
-static __always_inline struct slw_total *pool_of(__u64 service, __u64 role, __u64 group)
-{
-	return &lane_of(service, role)->of[group];
+	return &slw_totals.pools[role].of[group];
 }
 
 /* Charges a bucket that unknown senders share. The update is atomic, because all CPUs contend here in a spoofed flood. */
-static __always_inline bool try_charge(struct slw_total *total, __u64 limit, __u32 cost)
+static __always_inline bool try_charge(__u64 *bucket, __u64 limit, __u32 cost)
 {
 	__u64 debt;
 
@@ -74,17 +64,70 @@ static __always_inline bool try_charge(struct slw_total *total, __u64 limit, __u
 		return true;
 #pragma unroll
 	for (int attempt = 0; attempt < 2; attempt++) {
-		__u64 seen = READ(total->bucket);
+		__u64 seen = READ(*bucket);
 		__u32 tick = bpf_jiffies64();
 
 		debt = debt_of(seen, ticks_since(seen, tick) * DRAIN_OF(limit)) + cost;
 		if (debt > BURST_OF(limit))
 			return false;
-		if (__sync_val_compare_and_swap(&total->bucket, seen, debt << 32 | tick) == seen)
+		if (__sync_val_compare_and_swap(bucket, seen, debt << 32 | tick) == seen)
 			return true;
 	}
 	/* Another CPU won the race twice. While the bucket is at most half full, that is no reason to drop. */
 	return debt <= BURST_OF(limit) / 2;
+}
+
+/* Adds debt in whole packets, because the lowest bits of a peer's debt store a credit. */
+static __always_inline void add_debt(__u64 *bucket, __u32 packets)
+{
+	__u64 room = (U32_MAX - (READ(*bucket) >> 32)) / SLW_PACKET_UNITS;
+
+	__sync_fetch_and_add(bucket, min_u64(packets, room) * SLW_PACKET_UNITS << 32);
+}
+
+/*
+ * Charges an empty pool for packets that pass nevertheless. They displace other packets, so the pool's rate holds for all packets
+ * together. The debt is bounded, because the reserves of peers may add up to more than that rate.
+ */
+static __always_inline void overdraw_pool(struct slw_total *pool, __u64 all, __u32 packets)
+{
+	if (READ(pool->bucket) >> 32 < 2 * BURST_OF(all))
+		add_debt(&pool->bucket, packets);
+}
+
+/*
+ * Charges a bucket, and returns true if it is at most half full. Rejected packets are charged too, so traffic above the limit keeps
+ * the bucket full, and none of that traffic counts as quiet.
+ */
+static __always_inline bool charge_and_check_quiet(__u64 *bucket, __u64 limit, __u32 cost)
+{
+	__u64 seen = READ(*bucket), debt;
+	__u32 tick = bpf_jiffies64();
+
+	debt = debt_of(seen, ticks_since(seen, tick) * DRAIN_OF(limit)) + cost;
+	if (debt > BURST_OF(limit))
+		return false;
+	*(volatile __u64 *)bucket = debt << 32 | tick;
+	return debt <= BURST_OF(limit) / 2;
+}
+
+/*
+ * Admits a packet that found its pool empty, if its port is quiet. All ports of a role share one pool, so a flood to one port would
+ * otherwise displace the shreds and votes on the others. The quiet ports must also be quiet together, because a flood can be
+ * spread over many ports.
+ */
+OUT_OF_LINE int try_quiet_port(__u64 role, __u64 group, __u32 port, __u64 all, __u32 packets)
+{
+	__u64 limit = SLW_QUIET_LIMIT(all);
+	__u32 cost = packets * SLW_PACKET_UNITS;
+
+	barrier_var(role);
+	barrier_var(group);
+	if (role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
+		return false;
+	if (!charge_and_check_quiet(&slw_totals.ports[role][group][port % SLW_PORT_BUCKETS].bucket, limit, cost))
+		return false;
+	return charge_and_check_quiet(&pool_of(role, group)->quiet, limit, cost);
 }
 
 /*
@@ -92,7 +135,7 @@ static __always_inline bool try_charge(struct slw_total *total, __u64 limit, __u
  * repeat, so they stop here and leave the pool to senders seen before. They cannot evict those senders either: new senders enter
  * the back half of a set, and only a second packet moves a sender to the front half.
  */
-static __always_inline bool is_seen_or_admitted(__u64 prefix_hash, const __u64 *limit, __u32 service, __u64 role, __u32 cost)
+static __always_inline bool is_seen_or_admitted(__u64 prefix_hash, const __u64 *limit, __u64 role, __u32 cost)
 {
 	union slw_heard *set = &slw_totals.heard[SLW_HEARD_SET(prefix_hash)];
 	__u32 tag = SLW_HEARD_TAG(prefix_hash);
@@ -103,7 +146,7 @@ static __always_inline bool is_seen_or_admitted(__u64 prefix_hash, const __u64 *
 		*(volatile __u64 *)&set->word = READ(set->word) << 16 | tag;
 		return true;
 	}
-	if (!try_charge(&lane_of(service, role)->newcomers, READ(*limit), cost))
+	if (!try_charge(&slw_totals.pools[role].newcomers.bucket, READ(*limit), cost))
 		return false;
 	*(volatile __u32 *)&set->half[1] = READ(set->half[1]) << 16 | tag;
 	return true;
@@ -125,11 +168,21 @@ static __always_inline __u64 halve_burst(__u64 limit)
 	return SLW_LIMIT(DRAIN_OF(limit), half);
 }
 
+static __always_inline bool try_unknown_pool(const struct slw_role_limits *limits, __u64 role, __u32 port, __u64 all, __u32 packets)
+{
+	if (try_charge(&pool_of(role, SLW_GROUP_UNKNOWN)->bucket, all, packets * SLW_PACKET_UNITS))
+		return true;
+	if (!READ(limits->quiet_ports) || !try_quiet_port(role, SLW_GROUP_UNKNOWN, port, all, packets))
+		return false;
+	overdraw_pool(pool_of(role, SLW_GROUP_UNKNOWN), all, packets);
+	return true;
+}
+
 /*
  * Applies the rate limits of an unknown sender. Two CPUs may lose a charge to the sender's own bucket. That is accepted, because a
  * sender normally arrives on one queue and an atomic update is expensive.
  */
-static __always_inline int check_unknown_sender(__u32 key, __u64 prefix_hash, __u64 role, __u32 service, __u32 packets,
+static __always_inline int check_unknown_sender(__u32 key, __u64 prefix_hash, __u64 role, __u32 port, __u32 packets,
 						const struct slw_policy *policy)
 {
 	__u32 cost = packets * SLW_PACKET_UNITS, tick;
@@ -141,7 +194,7 @@ static __always_inline int check_unknown_sender(__u32 key, __u64 prefix_hash, __
 		return WITHIN_LIMITS;
 	limits = &policy->limits[role];
 	barrier_var(limits); /* otherwise its address is computed again for each field */
-	if (!is_seen_or_admitted(prefix_hash, &limits->newcomers, service, role, cost))
+	if (!is_seen_or_admitted(prefix_hash, &limits->newcomers, role, cost))
 		return SLW_CLASS_LIMIT;
 	bucket = bucket_of_unknown(key);
 	if (unlikely(!bucket))
@@ -154,9 +207,9 @@ static __always_inline int check_unknown_sender(__u32 key, __u64 prefix_hash, __
 	if (likely(debt > BURST_OF(own)) && likely(own)) {
 		if (!READ(limits->soft))
 			return SLW_SOURCE_LIMIT;
-		return try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), halve_burst(all), cost) ? WITHIN_LIMITS : SLW_SOURCE_LIMIT;
+		return try_unknown_pool(limits, role, port, halve_burst(all), packets) ? WITHIN_LIMITS : SLW_SOURCE_LIMIT;
 	}
-	if (!try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), all, cost))
+	if (!try_unknown_pool(limits, role, port, all, packets))
 		return SLW_CLASS_LIMIT;
 	if (own)
 		*(volatile __u64 *)bucket = debt << 32 | tick;
@@ -208,16 +261,16 @@ static __always_inline __u32 part_of(__u32 meta)
 }
 
 /* Returns a peer's reserve bucket, or NULL. It is indexed by peer number instead of a hash, so no other address can drain it. */
-static __always_inline __u64 *reserve_of(__u32 meta, __u32 service)
+static __always_inline __u64 *reserve_of(__u32 meta, __u32 role)
 {
-	__u32 index = service % SLW_RESERVE_SERVICES * SLW_RESERVE_NUMBERS + (meta >> SLW_META_NUMBER_SHIFT) % SLW_RESERVE_NUMBERS;
+	__u32 index = role * SLW_RESERVE_NUMBERS + (meta >> SLW_META_NUMBER_SHIFT) % SLW_RESERVE_NUMBERS;
 
 	return part_of(meta) ? bpf_map_lookup_elem(&slw_reserves, &index) : NULL;
 }
 
-static __always_inline bool try_reserve(const struct slw_limit *limit, __u32 meta, __u32 service, __u64 cost)
+static __always_inline bool try_reserve(const struct slw_limit *limit, __u32 meta, __u32 role, __u64 cost)
 {
-	__u64 *reserve = reserve_of(meta, service);
+	__u64 *reserve = reserve_of(meta, role);
 	__u64 square = part_of(meta) * part_of(meta), all, floor, seen, debt;
 	__u32 tick;
 
@@ -266,7 +319,7 @@ static __always_inline __u64 cap_of(const struct slw_role_limits *limits, __u64 
  * Charges the pool for a batch of packets, and stores the unused part as this CPU's credit. The peer's reserve is used only when
  * the pool is empty, so the reserve is full when a flood begins.
  */
-OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 service, __u32 meta, __u32 packets)
+OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 port, __u32 meta, __u32 packets)
 {
 	__u64 group = unpack_meta(meta).class, cost = packets * SLW_PACKET_UNITS, batch = SLW_BATCH * SLW_PACKET_UNITS;
 	__u64 cap, all, spare = 0, debt = 0, *bucket = NULL;
@@ -294,9 +347,12 @@ OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 service, __u32 meta, _
 	if (all)
 		batch = min_u64(batch, BURST_OF(all) / SLW_BATCH_PEERS);
 	batch = max_u64(batch & ~(__u64)(SLW_PACKET_UNITS - 1), cost);
-	if (all && !try_pool(pool_of(service, role, group), all, batch)) {
-		if (!try_reserve(&limits->of[group], meta, service, cost))
+	if (all && !try_pool(pool_of(role, group), all, batch)) {
+		bool is_quiet = READ(limits->quiet_ports) && try_quiet_port(role, group, port, all, packets);
+
+		if (!is_quiet && !try_reserve(&limits->of[group], meta, role, cost))
 			return SLW_CLASS_LIMIT;
+		overdraw_pool(pool_of(role, group), all, packets);
 		batch = cost;
 	}
 	if (bucket)
@@ -331,13 +387,13 @@ static __always_inline bool use_credit(__u32 key, __u32 packets)
 	return true;
 }
 
-OUT_OF_LINE int check_any_source(__u64 prefix_hash, __u32 role, __u32 service, __u32 packets, __u32 meta)
+OUT_OF_LINE int check_any_source(__u64 prefix_hash, __u32 role, __u32 port, __u32 packets, __u32 meta)
 {
-	__u32 key = key_of_source(prefix_hash, service);
+	__u32 key = key_of_source(prefix_hash, role);
 
 	if (!is_peer(unpack_meta(meta).class))
-		return check_unknown_sender(key, prefix_hash, role, service, packets, active_policy(&slw_config));
-	return use_credit(key, packets) ? WITHIN_LIMITS : renew_credit(key, role, service, meta, packets);
+		return check_unknown_sender(key, prefix_hash, role, port, packets, active_policy(&slw_config));
+	return use_credit(key, packets) ? WITHIN_LIMITS : renew_credit(key, role, port, meta, packets);
 }
 
 #endif

@@ -80,7 +80,7 @@ struct {
 
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, SLW_RESERVE_SERVICES * SLW_RESERVE_NUMBERS);
+	__uint(max_entries, SLW_ROLE_MAX * SLW_RESERVE_NUMBERS);
 	__type(key, __u32);
 	__type(value, __u64);
 } slw_reserves SEC(".maps");

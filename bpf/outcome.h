@@ -7,11 +7,13 @@
 
 /*
  * Returns true if a packet with this finding is really dropped. Reasons from SLW_REASON_LEARNT on depend on data from the agent,
- * so they are suspended while its heartbeat is stale.
+ * so they are suspended while its heartbeat is stale. A banned sender is never spared.
  */
 static __always_inline bool is_enforced(const struct slw_config *config, __u32 finding)
 {
-	if (unlikely(READ(config->mode) != SLW_MODE_ENFORCE) || unlikely(READ(config->spared) >> ENTRY_OF(finding) & 1))
+	if (unlikely(READ(config->mode) != SLW_MODE_ENFORCE))
+		return false;
+	if (unlikely(READ(config->spared) >> ENTRY_OF(finding) & 1) && CLASS_OF(finding) != SLW_CLASS_BANNED)
 		return false;
 	if (likely(bpf_jiffies64() - READ(config->heartbeat) <= READ(config->heartbeat_ticks)))
 		return true;
@@ -174,7 +176,7 @@ static OUT_OF_LINE int quarantine(struct xdp_md *ctx, const struct slw_policy *p
 	/* The cpumap pulls the Ethernet header off the linear part. Without one there, the kernel panics (BUG in __skb_pull). */
 	if (again.data + ETH_HLEN > again.end)
 		return XDP_DROP;
-	if (!try_charge(&slw_totals.lane[SLW_ROLE_NONE].of[SLW_GROUP_UNKNOWN], cap, SLW_PACKET_UNITS))
+	if (!try_charge(&pool_of(SLW_ROLE_NONE, SLW_GROUP_UNKNOWN)->bucket, cap, SLW_PACKET_UNITS))
 		return XDP_DROP;
 	if (!copy_head(&again, ctx, COPY_OF_XDP, bpf_xdp_get_buff_len(ctx)) || !reparse_headers(&again))
 		return XDP_DROP;

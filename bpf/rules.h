@@ -112,8 +112,8 @@ static __always_inline int check_udp(struct packet *p, const struct slw_policy *
 static __always_inline int check_limits(const struct packet *p, struct source_meta source)
 {
 	if (p->datagrams)
-		return check_joined_limits(p->prefix_hash, p->role, p->service, p->datagrams, pack_meta(source));
-	return check_any_source(p->prefix_hash, p->role, p->service, p->cost, pack_meta(source));
+		return check_joined_limits(p->prefix_hash, p->role, p->udp_port, p->datagrams, pack_meta(source));
+	return check_any_source(p->prefix_hash, p->role, p->udp_port, p->cost, pack_meta(source));
 }
 
 static __always_inline int find_role(struct packet *p)
@@ -131,10 +131,9 @@ static __always_inline int find_role(struct packet *p)
 			p->role = SLW_ROLE_NONE;
 			return SLW_PROTECTED_PORT;
 		}
-		p->service = SLW_SERVICE_OF_ROLE(p->role);
 	} else {
 		p->role = READ(slw_ports.udp[destination_port]);
-		p->service = bpf_ntohs(destination_port);
+		p->udp_port = bpf_ntohs(destination_port);
 	}
 	if (p->role == SLW_ROLE_NONE || p->role >= SLW_ROLE_MAX) {
 		p->role = SLW_ROLE_NONE;

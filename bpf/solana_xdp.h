@@ -10,7 +10,7 @@
 #include <linux/types.h>
 
 #define SLW_LAYOUT_MAGIC   0x534c5758u /* "SLWX" */
-#define SLW_LAYOUT_VERSION 9u
+#define SLW_LAYOUT_VERSION 10u
 #define SLW_LAYOUT	   (((__u64)SLW_LAYOUT_MAGIC << 32) | SLW_LAYOUT_VERSION)
 
 /* The default of zero passes everything, so an unconfigured program has no effect. */
@@ -139,8 +139,8 @@ enum slw_reason {
 #define SLW_ENTRY(role, group) ((role)*SLW_GROUP_MAX + (group))
 
 struct slw_limit {
-	__u64 source;	     /* each source of the group, on one service */
-	__u64 total;	     /* all sources of the group together, in one lane: their pool */
+	__u64 source;	     /* each source of the group */
+	__u64 total;	     /* all sources of the group together: their pool */
 	__u64 reserves;	     /* what peers may send while the pool is empty, divided among them */
 	__u64 least_reserve; /* the minimum for a peer that has a share of the reserves */
 };
@@ -150,21 +150,20 @@ struct slw_role_limits {
 	__u64 newcomers;			/* shared by all unknown senders that were not seen before */
 	__u64 flat;				/* if not 0, stake weights are ignored */
 	__u64 soft;				/* if not 0, an unknown sender may exceed its limit while half the pool is left */
-	__u64 reserved;
+	__u64 quiet_ports;			/* if not 0, a quiet port may overdraw an empty pool: see try_quiet_port */
 };
 
-/* A source has a bucket for each service: a UDP port, or for TCP and later fragments a role. */
-#define SLW_PORTS		  65536
-#define SLW_SERVICE_OF_ROLE(role) (SLW_PORTS + (role))
+#define SLW_PORTS 65536
 
-/* A lane is a set of pools. Each role uses the lane with its own number, and the loader assigns the others to single UDP ports. */
-#define SLW_LANES 256
+/* The limit of quiet ports is a part of their pool's limit. UDP ports that are equal modulo SLW_PORT_BUCKETS count as one port. */
+#define SLW_QUIET_LIMIT(total) SLW_LIMIT((__u32)(total) / 4, ((total) >> 32) / 16)
+#define SLW_PORT_BUCKETS       64
 
 /*
  * A CPU charges a peer's buckets for a batch of packets at once and keeps the rest as credit. While the credit lasts, the CPU
  * reads no limit and no clock, and writes no memory that other CPUs write too. slw_credits, per CPU.
  */
-#define SLW_CREDITS	 16384 /* indexed by source and service; fills the largest per-CPU value */
+#define SLW_CREDITS	 16384 /* indexed by source and role; fills the largest per-CPU value */
 #define SLW_BATCH	 32    /* maximum packets per batch; a credit is smaller, so it fits into five bits */
 #define SLW_BATCH_PEERS	 4096  /* at least this many batches fit into a pool's burst */
 
@@ -175,9 +174,8 @@ struct slw_credits {
 	__u16 slot[SLW_CREDITS];
 };
 
-/* slw_reserves has a bucket for each peer number, which the loader assigns, and each of 32 consecutive services. */
-#define SLW_RESERVE_NUMBERS  8192
-#define SLW_RESERVE_SERVICES 32
+/* slw_reserves has a bucket for each role and each peer number, which the loader assigns. */
+#define SLW_RESERVE_NUMBERS 8192
 
 /* --- Configuration: section .data.config, one struct, memory-mapped by the loader ----------------------------------- */
 
@@ -218,7 +216,7 @@ struct slw_config {
 	__u64 peers_generation; /* for people and metrics; the program does not read it */
 	__u64 zero;		/* always 0: see hide_from_verifier */
 	__u64 credit_shift; /* 3 + log2(CPUs): a credit is at most burst >> this, so an eighth in total */
-	__u64 spared;		/* a bit for each SLW_ENTRY whose packets pass in mode enforce too */
+	__u64 spared;		/* a bit for each SLW_ENTRY whose packets pass in mode enforce too, unless banned */
 	__u64 reserved;
 	struct slw_policy bank[2];
 };
@@ -233,7 +231,6 @@ struct slw_config {
 struct slw_ports {
 	__u8 udp[SLW_PORTS];
 	__u8 tcp[SLW_PORTS];
-	__u8 lane[SLW_PORTS]; /* indexed by UDP port in host order; 0 = the lane of its role */
 };
 
 /* --- Peers ------------------------------------------------------------------------------------------------------- */
@@ -325,13 +322,14 @@ struct slw_event {
 	__u8 frame[SLW_EVENT_BYTES];
 };
 
-/* Section .data.totals: the pool of one group in one lane, padded to a cache line. */
+/* Section .data.totals: the buckets that senders share. Each entry is padded to a cache line. */
 struct slw_total {
 	__u64 bucket;
-	__u64 reserved[7];
+	__u64 quiet; /* pools only: the packets of quiet ports that found the pool empty */
+	__u64 reserved[6];
 };
 
-struct slw_lane {
+struct slw_pools {
 	struct slw_total of[SLW_GROUP_SPECIAL];
 	struct slw_total newcomers;
 };
@@ -348,8 +346,9 @@ union slw_heard {
 };
 
 struct slw_totals {
-	struct slw_lane lane[SLW_LANES];
+	struct slw_pools pools[SLW_ROLE_MAX];
 	union slw_heard heard[SLW_HEARD_SETS];
+	struct slw_total ports[SLW_ROLE_MAX][SLW_GROUP_SPECIAL][SLW_PORT_BUCKETS]; /* packets that found the pool empty */
 };
 
 /* --- What the loader mirrors ------------------------------------------------------------------------------------- */
@@ -382,13 +381,14 @@ SLW_AT(struct slw_policy, generation, 248);
 SLW_AT(struct slw_policy, limits, 320);
 SLW_SIZE(struct slw_policy, 320 + 12 * 128);
 SLW_SIZE(struct slw_config, 128 + 2 * 1856);
-SLW_SIZE(struct slw_ports, 3 * 65536);
+SLW_SIZE(struct slw_ports, 2 * 65536);
 SLW_SIZE(struct slw_peer_set, 64);
 SLW_SIZE(struct slw_overflow_key, 20);
 SLW_SIZE(struct slw_cidr_key, 24);
 SLW_SIZE(struct slw_counters, 30720); /* below the 32 KiB that a per-CPU value may have */
 SLW_SIZE(struct slw_event, 160);
-SLW_SIZE(struct slw_totals, 256 * 4 * 64 + 8192 * 8);
+SLW_SIZE(struct slw_total, 64);
+SLW_SIZE(struct slw_totals, 12 * 4 * 64 + 8192 * 8 + 12 * 3 * 64 * 64);
 SLW_SIZE(struct slw_credits, 32768);
 #endif
 

@@ -153,9 +153,7 @@ internal sealed class AgentApplication(TextWriter output, TextWriter errors)
             context.Output.WriteLine(finding.In(path));
         }
 
-        return result.Config is { } config
-            ? Print(context, $"{path}: {config.ModeProblem ?? $"valid, mode {EnumNames.Format(config.Mode)}"}")
-            : 1;
+        return result.Config is { } config ? Print(context, $"{path}: valid, mode {EnumNames.Format(config.Mode)}") : 1;
     }
 
     private static int Detach(CommandContext context)

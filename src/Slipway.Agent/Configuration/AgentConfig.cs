@@ -14,16 +14,6 @@ internal sealed record AgentConfig
 
     public FilterMode Mode { get; init; } = FilterMode.Observe;
 
-    /// <summary>Without a stake source the whole cluster would be strangers, so that nothing is dropped then.</summary>
-    public FilterMode ModeInForce => Mode is FilterMode.Enforce or FilterMode.Guard && Stake is null ? FilterMode.Observe : Mode;
-
-    /// <summary>Why the mode in force is another one; null when it is not.</summary>
-    public string? ModeProblem =>
-        ModeInForce == Mode
-            ? null
-            : $"mode is observe, not {EnumNames.Format(Mode)}: the configuration names no stake source, and the whole cluster would be "
-                + "limited as unknown senders; name stake.rpc or stake.file (in cluster.yaml: xdp.stake)";
-
     /// <summary>Empty: every interface of hardware, each with <see cref="SlotPolicy.Own"/>.</summary>
     public IReadOnlyList<InterfaceConfig> Interfaces { get; init; } = [];
 
@@ -52,13 +42,13 @@ internal sealed record AgentConfig
 
     public LimitsConfig Limits { get; init; } = new();
 
-    /// <summary>Null: nobody is a stakeholder, and nothing is dropped.</summary>
+    /// <summary>Null: no sender has priority for its stake.</summary>
     public StakeConfig? Stake { get; init; }
 
     /// <summary>After so many minutes without a heartbeat of the agent the program no longer limits strangers.</summary>
     public int HeartbeatMinutes { get; init; } = 5;
 
-    public TimeSpan HeartbeatLimit => ModeInForce == FilterMode.Guard ? FloodGuard.HeartbeatLimit : TimeSpan.FromMinutes(HeartbeatMinutes);
+    public TimeSpan HeartbeatLimit => Mode == FilterMode.Guard ? FloodGuard.HeartbeatLimit : TimeSpan.FromMinutes(HeartbeatMinutes);
 
     /// <summary>One dropped packet in so many (a power of two) goes to the audit log; 0 is none.</summary>
     public int SampleOneIn { get; init; } = 64;

@@ -47,13 +47,14 @@ internal sealed record FilterPlan
                 ? found
                 : null;
         var ports = PortsOf(config, contact?.Ports.Where(port => own.Contains(port.Address)) ?? []);
+        var awaitsTable = config is { Mode: FilterMode.Guard, Stake: not null } && !isInTable;
         return new FilterPlan
         {
-            Mode = config.ModeInForce,
+            Mode = config.Mode,
             OwnAddresses = own,
             ShredVersion = contact?.ShredVersion ?? 0,
             Ports = ports,
-            Limits = PlannedLimits.Create(config.Limits, ports, isInTable, stake.IsCurrent),
+            Limits = PlannedLimits.Create(config.Limits, ports, isInTable, stake.IsCurrent, awaitsTable),
             IsInStakeTable = isInTable,
             Peers = PeersOf(config, stake, own),
         };

@@ -19,12 +19,9 @@ internal interface IDataplane : IDisposable
     /// </summary>
     IReadOnlyList<InterfaceStatus> Attach(IReadOnlyList<InterfaceConfig> interfaces, Action<string> problem);
 
-    /// <summary>Gives each of these UDP ports totals of its own. No effect before the program is loaded; never throws.</summary>
-    void SetPortsApart(IReadOnlyList<ushort> ports);
-
     void Beat();
 
-    /// <summary>Scales the flooded pools by their shares. In mode guard, the program drops only in those pools. Never throws.</summary>
+    /// <summary>Scales the flooded pools by their shares. Mode guard drops only bans and packets of those pools. Never throws.</summary>
     void SetFloods(IReadOnlyDictionary<PoolId, double> shares);
 
     /// <summary>Frames that found the interface's ring full; null when the interface is gone.</summary>

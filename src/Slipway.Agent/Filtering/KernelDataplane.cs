@@ -24,7 +24,6 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
     private FollowPacer? _pacer;
     private PeerTableFill? _fill;
     private FilterPlan? _inForce;
-    private IReadOnlyList<ushort>? _apart;
     private IReadOnlyDictionary<PoolId, double> _shares = new Dictionary<PoolId, double>();
     private bool _isOff;
 
@@ -108,15 +107,6 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         }
     }
 
-    public void SetPortsApart(IReadOnlyList<ushort> ports)
-    {
-        if (_node is not null && _apart?.SequenceEqual(ports) != true)
-        {
-            _node.Filter.SetPortsApart(ports);
-            _apart = ports;
-        }
-    }
-
     public void Beat() => _node?.Filter.Beat();
 
     public void SetFloods(IReadOnlyDictionary<PoolId, double> shares)
@@ -132,7 +122,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         if (mode == FilterMode.Guard)
         {
             filter.SparePools(PoolId.All.Where(pool => !shares.ContainsKey(pool)));
-            filter.Mode = shares.Count > 0 ? FilterMode.Enforce : FilterMode.Observe;
+            filter.Mode = FilterMode.Enforce;
         }
         else
         {
@@ -180,7 +170,6 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         _keeper = null;
         _fill = null;
         _inForce = null;
-        _apart = null;
         // By the pins, which also finds the filter of an earlier agent, and needs no program that the kernel could refuse.
         NodeFilter.DetachAll(pins);
     }

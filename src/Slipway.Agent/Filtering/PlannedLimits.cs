@@ -5,55 +5,86 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Filtering;
 
-/// <summary>Applies the table of limits to a node: strangers are limited only as far as its stake table can tell who they are.</summary>
+/// <summary>
+/// Applies the table of limits to a node. While the stake table may lack validators, they count as unknown senders, whose limits must
+/// then carry all of the protocol's traffic.
+/// </summary>
 internal static class PlannedLimits
 {
-    /// <param name="config">A configured limit always applies.</param>
     /// <param name="ports">The node's, learnt and configured.</param>
     /// <param name="isOurs">
-    /// The stake table has this node. Otherwise it is another cluster's, the validator does not run, or no source was asked yet: anybody
-    /// may be a stakeholder then, and by default strangers have no limit.
+    /// The stake table has this node. Otherwise there is no table, the table is another cluster's, or the validator does not run.
     /// </param>
-    /// <param name="isCurrent">The table is confirmed. Otherwise some strangers are new peers, and their pool is as large.</param>
-    public static IReadOnlyList<LimitStatus> Create(LimitsConfig config, IReadOnlyList<PortStatus> ports, bool isOurs, bool isCurrent)
+    /// <param name="isCurrent">The table is confirmed. Otherwise some unknown senders are new peers.</param>
+    /// <param name="awaitsTable">
+    /// The configured limits were chosen for a stake table that is missing now. Those that are too low for validators are suspended,
+    /// because the guard would take ordinary traffic for a flood.
+    /// </param>
+    public static IReadOnlyList<LimitStatus> Create(
+        LimitsConfig config,
+        IReadOnlyList<PortStatus> ports,
+        bool isOurs,
+        bool isCurrent,
+        bool awaitsTable = false
+    )
     {
-        var roles = ports.Where(port => port.Protocol == "udp").Select(port => port.Role).ToList();
+        var udp = ports.Where(port => port.Protocol == "udp").ToLookup(port => port.Role);
+        var roles = udp.Select(role => role.Key).ToList();
         var table = Index(config.Overrides, roles);
         var defaults = Index([], roles);
         return [.. LimitTable.Roles.SelectMany(_ => LimitTable.Groups, Status)];
 
         LimitStatus Status(PortRole role, PeerGroup group)
         {
-            var source = InForce(role, group, LimitScope.Source);
-            var total = InForce(role, group, LimitScope.Total);
-            var newcomers = group == PeerGroup.Unknown ? InForce(role, group, LimitScope.Newcomers) : null;
-            var reserves = PeerReserves.Beside(table[(role, group, LimitScope.Total)]);
-            var isCapped = table[(role, group, LimitScope.Source)].IsConfigured;
+            var cap = Choose(role, group, LimitScope.Source);
+            var pool = Choose(role, group, LimitScope.Total);
+            var newcomers = group == PeerGroup.Unknown ? Choose(role, group, LimitScope.Newcomers).Limit : null;
+            var reserves = PeerReserves.Beside(pool);
+            var isSourceSoft = group == PeerGroup.Unknown && !cap.IsConfigured && pool.Limit is not null;
+
+            // As a hard limit, the default for one unknown sender is too low for a validator.
+            var source = isOurs || isSourceSoft || cap.IsConfigured ? cap.Limit : null;
             return new LimitStatus
             {
                 Role = role,
                 Group = group,
                 SourceRate = source?.PacketsPerSecond,
                 SourceBurst = source?.Burst,
-                TotalRate = total?.PacketsPerSecond,
-                TotalBurst = total?.Burst,
+                TotalRate = pool.Limit?.PacketsPerSecond,
+                TotalBurst = pool.Limit?.Burst,
                 NewcomerRate = newcomers?.PacketsPerSecond,
                 NewcomerBurst = newcomers?.Burst,
-                IsFlat = group == PeerGroup.Staked && !(config.IsWeighted && isCapped),
-                IsSourceSoft = group == PeerGroup.Unknown && !isCapped && total is not null,
+                IsFlat = group == PeerGroup.Staked && !(config.IsWeighted && cap.IsConfigured),
+                IsSourceSoft = isSourceSoft,
                 ReservesRate = reserves?.Shared,
                 LeastReserveRate = reserves?.Least,
+                LeastReserveBurst = reserves?.Least is null ? null : PeerReserves.VotesBurst,
+                ProtectsQuietPorts = udp[role].Sum(range => range.Last - range.First + 1) > 1,
             };
         }
 
-        RateLimit? InForce(PortRole role, PeerGroup group, LimitScope scope) =>
-            table[(role, group, scope)] switch
+        LimitEntry Choose(PortRole role, PeerGroup group, LimitScope scope)
+        {
+            var entry = table[(role, group, scope)];
+            if (group != PeerGroup.Unknown || role is PortRole.Rpc or PortRole.Fragment)
             {
-                var entry when entry.IsConfigured || group != PeerGroup.Unknown => entry.Limit,
-                _ when !isOurs => null,
-                var entry when isCurrent || scope != LimitScope.Total => entry.Limit,
-                _ => defaults[(role, PeerGroup.Known, scope)].Limit,
+                return entry;
+            }
+
+            var isSuspended = awaitsTable && entry.Limit?.PacketsPerSecond < LimitTable.HonestRate(role, PeerGroup.Known, scope);
+            return entry.IsConfigured && !isSuspended ? entry : ChooseDefaultForUnknown(role, scope);
+        }
+
+        LimitEntry ChooseDefaultForUnknown(PortRole role, LimitScope scope)
+        {
+            var usual = defaults[(role, PeerGroup.Unknown, scope)];
+            return scope switch
+            {
+                LimitScope.Total when !isOurs || !isCurrent => usual with { Limit = defaults[(role, PeerGroup.Known, scope)].Limit },
+                LimitScope.Newcomers when !isOurs => usual with { Limit = usual.Limit! with { Burst = LimitTable.ClusterBurst } },
+                _ => usual,
             };
+        }
     }
 
     private static Dictionary<(PortRole, PeerGroup, LimitScope), LimitEntry> Index(

@@ -29,8 +29,9 @@ internal static class PlannedPolicy
                 Newcomers = Bucket(limit.NewcomerRate, limit.NewcomerBurst),
                 IsFlat = limit.IsFlat,
                 IsSourceSoft = limit.IsSourceSoft,
+                ProtectsQuietPorts = limit.ProtectsQuietPorts,
                 Reserves = Bucket(limit.ReservesRate, burst: null),
-                LeastReserve = Bucket(limit.LeastReserveRate, burst: null),
+                LeastReserve = Bucket(limit.LeastReserveRate, limit.LeastReserveBurst),
             }
         );
         if (config.Quarantine?.PacketsPerSecond is { } rate)

@@ -39,9 +39,9 @@ internal sealed class Flood(string cause, TimeProvider time)
     public bool IsOver => time.GetElapsedTime(_abnormalAt) >= s_calm || time.GetElapsedTime(_confirmedAt) >= s_unconfirmed;
 
     /// <summary>The rule that decides what a flood is. Packet loss counts only against traffic that is itself abnormal.</summary>
-    public static bool IsIndicatedBy(PoolTraffic traffic, bool hasLoss)
+    public static bool IsIndicatedBy(PoolTraffic traffic)
     {
-        if (hasLoss)
+        if (traffic.HasLoss)
         {
             return traffic.IsAbnormal;
         }
@@ -51,20 +51,20 @@ internal sealed class Flood(string cause, TimeProvider time)
     }
 
     /// <param name="maxShare">How far the pool may grow beyond its limit while the node keeps up.</param>
-    public void Update(PoolTraffic traffic, bool hasLoss, double maxShare)
+    public void Update(PoolTraffic traffic, double maxShare)
     {
         if (traffic.IsAbnormal)
         {
             _abnormalAt = time.GetTimestamp();
         }
 
-        if (IsIndicatedBy(traffic, hasLoss))
+        if (IsIndicatedBy(traffic))
         {
             _confirmedAt = time.GetTimestamp();
         }
 
         Share = Math.Clamp(ChooseShare(traffic), MinShare, maxShare);
-        HasSeenLoss |= hasLoss;
+        HasSeenLoss |= traffic.HasLoss;
     }
 
     private double ChooseShare(PoolTraffic traffic)
@@ -83,14 +83,15 @@ internal sealed class Flood(string cause, TimeProvider time)
         }
 
         var handledShare = traffic.Handled / limit;
-        if (!HasSeenLoss)
+        var share = HasSeenLoss ? Share : Math.Max(handledShare, 1);
+        if (!HasSeenLoss && !traffic.FollowsLoss)
         {
             // The first loss may be a single stall, which is no reason to shrink the pool.
-            return Math.Max(handledShare, 1);
+            return share;
         }
 
-        // The cut goes below the handled rate, because that rate includes the reserves.
+        // The cut goes below the handled rate, so that the node's full queues can drain.
         var cut = Math.Min(CutPerLoss * traffic.LossRatio, MaxCut);
-        return Math.Clamp(handledShare, Share / 2, Share) * (1 - cut);
+        return Math.Clamp(handledShare, share / 2, share) * (1 - cut);
     }
 }

@@ -5,13 +5,16 @@ using Slipway.Xdp.Status;
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
-/// Tracks which pools are flooded. Mode guard drops packets only in those pools. The other modes track floods in the same way: enforce
-/// to size the pools, and observe to predict what guard would drop.
+/// Tracks which pools are flooded. Apart from bans, mode guard drops packets only in those pools. The other modes track floods in the
+/// same way: enforce to size the pools, and observe to predict what guard would drop.
 /// </summary>
 internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 {
     /// <summary>Time between two readings of the node's losses.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The time between readings when packet loss has just begun. Every moment until a flood is detected costs packets.</summary>
+    public static readonly TimeSpan ShortInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>An armed program without a heartbeat stops limiting after this time: nobody else would stand it down.</summary>
     public static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
@@ -27,8 +30,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     /// <summary>The flooded pools, each with the factor that is applied to its rate.</summary>
     public IReadOnlyDictionary<PoolId, double> Shares => _floods.ToDictionary(flood => flood.Key, flood => flood.Value.Share);
 
-    /// <summary>The counters take 60 KB per CPU, so a calm node reads them only once per second.</summary>
-    public bool NeedsCounters(LossStatus lost) => IsSignificant(lost) || _floods.Count > 0 || _meter.IsDue;
+    public TimeSpan NextInterval => _floods.Count == 0 && _meter.HasLossJustBegun ? ShortInterval : Interval;
 
     /// <param name="lost">The node's packet loss in the last interval.</param>
     /// <param name="socketDrops">The datagrams that the sockets of each role dropped in that interval.</param>
@@ -42,7 +44,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     )
     {
         var growth = _meter.Add(counters, lost);
-        var drops = growth.Where(cell => cell.Verdict != Verdict.Pass && _floods.ContainsKey(GetPool(cell))).ToList();
+        var drops = growth.Where(cell => cell.Reason == Reason.Banned || IsRejectedInFlood(cell)).ToList();
         var hadLoss = HasFloodWithLoss();
         foreach (var pool in growth.Select(GetPool).Union(_floods.Keys).ToList())
         {
@@ -70,34 +72,33 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 
     private static PoolId GetPool(CounterStatus cell) => new(cell.Role, cell.Group);
 
-    private static bool IsSignificant(LossStatus lost) => lost.UdpReceiveErrors + lost.SoftnetDrops + lost.NicMissed >= MinLoss;
-
     private static string Describe(PoolId pool) => $"from {EnumNames.Format(pool.Group)} senders to {EnumNames.Format(pool.Role)} ports";
+
+    private bool IsRejectedInFlood(CounterStatus cell) => cell.Verdict != Verdict.Pass && _floods.ContainsKey(GetPool(cell));
 
     private bool HasFloodWithLoss() => _floods.Values.Any(flood => flood.HasSeenLoss);
 
     private void UpdatePool(FilterMode mode, PoolTraffic traffic, LossStatus lost)
     {
         var pool = traffic.Pool;
-        var hasLoss = IsSignificant(lost);
         string? change = null;
         if (!_floods.TryGetValue(pool, out var flood))
         {
-            if (!Flood.IsIndicatedBy(traffic, hasLoss))
+            if (!Flood.IsIndicatedBy(traffic))
             {
                 return;
             }
 
-            var evidence = hasLoss ? $"with {lost.Describe()}" : $"of which {(long)traffic.Accepted} are acceptable";
+            var evidence = traffic.HasLoss ? $"with {lost.Describe()}" : $"of which {(long)traffic.Accepted} are acceptable";
             change = $"{(long)traffic.Sent} packets per second {Describe(pool)}, {evidence}";
             flood = new Flood(change, time);
             _floods.Add(pool, flood);
         }
 
         // Loss at another role's sockets may or may not come from this flood. It holds the pool to its limit, but does not shrink it.
-        var hasOtherLoss = hasLoss && !traffic.HasOwnLoss;
+        var hasOtherLoss = traffic.HasLoss && !traffic.HasOwnLoss;
         var mayExceedLimit = pool.IsOfPeers && mode != FilterMode.Enforce && !hasOtherLoss;
-        flood.Update(traffic, hasLoss, mayExceedLimit ? Flood.MaxShare : 1);
+        flood.Update(traffic, mayExceedLimit ? Flood.MaxShare : 1);
         if (flood.IsOver)
         {
             _floods.Remove(pool);

@@ -27,6 +27,12 @@ internal sealed record PoolTraffic
     /// <summary>The packets that got past the filter since the previous reading, less those that were lost afterwards.</summary>
     public required double Handled { get; init; }
 
+    /// <summary>True if the node lost packets anywhere since the previous reading.</summary>
+    public required bool HasLoss { get; init; }
+
+    /// <summary>True if the previous reading showed packet loss.</summary>
+    public required bool FollowsLoss { get; init; }
+
     /// <summary>
     /// The number of packets that were lost since the previous reading where this pool can cause loss: in NIC rings, CPU backlogs and
     /// the sockets of its role.

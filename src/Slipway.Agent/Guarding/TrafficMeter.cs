@@ -13,8 +13,8 @@ internal sealed class TrafficMeter(TimeProvider time)
     /// <summary>The readings that cover the window, oldest first.</summary>
     private readonly List<Reading> _readings = [];
 
-    /// <summary>True if the last reading is a whole window old.</summary>
-    public bool IsDue => _readings.Count == 0 || time.GetElapsedTime(_readings[^1].At) >= s_window;
+    /// <summary>True if the node loses packets now, but did not at the start of the window.</summary>
+    public bool HasLossJustBegun => _readings is [{ HasLoss: false }, .., { HasLoss: true }];
 
     /// <param name="lost">The node's packet loss since the previous reading.</param>
     /// <returns>The growth of the counters since the previous reading.</returns>
@@ -47,7 +47,9 @@ internal sealed class TrafficMeter(TimeProvider time)
             Accepted = accepted / seconds,
             Rejected = rejected / seconds,
             Invalid = _readings.Sum(reading => reading.Count(pool, IsInvalid)) / seconds,
-            Handled = (delivered - lostBehindFilter) / Math.Max(last.Seconds, FloodGuard.Interval.TotalSeconds),
+            Handled = (delivered - lostBehindFilter) / Math.Max(last.Seconds, FloodGuard.ShortInterval.TotalSeconds),
+            HasLoss = last.HasLoss,
+            FollowsLoss = _readings is [.., { HasLoss: true }, _],
             OwnLoss = ownLoss,
             LossRatio = ownLoss / Math.Max(delivered, 1),
         };
@@ -81,6 +83,8 @@ internal sealed class TrafficMeter(TimeProvider time)
         LossStatus Lost
     )
     {
+        public bool HasLoss => Lost.UdpReceiveErrors + Lost.SoftnetDrops + Lost.NicMissed >= FloodGuard.MinLoss;
+
         public double TotalPackets { get; } = Growth.Sum(cell => (double)cell.Packets);
 
         public double Count(PoolId pool, Func<CounterStatus, bool> matches) =>

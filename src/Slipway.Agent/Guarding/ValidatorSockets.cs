@@ -18,19 +18,6 @@ internal sealed class ValidatorSockets(TimeProvider time)
     private FilterPlan? _plan;
     private IReadOnlyDictionary<ushort, PortRole> _roles = new Dictionary<ushort, PortRole>();
 
-    /// <summary>
-    /// The ports that get totals of their own; the unread ones share those of their role. Until the validator has bound its sockets, any
-    /// port may become the one for votes. A port with a known purpose is always read, though by AF_XDP it has no socket.
-    /// </summary>
-    public IReadOnlyList<ushort> PortsApart
-    {
-        get
-        {
-            var read = _byInode.Values.Where(IsRead).Select(watched => watched.Socket.Port).ToHashSet();
-            return [.. _roles.Keys.Where(port => _roles[port] != PortRole.Guarded || _byInode.Count == 0 || read.Contains(port))];
-        }
-    }
-
     public void Follow(FilterPlan plan)
     {
         if (!ReferenceEquals(plan, _plan))

@@ -95,8 +95,8 @@ internal static class AgentMetrics
             text.Single(
                 "slipway_xdp_guard_ready",
                 "gauge",
-                "Whether the guard is able to arm (1) or not (0). It requires an up-to-date stake table that includes this node.",
-                status.Stake is { Stale: null } ? 1 : 0
+                "Whether the guard is able to arm (1) or not (0). Before extension 0.7.0, it cannot arm without a usable stake table.",
+                status.LimitsWithoutStake || status.Stake is { Stale: null } ? 1 : 0
             );
             text.Single("slipway_xdp_guard_arms_total", "counter", "Total number of times that the guard has armed.", guard.Arms);
             text.Single(
@@ -232,6 +232,12 @@ internal static class AgentMetrics
             text.Single("slipway_xdp_stake_age_seconds", "gauge", "Age of the current stake table, in seconds.", age);
         }
 
+        text.Single(
+            "slipway_xdp_stake_priority",
+            "gauge",
+            "Whether staked senders have priority (1) or not (0). It requires an up-to-date stake table that includes this node.",
+            stake.Stale is null ? 1 : 0
+        );
         text.Family("slipway_xdp_stake_addresses", "gauge", "Number of addresses in the stake table, by sender class (group).")
             .Sample("slipway_xdp_stake_addresses", stake.Staked, ("group", "staked"))
             .Sample("slipway_xdp_stake_addresses", stake.Known, ("group", "known"));

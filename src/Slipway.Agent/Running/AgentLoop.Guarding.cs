@@ -14,7 +14,7 @@ internal sealed partial class AgentLoop
 
     private bool IsGuarding => _plan?.Mode == FilterMode.Guard;
 
-    /// <summary>Why the stake table cannot tell today's stakeholders from strangers; null when it can.</summary>
+    /// <summary>Why staked senders cannot rely on their priority; null when they can.</summary>
     private string? StakeGap => _stake?.Stale ?? (_plan is { IsInStakeTable: true } ? null : "this node is not in the stake table");
 
     /// <summary>Runs in each round, and also between the rounds unless the filter is off.</summary>
@@ -32,7 +32,6 @@ internal sealed partial class AgentLoop
                 _problems.Add(problem);
             }
         });
-        dataplane.SetPortsApart(_sockets.PortsApart);
         if (lost is not null)
         {
             _observation?.Add(lost);
@@ -47,22 +46,17 @@ internal sealed partial class AgentLoop
         if (!_isPlanInKernel)
         {
             _guard.Reset("the filter's tables could not be written");
+            return;
         }
-        else if (_plan!.Mode != FilterMode.Enforce && StakeGap is { } gap)
-        {
-            _guard.Reset(gap);
-        }
-        else if (_guard.NeedsCounters(lost))
-        {
-            if (Safely(dataplane.Counters) is not { } counters)
-            {
-                _guard.Reset("the filter's counters could not be read");
-                return;
-            }
 
-            var drops = _guard.Update(_plan.Mode, lost, socketDrops, counters, _plan.Limits);
-            _observation?.AddFloodDrops(drops);
+        if (Safely(dataplane.Counters) is not { } counters)
+        {
+            _guard.Reset("the filter's counters could not be read");
+            return;
         }
+
+        var drops = _guard.Update(_plan!.Mode, lost, socketDrops, counters, _plan.Limits);
+        _observation?.AddFloodDrops(drops);
     }
 
     private List<FloodStatus> ListFloods() =>
@@ -83,12 +77,18 @@ internal sealed partial class AgentLoop
     /// <exception cref="OperationCanceledException">The agent ends.</exception>
     private async Task AwaitNextRoundAsync(CancellationToken cancellationToken)
     {
-        var step = _plan?.Mode is null or FilterMode.Off ? s_round : FloodGuard.Interval;
-        await Task.Delay(step, time, cancellationToken);
-        for (var waited = step; waited < s_round; waited += step)
+        var waited = TimeSpan.Zero;
+        while (true)
         {
-            WatchLosses();
+            var step = _plan?.Mode is null or FilterMode.Off ? s_round : _guard.NextInterval;
             await Task.Delay(step, time, cancellationToken);
+            waited += step;
+            if (waited >= s_round)
+            {
+                return;
+            }
+
+            WatchLosses();
         }
     }
 

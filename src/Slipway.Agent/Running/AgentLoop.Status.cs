@@ -48,6 +48,7 @@ internal sealed partial class AgentLoop
             Interfaces = _interfaces,
             Counters = counters ?? [],
             Stake = _stake is null ? null : StakeOf(_stake, _plan),
+            LimitsWithoutStake = true,
             Tables = Safely(() => dataplane.Tables),
             Audit = _audit?.Status,
             Unsupported = unsupported,

@@ -77,7 +77,6 @@ internal sealed partial class AgentLoop(
         }
 
         _problems.AddRange(_watch.Status.Findings);
-        _problems.AddRange(new[] { _watch.Config.ModeProblem }.OfType<string>());
         var changed = RefreshStake(cancellationToken) || reconfigured;
         var updated = Plan(changed);
         // The rest can wait: until now nothing was guarded since the boot.
@@ -117,12 +116,12 @@ internal sealed partial class AgentLoop(
         log(
             _watch.Status.Missing
                 ? $"{paths.Config} is missing or empty: the filter is off"
-                : $"configuration {_watch.Status.Generation} is in force: mode {config.ModeInForce.ToString().ToLowerInvariant()}"
+                : $"configuration {_watch.Status.Generation} is in force: mode {config.Mode.ToString().ToLowerInvariant()}"
         );
         _audit?.Dispose();
         _audit = config.Audit is { } audit ? new AuditLog(audit, time) : null;
         _observation = null;
-        if (config.ModeInForce != _plan?.Mode)
+        if (config.Mode != _plan?.Mode)
         {
             _guard.Reset("the mode has changed");
         }

@@ -6,6 +6,9 @@ public static class LimitTable
     /// <summary>A default limit is this many times the protocol's rate.</summary>
     public const int Headroom = 2;
 
+    /// <summary>The burst of newcomers that admits a whole Solana cluster at once, as in a validator's first seconds.</summary>
+    internal const int ClusterBurst = Headroom * ProtocolRates.ClusterNodes;
+
     /// <summary>The roles that have limits.</summary>
     public static IReadOnlyList<PortRole> Roles { get; } = [.. Enum.GetValues<PortRole>().Where(role => role != PortRole.None)];
 

@@ -2,7 +2,7 @@ using Slipway.Xdp.Maps;
 
 namespace Slipway.Xdp.Limits;
 
-/// <summary>What the peers of a group may send to one port while its pool is empty, in packets a second.</summary>
+/// <summary>What the peers of a group may send to the ports of one role while its pool is empty, in packets a second.</summary>
 /// <param name="Shared">Stakeholders share it by stake. Other nodes in gossip share it equally, and so do the spec's networks.</param>
 /// <param name="Least">The reserve of a stakeholder whose part is smaller.</param>
 internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, int? Least)
@@ -12,6 +12,9 @@ internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, 
 
     /// <summary>A little more than Alpenglow's VOTOR_RATE_LIMIT_PPS of 50, the highest rate of votes on one port.</summary>
     public const int Votes = 64;
+
+    /// <summary>A quarter second of votes. Thousands of spoofed peers use this burst at once when a flood begins.</summary>
+    public const int VotesBurst = Votes / 4;
 
     /// <summary>MAX_VOTES_PER_SECOND 20 of each of 2,000 validators.</summary>
     private const int AllVotes = 40_000;

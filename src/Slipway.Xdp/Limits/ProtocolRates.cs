@@ -3,6 +3,9 @@ namespace Slipway.Xdp.Limits;
 /// <summary>The protocol's rates by the constants of Agave 4.2.1. Every default limit is made of these.</summary>
 internal static class ProtocolRates
 {
+    /// <summary>CRDS_UNIQUE_PUBKEY_CAPACITY (gossip/src/cluster_info.rs).</summary>
+    public const int ClusterNodes = 8192;
+
     /// <summary>The largest payload of the protocol, and a shred with its nonce as the repair server counts it.</summary>
     private const int PacketBytes = 1232,
         RepairAnswerBytes = 1236;
@@ -13,8 +16,8 @@ internal static class ProtocolRates
     private const int PeersBurst = 32 * 4096 / LimitTable.Headroom;
 
     private static readonly ProtocolRate s_newNodes = new(
-        8192 * 2 / 15,
-        8192 * 2 / 15 / 5,
+        ClusterNodes * 2 / 15,
+        ClusterNodes * 2 / 15 / 5,
         "CRDS_UNIQUE_PUBKEY_CAPACITY, 8,192 nodes, within half of CRDS_GOSSIP_PULL_CRDS_TIMEOUT_MS, 15 s (gossip/src/cluster_info.rs)"
     );
 

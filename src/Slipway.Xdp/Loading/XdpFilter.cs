@@ -20,6 +20,7 @@ public sealed class XdpFilter : IDisposable
     private readonly List<LoadedFilter> _beside = [];
     private readonly ConfigMap _config;
     private readonly PortMap _ports;
+    private readonly PoolMap _pools;
     private readonly PeerMaps _peers;
     private readonly CounterMap _counters;
     private readonly EventRing _events;
@@ -44,6 +45,7 @@ public sealed class XdpFilter : IDisposable
         }
 
         _ports = new PortMap(loaded.Maps[MapNames.Ports]);
+        _pools = new PoolMap(loaded.Maps[MapNames.Totals]);
         _peers = new PeerMaps(_config, loaded.Maps);
         _counters = new CounterMap(loaded.Maps[MapNames.Counters]);
         _events = new EventRing(loaded.Maps[MapNames.Events]);
@@ -129,20 +131,25 @@ public sealed class XdpFilter : IDisposable
 
     public void SetPorts(PortRoles roles) => _ports.Replace(roles);
 
-    /// <summary>Gives each of these UDP ports totals of its own. All other ports share those of their role.</summary>
-    internal void SetPortsApart(IReadOnlyList<ushort> ports) => _ports.SetApart(ports);
-
-    /// <summary>Lets all packets of these pools pass in mode enforce too. They are counted as in mode observe.</summary>
+    /// <summary>Lets all packets of these pools pass in mode enforce too, except those of banned senders.</summary>
     internal void SparePools(IEnumerable<PoolId> pools) => _config.SetSpared(pools);
 
-    /// <summary>Multiplies the rates of these pools by their shares, and gives all other pools the rate of the policy.</summary>
+    /// <summary>
+    /// Multiplies the rates of these pools by their shares, and gives all other pools the rate of the policy. A pool that shrinks below
+    /// that rate also loses its unused burst, which would keep the node overloaded.
+    /// </summary>
     internal void ScalePools(IReadOnlyDictionary<PoolId, double> shares)
     {
         foreach (var ((role, group), limits) in _policy.Limits)
         {
             var pool = new PoolId(role, group);
-            var drain = Math.Ceiling(limits.Total.Drain * shares.GetValueOrDefault(pool, 1));
-            _config.SetTotal(pool, limits.Total with { Drain = (uint)Math.Min(drain, uint.MaxValue) });
+            var drain = (uint)Math.Min(Math.Ceiling(limits.Total.Drain * shares.GetValueOrDefault(pool, 1)), uint.MaxValue);
+            var previous = _config.ReplaceTotal(pool, limits.Total with { Drain = drain });
+            if (drain < Math.Min(previous.Drain, limits.Total.Drain))
+            {
+                // With a soft limit, the second half of the burst belongs to the senders within that limit.
+                _pools.RaiseDebt(pool, limits.IsSourceSoft ? limits.Total.Burst / 2 : limits.Total.Burst);
+            }
         }
     }
 
@@ -219,6 +226,7 @@ public sealed class XdpFilter : IDisposable
     {
         _events.Dispose();
         _peers.Dispose();
+        _pools.Dispose();
         _ports.Dispose();
         _config.Dispose();
         _beside.ForEach(loaded => loaded.Dispose());

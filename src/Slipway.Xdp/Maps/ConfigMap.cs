@@ -113,13 +113,17 @@ internal sealed unsafe class ConfigMap : IDisposable
         Volatile.Write(ref Layout->Spared, pools.Aggregate(0UL, (bits, pool) => bits | 1UL << pool.Index));
 
     /// <summary>Changes one pool of the active policy. A limit is a single word, so this needs no second bank.</summary>
-    public void SetTotal(PoolId pool, BucketLimit total)
+    /// <returns>The previous limit.</returns>
+    public BucketLimit ReplaceTotal(PoolId pool, BucketLimit total)
     {
         ref var word = ref ActivePolicy->Limits[pool.Index * PolicyLayout.WordsOfGroup + PolicyLayout.WordOfTotal];
-        if (word != total.Packed)
+        var previous = new BucketLimit(Drain: (uint)word, Burst: (uint)(word >> 32));
+        if (previous != total)
         {
             Volatile.Write(ref word, total.Packed);
         }
+
+        return previous;
     }
 
     public void Dispose() => _memory.Dispose();

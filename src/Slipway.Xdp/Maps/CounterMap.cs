@@ -22,7 +22,7 @@ internal sealed unsafe class CounterMap(FileDescriptor map)
     {
         Span<byte> key = stackalloc byte[sizeof(int)];
         BinaryPrimitives.WriteInt32LittleEndian(key, entry);
-        // 30 KB a CPU, once a second: on a machine with a hundred CPUs no work for the garbage collector.
+        // 30 KB a CPU, several times a second: on a machine with a hundred CPUs no work for the garbage collector.
         using var memory = MappedMemory.Anonymous((long)ValueBytes * PossibleCpus.Count);
         var bytes = new Span<byte>(memory.Pointer, ValueBytes * PossibleCpus.Count);
         var errno = Bpf.TryLookup(map, key, bytes);

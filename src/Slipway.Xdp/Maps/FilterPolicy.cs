@@ -58,4 +58,7 @@ public readonly record struct RoleLimits(BucketLimit Source, BucketLimit Total)
 
     /// <summary>The least reserve of a peer that has a part.</summary>
     internal BucketLimit LeastReserve { get; init; }
+
+    /// <summary>A quiet port may overdraw an exhausted <see cref="Total"/>. All groups of a role must agree on this.</summary>
+    internal bool ProtectsQuietPorts { get; init; }
 }

@@ -36,6 +36,7 @@ internal static unsafe class PolicyWriter
             layout.Limits[index + 2] = limits.Reserves.Packed;
             layout.Limits[index + 3] = limits.LeastReserve.Packed;
             var behindGroups = new PoolId(role, PeerGroup.Special).Index * PolicyLayout.WordsOfGroup;
+            layout.Limits[behindGroups + 3] |= limits.ProtectsQuietPorts ? 1u : 0;
             if (group == PeerGroup.Unknown)
             {
                 layout.Limits[behindGroups] = limits.Newcomers.Packed;

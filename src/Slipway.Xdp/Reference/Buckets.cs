@@ -1,3 +1,5 @@
+using Slipway.Xdp.Limits;
+
 namespace Slipway.Xdp.Reference;
 
 /// <summary>
@@ -12,18 +14,20 @@ public sealed class Buckets
     /// <summary>SLW_RESERVE_NUMBERS.</summary>
     internal const int ReserveNumbers = 8192;
 
-    /// <summary>SLW_BATCH, SLW_BATCH_PEERS, SLW_RESERVE_SERVICES and SLW_HEARD_SETS of bpf/solana_xdp.h.</summary>
+    /// <summary>SLW_BATCH, SLW_BATCH_PEERS, SLW_PORT_BUCKETS and SLW_HEARD_SETS of bpf/solana_xdp.h.</summary>
     private const uint Batch = 32,
         BatchPeers = 4096,
-        ReserveServices = 32,
+        PortBuckets = 64,
         HeardSets = 8192;
 
     /// <summary>How many owners a place of 16 bits tells apart.</summary>
     private const uint Owners = 65536 / Batch;
 
     private readonly Dictionary<ulong, Bucket> _sources = [];
-    private readonly Dictionary<(int Number, uint Service), Bucket> _reserves = [];
-    private readonly Dictionary<(Service Lane, PeerGroup), Bucket> _totals = [];
+    private readonly Dictionary<(int Number, PortRole Role), Bucket> _reserves = [];
+    private readonly Dictionary<PoolId, Bucket> _totals = [];
+    private readonly Dictionary<PoolId, Bucket> _quiet = [];
+    private readonly Dictionary<(PoolId Pool, uint Port), Bucket> _ports = [];
     private readonly Dictionary<ulong, (ulong Owner, ulong Packets)> _credits = [];
     private readonly Dictionary<ulong, ushort[]> _heard = [];
 
@@ -56,15 +60,14 @@ public sealed class Buckets
         uint tick
     )
     {
-        var index = tables.Hash.Bucket(source, service, group);
-        var lane = service.UdpPort is { } port && tables.PortsApart.Contains(port) ? service : new Service(service.Role);
+        var index = tables.Hash.Bucket(source, service.Role, group);
         if (group == PeerGroup.Unknown)
         {
-            return ChargeStranger(index, tables.Hash.Near(source), lane, limits, packets * Limit.UnitsPerPacket, tick);
+            return ChargeStranger(index, tables.Hash.Near(source), service, limits, packets * Limit.UnitsPerPacket, tick);
         }
 
         // Credit from an earlier batch is spent first: from this CPU's slot, then from the sender's bucket.
-        var key = tables.Hash.Key(source, service);
+        var key = tables.Hash.Key(source, service.Role);
         var place = key % Credits;
         var owner = key / Credits % Owners;
         var credit = _credits.GetValueOrDefault(place);
@@ -95,13 +98,16 @@ public sealed class Buckets
 
         // A whole batch is charged at once; what this packet does not use becomes credit.
         var batch = Math.Max(LargestBatch(limits, debt, tables.CreditShift), cost);
-        if (!TryCharge((lane, group), limits.Total, batch, tick))
+        var pool = new PoolId(service.Role, group);
+        if (!TryCharge(pool, limits.Total, batch, tick))
         {
-            if (!TryReserve(tables.Find(source), service, limits, cost, tick))
+            var isQuiet = limits.ProtectsQuietPorts && TryQuietPort(pool, service.UdpPort, limits.Total, cost, tick);
+            if (!isQuiet && !TryReserve(tables.Find(source), service.Role, limits, cost, tick))
             {
                 return Reason.ClassLimit;
             }
 
+            Overdraw(pool, limits.Total, cost);
             batch = cost;
         }
 
@@ -138,12 +144,12 @@ public sealed class Buckets
     internal bool TryQuarantine(FilterTables tables, uint tick)
     {
         var cap = tables.Limits.GetValueOrDefault((PortRole.None, PeerGroup.Unknown)).Total;
-        return TryCharge((new Service(PortRole.None), PeerGroup.Unknown), cap, Limit.UnitsPerPacket, tick);
+        return TryCharge(new PoolId(PortRole.None, PeerGroup.Unknown), cap, Limit.UnitsPerPacket, tick);
     }
 
-    private Reason? ChargeStranger(ulong index, ulong near, Service lane, LimitPair limits, uint cost, uint tick)
+    private Reason? ChargeStranger(ulong index, ulong near, Service service, LimitPair limits, uint cost, uint tick)
     {
-        if (limits.Newcomers != Limit.None && !IsHeardOrAdmitted(near, lane, limits.Newcomers, cost, tick))
+        if (limits.Newcomers != Limit.None && !IsHeardOrAdmitted(near, service.Role, limits.Newcomers, cost, tick))
         {
             return Reason.ClassLimit;
         }
@@ -151,11 +157,11 @@ public sealed class Buckets
         var debt = _sources.GetValueOrDefault(index).DebtAt(tick, limits.Source) + cost;
         if (limits.Source != Limit.None && debt > limits.Source.Burst)
         {
-            var firstHalf = limits.Total with { Burst = limits.Total.Burst / 2 };
-            return limits.IsSourceSoft && TryCharge((lane, PeerGroup.Unknown), firstHalf, cost, tick) ? null : Reason.SourceLimit;
+            var firstHalf = limits with { Total = limits.Total with { Burst = limits.Total.Burst / 2 } };
+            return limits.IsSourceSoft && TryUnknownPool(service, firstHalf, cost, tick) ? null : Reason.SourceLimit;
         }
 
-        if (!TryCharge((lane, PeerGroup.Unknown), limits.Total, cost, tick))
+        if (!TryUnknownPool(service, limits, cost, tick))
         {
             return Reason.ClassLimit;
         }
@@ -168,13 +174,52 @@ public sealed class Buckets
         return null;
     }
 
-    private bool IsHeardOrAdmitted(ulong near, Service lane, Limit newcomers, uint cost, uint tick)
+    private bool TryUnknownPool(Service service, LimitPair limits, uint cost, uint tick)
+    {
+        var pool = new PoolId(service.Role, PeerGroup.Unknown);
+        if (TryCharge(pool, limits.Total, cost, tick))
+        {
+            return true;
+        }
+
+        if (!limits.ProtectsQuietPorts || !TryQuietPort(pool, service.UdpPort, limits.Total, cost, tick))
+        {
+            return false;
+        }
+
+        Overdraw(pool, limits.Total, cost);
+        return true;
+    }
+
+    /// <summary>Admits a packet that found its pool empty, if few packets of its port and of all such ports did.</summary>
+    private bool TryQuietPort(PoolId pool, ushort udpPort, Limit total, uint cost, uint tick)
+    {
+        // SLW_QUIET_LIMIT
+        var limit = new Limit(total.Drain / 4, total.Burst / 16);
+        return ChargeAndCheckQuiet(_ports, (pool, udpPort % PortBuckets), limit, cost, tick)
+            && ChargeAndCheckQuiet(_quiet, pool, limit, cost, tick);
+    }
+
+    private static bool ChargeAndCheckQuiet<TKey>(Dictionary<TKey, Bucket> buckets, TKey key, Limit limit, uint cost, uint tick)
+        where TKey : notnull => TryCharge(buckets, key, limit, cost, tick) && buckets[key].Debt <= limit.Burst / 2;
+
+    /// <summary>Charges an empty pool for a packet that passes nevertheless, up to twice its burst.</summary>
+    private void Overdraw(PoolId pool, Limit total, uint cost)
+    {
+        var bucket = _totals.GetValueOrDefault(pool);
+        if (bucket.Debt < 2UL * total.Burst)
+        {
+            _totals[pool] = bucket with { Debt = bucket.Debt + cost };
+        }
+    }
+
+    private bool IsHeardOrAdmitted(ulong near, PortRole role, Limit newcomers, uint cost, uint tick)
     {
         var set = (near >> 16) % HeardSets;
         var tag = (ushort)(near >> 48 | 1);
         var tags = _heard.GetValueOrDefault(set) ?? new ushort[4];
         var place = Array.IndexOf(tags, tag);
-        if (place < 0 && !TryCharge((lane, PeerGroup.Special), newcomers, cost, tick))
+        if (place < 0 && !TryCharge(new PoolId(role, PeerGroup.Special), newcomers, cost, tick))
         {
             return false;
         }
@@ -208,18 +253,18 @@ public sealed class Buckets
         return batch / Limit.UnitsPerPacket * Limit.UnitsPerPacket;
     }
 
-    private bool TryReserve(PeerMeta peer, Service service, LimitPair limits, uint cost, uint tick)
+    private bool TryReserve(PeerMeta peer, PortRole role, LimitPair limits, uint cost, uint tick)
     {
         var all = limits.Reserves;
         var least = limits.LeastReserve;
         var reserve = new Limit(Math.Max(PartOf(all.Drain), least.Drain), Math.Max(PartOf(all.Burst), least.Burst));
-        return peer.Part > 0 && TryCharge(_reserves, (peer.Number, service.Number % ReserveServices), reserve, cost, tick);
+        return peer.Part > 0 && TryCharge(_reserves, (peer.Number, role), reserve, cost, tick);
 
         uint PartOf(ulong whole) => (uint)(whole * peer.Part * peer.Part >> 16);
     }
 
-    private bool TryCharge((Service, PeerGroup) total, Limit limit, ulong cost, uint tick) =>
-        limit == Limit.None || TryCharge(_totals, total, limit, cost, tick);
+    private bool TryCharge(PoolId pool, Limit limit, ulong cost, uint tick) =>
+        limit == Limit.None || TryCharge(_totals, pool, limit, cost, tick);
 
     private static bool TryCharge<TKey>(Dictionary<TKey, Bucket> buckets, TKey key, Limit limit, ulong cost, uint tick)
         where TKey : notnull
@@ -242,3 +287,7 @@ public sealed class Buckets
         public ulong DebtAt(uint tick, Limit limit) => Debt - Math.Min(Debt, (ulong)unchecked(tick - Stamp) * limit.Drain);
     }
 }
+
+/// <summary>The destination of a packet, as the rate limits see it.</summary>
+/// <param name="UdpPort">0 for TCP and later fragments.</param>
+internal readonly record struct Service(PortRole Role, ushort UdpPort = 0);

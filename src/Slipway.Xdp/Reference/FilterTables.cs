@@ -20,9 +20,6 @@ public sealed record FilterTables
     /// <summary>Roles of the node's TCP ports; ports that are not named have no role.</summary>
     public IReadOnlyDictionary<ushort, PortRole> TcpRoles { get; init; } = new Dictionary<ushort, PortRole>();
 
-    /// <summary>UDP ports that have totals of their own; all others share those of their role.</summary>
-    internal IReadOnlySet<ushort> PortsApart { get; init; } = new HashSet<ushort>();
-
     /// <summary>Addresses that are listed by themselves, the node's own among them.</summary>
     public IReadOnlyDictionary<PacketAddress, PeerMeta> Peers { get; init; } = new Dictionary<PacketAddress, PeerMeta>();
 
@@ -45,7 +42,7 @@ public sealed record FilterTables
     /// <summary>The agent's last sign of life is older than allowed: drops that depend on its tables are suspended.</summary>
     public bool AgentIsSilent { get; init; }
 
-    /// <summary>The pools whose packets pass in mode enforce too.</summary>
+    /// <summary>The pools whose packets pass in mode enforce too, unless their sender is banned.</summary>
     internal IReadOnlyList<PoolId> Spared { get; init; } = [];
 
     /// <summary>By which sources share buckets; of no matter when no buckets are given.</summary>
@@ -98,6 +95,9 @@ public readonly record struct LimitPair(Limit Source, Limit Total)
 
     /// <summary>The least reserve of a peer that has a part.</summary>
     internal Limit LeastReserve { get; init; }
+
+    /// <summary>A quiet port may overdraw an exhausted <see cref="Total"/>. All groups of a role must agree on this.</summary>
+    internal bool ProtectsQuietPorts { get; init; }
 }
 
 /// <summary>A network of the operator's list; asked only for addresses that are not listed by themselves.</summary>

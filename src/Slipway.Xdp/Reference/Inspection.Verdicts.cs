@@ -29,7 +29,7 @@ internal sealed partial class Inspection
 
         Note(null, "limit of the source", $"{FormatLimit(limits.Source)}");
         Note(null, $"limit of all {group} sources together", $"{FormatLimit(limits.Total)}");
-        return buckets?.TakeTokens(tables, _source, new Service(_role, _udpPort), group, limits, cost, tick);
+        return buckets?.TakeTokens(tables, _source, new Service(_role, _udpPort ?? 0), group, limits, cost, tick);
     }
 
     /// <summary>Decides a drop's final verdict from the source, the mode and the agent's heartbeat.</summary>
@@ -47,7 +47,7 @@ internal sealed partial class Inspection
             return Pass(_peer.Class == PeerClass.Operator ? Reason.FromOperator : Reason.FromNode);
         }
 
-        var isSpared = tables.Spared.Contains(new PoolId(_role, _peer.Group));
+        var isSpared = _peer.Class != PeerClass.Banned && tables.Spared.Contains(new PoolId(_role, _peer.Group));
         var isDone =
             Is(tables.Mode == FilterMode.Enforce, null, $"drop for {reason}", $"mode {tables.Mode}", $"Enforce")
             && (tables.Spared.Count == 0 || Is(!isSpared, null, "pool", $"{_peer.Group} senders to {_role}", $"a flooded pool"))

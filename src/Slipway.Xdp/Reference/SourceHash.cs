@@ -19,21 +19,13 @@ public readonly record struct SourceHash(ulong Salt, ulong Factor, ulong SourceM
         return mixed ^ mixed >> 32;
     }
 
-    /// <summary>The bucket of a source for TCP or later fragments: peers have a half of the table that strangers cannot fill.</summary>
-    public ulong Bucket(PacketAddress source, PortRole role, PeerGroup group) => Bucket(source, new Service(role), group);
-
-    internal ulong Bucket(PacketAddress source, Service service, PeerGroup group)
+    /// <summary>The bucket of a source: peers have a half of the table that strangers cannot fill.</summary>
+    public ulong Bucket(PacketAddress source, PortRole role, PeerGroup group)
     {
-        var index = Key(source, service) & SourceMask;
+        var index = Key(source, role) & SourceMask;
         return group == PeerGroup.Unknown ? index : index + SourceMask + 1;
     }
 
     /// <summary>Its low bits choose a source's bucket and its credit.</summary>
-    internal ulong Key(PacketAddress source, Service service) => (Near(source) >> 16) + service.Number;
-}
-
-/// <summary>What a source is limited on: a UDP port, or for TCP and later fragments a role.</summary>
-internal readonly record struct Service(PortRole Role, ushort? UdpPort = null)
-{
-    public uint Number => UdpPort ?? 65536 + (uint)Role;
+    internal ulong Key(PacketAddress source, PortRole role) => (Near(source) >> 16) + (uint)role;
 }

@@ -44,8 +44,9 @@ public static class AgentTablesReader
                 Newcomers = ToLimit(limit.NewcomerRate, limit.NewcomerBurst),
                 IsFlat = limit.IsFlat,
                 IsSourceSoft = limit.IsSourceSoft,
+                ProtectsQuietPorts = limit.ProtectsQuietPorts,
                 Reserves = ToLimit(limit.ReservesRate, burst: null),
-                LeastReserve = ToLimit(limit.LeastReserveRate, burst: null),
+                LeastReserve = ToLimit(limit.LeastReserveRate, limit.LeastReserveBurst),
             }
         );
 

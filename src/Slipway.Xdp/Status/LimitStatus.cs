@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slipway.Xdp.Status;
 
 /// <summary>A limit of a role and group, in packets a second; null is none.</summary>
@@ -31,4 +33,12 @@ public sealed record LimitStatus
 
     /// <summary>The least reserve of a stakeholder.</summary>
     public int? LeastReserveRate { get; init; }
+
+    /// <summary>Null for the packets of one second.</summary>
+    [JsonInclude]
+    internal int? LeastReserveBurst { get; init; }
+
+    /// <summary>The role has several UDP ports, and those without a flood may overdraw an exhausted total.</summary>
+    [JsonInclude]
+    internal bool ProtectsQuietPorts { get; init; }
 }

@@ -16,7 +16,7 @@ public sealed record ObservationStatus
     /// <summary>The growth of the program's counters; only cells that grew.</summary>
     public IReadOnlyList<CounterStatus> Counters { get; init; } = [];
 
-    /// <summary>The packets that were rejected in flooded pools, which mode guard drops. Null from agents before 0.6.0.</summary>
+    /// <summary>What mode guard drops: bans, and packets that were rejected in flooded pools. Null from agents before 0.6.0.</summary>
     public IReadOnlyList<CounterStatus>? FloodDrops { get; init; }
 
     /// <summary>Sampled packets that were dropped or would have been.</summary>

@@ -14,10 +14,10 @@ public sealed record StakeStatus
     /// <summary>Addresses in gossip without enough of it.</summary>
     public required int Known { get; init; }
 
-    /// <summary>An address of this node is in the table; only then do strangers have default limits.</summary>
+    /// <summary>An address of this node is in the table. Agents before 0.7.0 limit unknown senders only then.</summary>
     public bool HasNode { get; init; }
 
-    /// <summary>Why mode guard only observes: the table is not fresh, or lacks this node. Null when the guard can arm.</summary>
+    /// <summary>Why stake gives no reliable priority: the table is not fresh, or lacks this node. Otherwise null.</summary>
     public string? Stale { get; init; }
 
     /// <summary>0 when the node's own contact is not known.</summary>
@@ -36,7 +36,7 @@ public sealed record StakeStatus
         {
             (true, null) => null,
             (true, _) => $"the stake source does not respond: {LastError}",
-            _ => "unknown senders have no default rate limits: "
+            _ => "staked senders have no priority: "
                 + $"{(AgeSeconds is null ? "the stake source has not responded yet" : "this node is not in the stake table")}"
                 + (LastError is null ? "" : $" ({LastError})"),
         };

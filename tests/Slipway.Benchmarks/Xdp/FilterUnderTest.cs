@@ -39,7 +39,6 @@ internal sealed class FilterUnderTest : IDisposable
                 Tcp = new Dictionary<ushort, PortRole> { [Packets.Rpc] = PortRole.Rpc },
             }
         );
-        _filter.SetPortsApart([Packets.Gossip, Packets.Shreds, Packets.Votes]);
         _filter.SetPeers(
             stakeholders
                 .Append(Stakeholder)

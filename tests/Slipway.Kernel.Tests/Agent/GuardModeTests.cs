@@ -130,7 +130,7 @@ public sealed class GuardModeTests : IDisposable
     }
 
     [Fact]
-    public void Without_a_stake_table_it_observes_whatever_the_node_loses()
+    public void While_the_stake_table_is_missing_limits_that_are_too_low_for_validators_drop_nothing()
     {
         using var agent = _home.StartUntil(status => AttachMatrixTests.Attached(status, "driver-frags"));
         using var flood = StartFlood();
@@ -138,6 +138,20 @@ public sealed class GuardModeTests : IDisposable
 
         var status = _home.Until(status => status.Observation is { Lost.UdpReceiveErrors: > 1000 });
 
+        Assert.Equal(new GuardStatus { Armed = false }, status.Guard);
+        AssertStrangersPass();
+    }
+
+    [Fact]
+    public void A_banned_address_is_dropped_without_a_flood()
+    {
+        using var agent = _home.StartUntil(status => AttachMatrixTests.Attached(status, "driver-frags"));
+        using var banned = new UdpInbox(_wire, SecondPort, GuardedTraffic.Banned);
+
+        banned.Send(10);
+        var status = _home.Until(status => status.Counters.Any(cell => cell is { Reason: Reason.Banned, Packets: 10 }));
+
+        Assert.Equal((10, 0), (Count(status, Verdict.Drop), banned.Waiting));
         Assert.Equal(new GuardStatus { Armed = false }, status.Guard);
         AssertStrangersPass();
     }

@@ -6,60 +6,85 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Kernel.Tests.Agent;
 
-/// <summary>Floods to other ports of the role guarded, from the voter's own address, take nothing from its votes.</summary>
-public sealed class PortLimitTests
+/// <summary>The ports of the role guarded share their limits. The floods come from the voter's own address.</summary>
+public sealed class PortLimitTests : IDisposable
 {
     private const string Voter = "10.77.0.2";
+    private const int Votor = 8011;
+    private const int Burst = 1600;
 
-    private const int Votor = 8011,
-        RepairAnswers = 8007,
-        Burst = 100,
-        Flood = 3 * Burst,
-        Votes = 50;
+    /// <summary>What may pass beside the empty pool: half of the burst of quiet ports.</summary>
+    private const int QuietBurst = Burst / 32;
 
-    private static readonly ushort[] s_unread = [8006, 8009];
+    private readonly VethPair _wire = new();
+    private readonly AgentHome _home;
 
-    /// <param name="allowances">That the three flooded ports get together: the unread ones share a total.</param>
-    [Theory]
-    [InlineData("staked", "source", 3)]
-    [InlineData("known", "total", 2)]
-    [InlineData("unknown", "source", 3)]
-    [InlineData("unknown", "total", 2)]
-    public void Every_vote_arrives_while_other_ports_are_over_their_limit(string group, string scope, int allowances)
+    public PortLimitTests() => _home = new AgentHome(_wire.Node);
+
+    public void Dispose()
     {
-        using var wire = new VethPair();
-        using var home = new AgentHome(wire.Node);
-        using var votes = new UdpInbox(wire, Votor, Voter);
-        using var repair = new UdpInbox(wire, RepairAnswers, Voter);
-        using var sender = new FrameSender(wire);
-        File.WriteAllText(home.PathOf("stake.json"), $$"""{"{{(group == "staked" ? Voter : "45.0.0.1")}}": 100000000000000}""");
+        _home.Dispose();
+        _wire.Dispose();
+    }
+
+    [Theory]
+    [InlineData("staked", "source")]
+    [InlineData("known", "total")]
+    [InlineData("unknown", "source")]
+    [InlineData("unknown", "total")]
+    public void A_flood_to_all_ports_gets_one_allowance(string group, string scope)
+    {
+        using var agent = Start(group, scope);
+
+        var status = Flood(ports: 31, packets: 3 * Burst);
+
+        Assert.Equal(1, (int)Math.Round(Count(status, cell => cell.Verdict == Verdict.Pass) / (double)Burst));
+    }
+
+    /// <summary>The flooded port counts as quiet for its first packets. The test waits until their debt has drained.</summary>
+    [Theory]
+    [InlineData("known")]
+    [InlineData("unknown")]
+    public void Every_vote_arrives_while_another_port_keeps_the_pool_empty(string group)
+    {
+        const int Rate = 200;
+        using var votes = new UdpInbox(_wire, Votor, Voter);
+        using var agent = Start(group, "total", Rate);
+        using var flood = new SteadyStream(_wire, Voter, 8000) { Rate = 10 * Rate };
+        _home.Until(status => Count(status, cell => cell.Verdict == Verdict.Drop) > 2 * Burst);
+
+        votes.Send(QuietBurst / 2);
+
+        Assert.Equal(QuietBurst / 2, votes.Receive(QuietBurst / 2));
+    }
+
+    private static long Count(AgentStatus status, Func<CounterStatus, bool> matches) =>
+        status.Counters.Where(cell => cell.Role == PortRole.Guarded && matches(cell)).Sum(cell => (long)cell.Packets);
+
+    private AgentProcess Start(string group, string scope, int rate = 1)
+    {
+        var stakeFile = _home.PathOf("stake.json");
+        File.WriteAllText(stakeFile, $$"""{"{{(group == "staked" ? Voter : "45.0.0.1")}}": 100000000000000}""");
         var known = group == "known" ? $"\"{Voter}\"" : "";
-        home.Configure(
+        _home.Configure(
             $$"""
             "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "ports": [{"ports": "8000-8030/udp", "role": "guarded"}],
-            "stake": {"file": "{{home.PathOf("stake.json")}}"}, "known": [{{known}}],
-            "limits": {"weights": false, "{{group}}": {"{{scope}}": {"packetsPerSecond": 1, "burst": {{Burst}} } } }
+            "stake": {"file": "{{stakeFile}}"}, "known": [{{known}}],
+            "limits": {"weights": false, "{{group}}": {"{{scope}}": {"packetsPerSecond": {{rate}}, "burst": {{Burst}} } } }
             """
         );
-        using var agent = home.StartUntil(status => AttachMatrixTests.Attached(status, "driver-frags") && status.Stake is { Staked: 1 });
+        return _home.StartUntil(status => AttachMatrixTests.Attached(status, "driver-frags") && status.Stake is { Staked: 1 });
+    }
 
-        foreach (
-            var port in s_unread.SelectMany(port => Enumerable.Repeat(port, Flood)).Concat(Enumerable.Repeat((ushort)RepairAnswers, Flood))
-        )
+    private AgentStatus Flood(int ports, int packets)
+    {
+        using var sender = new FrameSender(_wire);
+        for (var number = 0; number < packets; number++)
         {
+            var port = (ushort)(8000 + number % ports);
             sender.Send(Frames.Udp(IPAddress.Parse(Voter), IPAddress.Parse("10.77.0.1"), 8016, port, new byte[40]));
         }
 
-        // A datagram that finds the link's queue full is lost without an error.
-        home.Until(status => CountGuarded(status) == 3 * Flood);
-        votes.Send(Votes);
-
-        Assert.Equal(Votes, votes.Receive(Votes));
-        var counted = home.Until(status => CountGuarded(status) == 3 * Flood + Votes);
-        var passed = counted.Counters.Single(cell => cell is { Role: PortRole.Guarded, Verdict: Verdict.Pass }).Packets - Votes;
-        Assert.Equal(allowances, (int)Math.Round(passed / (double)Burst));
+        return _home.Until(status => Count(status, _ => true) == packets);
     }
-
-    private static long CountGuarded(AgentStatus status) =>
-        status.Counters.Where(cell => cell.Role == PortRole.Guarded).Sum(cell => (long)cell.Packets);
 }

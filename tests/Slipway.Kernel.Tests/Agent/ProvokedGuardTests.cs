@@ -44,6 +44,7 @@ public sealed class ProvokedGuardTests
         var tables = PortLimits.Read(File.ReadAllText(Path.Combine(home.StatusFolder, "tables.json")))!;
         // This quarantine is so narrow that the load needs no share for it.
         var loading = Task.Run(() => Probes.Run(wire.World, PriorityTrial.PlanLoad(tables, node, hasQuarantine: false)!.Arguments));
+        var reading = Task.Factory.StartNew(() => ReadUntilDone(gossip, loading), TaskCreationOptions.LongRunning);
         first.Send(200);
         Assert.Equal(200, first.Receive(200));
         var knock = Probes.Run(wire.World, GuardTrial.Knock(policies, node).Arguments);
@@ -70,7 +71,20 @@ public sealed class ProvokedGuardTests
         var priority = PriorityTrial.Judge(trial);
         Assert.True(priority.Outcome == Outcome.Passed, load.Problem ?? priority.Reason);
         Assert.StartsWith("staked senders lost 0 of 200 UDP packets", priority.Reason, StringComparison.Ordinal);
-        Assert.InRange(gossip.Waiting, 1, load.Packets!.Value * 0.9);
+        Assert.InRange(await reading, 1, load.Packets!.Value * 0.9);
+    }
+
+    /// <summary>Reads like a validator. An unread socket would overflow with the datagrams that pass before the guard arms.</summary>
+    private static int ReadUntilDone(UdpInbox inbox, Task load)
+    {
+        var received = 0;
+        while (!load.IsCompleted)
+        {
+            received += inbox.Waiting;
+            Thread.Sleep(10);
+        }
+
+        return received + inbox.Waiting;
     }
 
     private static FilterStatus ReadStatus(AgentHome home) =>

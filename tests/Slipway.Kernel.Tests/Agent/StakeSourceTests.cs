@@ -119,7 +119,7 @@ public sealed class StakeSourceTests : IDisposable
     }
 
     [Fact]
-    public void Without_a_stake_source_nothing_is_dropped_and_the_status_says_why()
+    public void Without_a_stake_source_a_validators_traffic_passes_and_a_ban_holds()
     {
         _home.Configure(
             $$"""
@@ -128,16 +128,14 @@ public sealed class StakeSourceTests : IDisposable
         );
         using var agent = _home.StartUntil(status => AttachMatrixTests.Attached(status, "driver-frags"));
         using var banned = new UdpInbox(_wire, 8001, GuardedTraffic.Banned);
+        using var validator = new UdpInbox(_wire, 8002, Stakeholder);
         banned.Send(100);
+        validator.Send(Packets);
 
-        Assert.Equal(100, banned.Receive(100));
+        Assert.Equal(Packets, validator.Receive(Packets));
         var status = _home.Until(status => RestartTests.Counted(status, Reason.Banned) == 100);
-        Assert.Equal(FilterMode.Observe, status.Mode);
-        Assert.StartsWith(
-            "mode is observe, not enforce: the configuration names no stake source",
-            Assert.Single(status.Problems),
-            StringComparison.Ordinal
-        );
+        Assert.Equal((FilterMode.Enforce, 100, 0), (status.Mode, Dropped(status), banned.Waiting));
+        Assert.Empty(status.Problems);
     }
 
     public void Dispose()

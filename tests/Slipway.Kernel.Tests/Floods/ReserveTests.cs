@@ -12,13 +12,16 @@ namespace Slipway.Kernel.Tests.Floods;
 
 /// <summary>
 /// The reserves of peers, with the agent's plan, the loader and the program in the kernel. Nothing refills, as if all packets came in one
-/// instant, so the verdicts do not depend on this machine's speed. A reserve then holds one second's packets.
+/// instant, so the verdicts do not depend on this machine's speed. A reserve then holds only its burst.
 /// </summary>
 public sealed class ReserveTests
 {
     private const int Stakeholders = 1100,
         Unstaked = 4000,
         Pool = 10_000;
+
+    /// <summary>The packets that pass beside an empty pool before their ports stop counting as quiet.</summary>
+    private const int Quiet = Pool / 32;
 
     private const ushort Vxlan = 8472;
     private const uint XdpPass = 2;
@@ -46,7 +49,7 @@ public sealed class ReserveTests
             .Range(0, 150_000)
             .Select(_ => (Peer: forged[random.Next(forged.Length)], Port: s_ports[random.Next(3)]))
             .ToList();
-        var votes = from peer in honest from port in s_ports from _ in Enumerable.Range(0, Promised(peer)) select (Peer: peer, Port: port);
+        var votes = from peer in honest from _ in Enumerable.Range(0, Promised(peer)) select (Peer: peer, Port: s_ports[random.Next(3)]);
         var mixed = flood[100_000..].Concat(votes).ToArray();
         random.Shuffle(mixed);
 
@@ -63,11 +66,11 @@ public sealed class ReserveTests
 
         // Beside so small a pool the reserves are half of it. Rounding a part down costs less than half of that part.
         int Promised(StakedAddress peer) =>
-            peer.Lamports == 0 ? 1 : Math.Max(PeerReserves.Votes, (int)(Pool / 2 * (peer.Lamports / allStake) / 2));
+            peer.Lamports == 0 ? 1 : Math.Max(PeerReserves.VotesBurst, (int)(Pool / 2 * (peer.Lamports / allStake) / 2));
     }
 
     [Fact]
-    public void All_peers_together_get_no_more_than_their_pools_and_the_bounded_sum_of_their_reserves()
+    public void All_peers_on_all_ports_together_get_no_more_than_their_pools_and_the_bounded_sum_of_their_reserves()
     {
         var stakes = Stakes(new Random(1));
         using var filter = Guard(stakes);
@@ -75,13 +78,17 @@ public sealed class ReserveTests
         var passed = PinnedThread.Run(0, () =>
             stakes
                 .SelectMany(peer => Enumerable.Repeat(peer, peer.Lamports > 0 ? 100 : 10))
-                .Where(peer => Passes(filter, peer.Address, s_ports[0]))
+                .Where((peer, number) => Passes(filter, peer.Address, (ushort)(8000 + number % 31)))
                 .CountBy(peer => peer.Lamports > 0)
                 .ToDictionary()
         );
 
-        Assert.InRange(passed[true], Stakeholders * PeerReserves.Votes, Pool + Pool / 2 + Stakeholders * PeerReserves.Votes);
-        Assert.InRange(passed[false], Pool + 1, Pool + Pool / 2);
+        Assert.InRange(
+            passed[true],
+            Stakeholders * PeerReserves.VotesBurst,
+            Pool + Quiet + Pool / 2 + Stakeholders * PeerReserves.VotesBurst
+        );
+        Assert.InRange(passed[false], Pool + 1, Pool + Quiet + Pool / 2);
     }
 
     [Theory]
@@ -95,7 +102,7 @@ public sealed class ReserveTests
             new[] { s_ports[0], Vxlan }.Select(port => Enumerable.Range(0, 2 * Pool).Count(_ => Passes(filter, s_spare, port))).ToList()
         );
 
-        Assert.Equal([Pool + (lamports > 0 ? PeerReserves.Votes : 1), 2 * Pool], passed);
+        Assert.Equal([Pool + Quiet + (lamports > 0 ? PeerReserves.VotesBurst : 1), 2 * Pool], passed);
         Assert.Equal(group, Assert.Single(filter.Counters(), cell => cell.Verdict == Verdict.Drop).Group);
     }
 
@@ -161,7 +168,6 @@ public sealed class ReserveTests
         var policy = PlannedPolicy.Create(plan, config);
         var filter = XdpFilter.Load(TheFilter.Object, [ProgramVariant.Frags], FilterSizes.Default with { SourceBuckets = buckets });
         filter.SetPorts(PortRoles.Create(plan.Ports));
-        filter.SetPortsApart(s_ports);
         filter.SetPeers(plan.Peers.ForTable());
         filter.SetPolicy(
             policy with

@@ -55,6 +55,7 @@ internal sealed class KernelTables(KernelFilter filter, FilterTables tables, uin
             BinaryPrimitives.WriteUInt64LittleEndian(policy[(at + 16)..], Pack(limits.Reserves));
             BinaryPrimitives.WriteUInt64LittleEndian(policy[(at + 24)..], Pack(limits.LeastReserve));
             var behindGroups = policy[(320 + 128 * (int)role + 96)..];
+            behindGroups[24] = limits.ProtectsQuietPorts ? (byte)1 : (byte)0;
             if (group == PeerGroup.Unknown)
             {
                 BinaryPrimitives.WriteUInt64LittleEndian(behindGroups, Pack(limits.Newcomers));
@@ -69,12 +70,7 @@ internal sealed class KernelTables(KernelFilter filter, FilterTables tables, uin
 
     private void WritePorts()
     {
-        using var ports = filter.Map(".data.ports", 3 * 65536);
-        foreach (var (index, port) in tables.PortsApart.Index())
-        {
-            ports.Bytes[2 * 65536 + port] = (byte)(12 + index);
-        }
-
+        using var ports = filter.Map(".data.ports", 2 * 65536);
         foreach (var (port, role) in tables.UdpRoles)
         {
             ports.Bytes[BinaryPrimitives.ReverseEndianness(port)] = (byte)role;

@@ -68,14 +68,8 @@ public sealed class RandomPacketTests(ITestOutputHelper output)
             };
         }
 
-        Parallel(
-            InLimitedWorlds / Threads,
-            Crowded with
-            {
-                Limits = limits,
-                PortsApart = new HashSet<ushort> { TestNetwork.Guarded, TestNetwork.Tvu },
-            }
-        );
+        var quiet = limits.ToDictionary(entry => entry.Key, entry => entry.Value with { ProtectsQuietPorts = true });
+        Parallel(InLimitedWorlds / Threads, Crowded with { Limits = quiet });
         Parallel(InLimitedWorlds / Threads, Crowded with { Limits = limits, Mode = FilterMode.Observe });
     }
 

@@ -32,7 +32,7 @@ public sealed class FilterKeysTests
             """
         );
 
-        Assert.Equal(Slipway.Xdp.FilterMode.Guard, config.ModeInForce);
+        Assert.Equal(Slipway.Xdp.FilterMode.Guard, config.Mode);
         Assert.Equal([IPNetwork.Parse("198.18.7.0/24"), IPNetwork.Parse("2001:db8:7::/48")], config.Known);
         Assert.Equal(
             [

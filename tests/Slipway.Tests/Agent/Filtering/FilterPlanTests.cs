@@ -4,6 +4,7 @@ using Slipway.Agent.Filtering;
 using Slipway.Agent.Stake;
 using Slipway.Xdp;
 using Slipway.Xdp.Limits;
+using Slipway.Xdp.Status;
 
 namespace Slipway.Tests.Agent.Filtering;
 
@@ -142,7 +143,7 @@ public sealed class FilterPlanTests
     }
 
     [Fact]
-    public void Strangers_are_limited_by_default_as_far_as_the_table_can_tell_them_and_always_as_the_configuration_says()
+    public void Unknown_senders_get_the_pool_of_peers_unless_the_table_lists_all_validators_or_the_configuration_has_limits()
     {
         var configured = new LimitsConfig
         {
@@ -157,20 +158,69 @@ public sealed class FilterPlanTests
         Assert.Equal((65_536, 131_072), RatesOf(new LimitsConfig(), ours, "192.0.2.0"));
         Assert.Equal((65_536, 655_360), RatesOf(new LimitsConfig(), ours with { IsCurrent = false }, "192.0.2.0"));
         // Another cluster's, or none: everybody may be a stakeholder.
-        Assert.Equal((null, null), RatesOf(new LimitsConfig(), ours, "198.51.100.1"));
-        Assert.Equal((null, null), RatesOf(new LimitsConfig(), StakeTable.Empty, "192.0.2.0"));
+        Assert.Equal((65_536, 655_360), RatesOf(new LimitsConfig(), ours, "198.51.100.1"));
+        Assert.Equal((65_536, 655_360), RatesOf(new LimitsConfig(), StakeTable.Empty, "192.0.2.0"));
         Assert.Equal((10, 50), RatesOf(configured, StakeTable.Empty, "192.0.2.0"));
         Assert.Equal((10, 50), RatesOf(configured, ours, "192.0.2.0"));
     }
 
-    [Fact]
-    public void Without_a_stake_source_enforce_is_observe()
+    [Theory]
+    [InlineData(FilterMode.Guard)]
+    [InlineData(FilterMode.Enforce)]
+    public void Without_a_stake_source_the_mode_holds_and_only_the_limits_for_validators_grow(FilterMode mode)
     {
-        var config = AgentConfig.Default with { Mode = FilterMode.Enforce };
+        var plan = FilterPlan.Create(AgentConfig.Default with { Mode = mode }, StakeTable.Empty, []);
 
-        Assert.Equal(FilterMode.Observe, FilterPlan.Create(config, StakeTable.Empty, []).Mode);
-        Assert.Equal(FilterMode.Enforce, FilterPlan.Create(config with { Stake = new StakeConfig() }, StakeTable.Empty, []).Mode);
+        Assert.Equal(mode, plan.Mode);
+        Assert.True(ForUnknown(plan, PortRole.Gossip) is { TotalRate: 207_792, NewcomerRate: 2184, NewcomerBurst: 16_384 });
+        Assert.True(ForUnknown(plan, PortRole.Rpc) is { TotalRate: 3000, NewcomerBurst: 400 });
     }
+
+    [Theory]
+    [InlineData(FilterMode.Guard, 50, 207_792)]
+    [InlineData(FilterMode.Guard, 500_000, 500_000)]
+    [InlineData(FilterMode.Enforce, 50, 50)]
+    public void The_guard_suspends_limits_that_are_too_low_for_validators_while_their_stake_table_is_missing(
+        FilterMode mode,
+        int configured,
+        int expected
+    )
+    {
+        var limits = new LimitsConfig
+        {
+            Overrides = [new(null, PeerGroup.Unknown, LimitScope.Total, new RateLimit(configured, configured))],
+        };
+        var config = AgentConfig.Default with { Mode = mode, Limits = limits, Stake = new StakeConfig() };
+
+        var missing = FilterPlan.Create(config, StakeTable.Empty, []);
+        var present = FilterPlan.Create(config, TableOf(4), [IPAddress.Parse("192.0.2.0")]);
+        var unwanted = FilterPlan.Create(config with { Stake = null }, StakeTable.Empty, []);
+
+        Assert.Equal(expected, ForUnknown(missing, PortRole.Gossip).TotalRate);
+        Assert.Equal(configured, ForUnknown(missing, PortRole.Rpc).TotalRate);
+        Assert.Equal(configured, ForUnknown(present, PortRole.Gossip).TotalRate);
+        Assert.Equal(configured, ForUnknown(unwanted, PortRole.Gossip).TotalRate);
+    }
+
+    [Fact]
+    public void Without_a_pool_or_a_table_an_unknown_sender_has_no_limit_of_its_own()
+    {
+        var limits = new LimitsConfig { Overrides = [new(null, PeerGroup.Unknown, LimitScope.Total, null)] };
+
+        Assert.Equal((null, null), RatesOf(limits, StakeTable.Empty, "192.0.2.0"));
+        Assert.Equal((65_536, null), RatesOf(limits, TableOf(4), "192.0.2.0"));
+    }
+
+    [Fact]
+    public void Only_a_role_with_several_UDP_ports_protects_quiet_ports()
+    {
+        var plan = FilterPlan.Create(AgentConfig.Default, StakeTable.Empty, []);
+
+        Assert.Equal([PortRole.Guarded], plan.Limits.Where(limit => limit.ProtectsQuietPorts).Select(limit => limit.Role).Distinct());
+    }
+
+    private static LimitStatus ForUnknown(FilterPlan plan, PortRole role) =>
+        plan.Limits.Single(limit => limit.Role == role && limit.Group == PeerGroup.Unknown);
 
     private static OwnContact ContactAt(string address) =>
         new(

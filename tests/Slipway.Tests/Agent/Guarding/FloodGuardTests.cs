@@ -129,6 +129,33 @@ public sealed class FloodGuardTests
         Assert.Empty(Run(seconds: 1)[^1]);
     }
 
+    [Fact]
+    public void A_flood_that_has_already_caused_loss_is_cut_to_the_capacity_as_soon_as_it_is_detected()
+    {
+        _sent[s_staked] = 30_000;
+        _capacity = 125_000;
+        Run(seconds: 10);
+        _sent[s_staked] = 250_000;
+
+        Assert.Empty(Read());
+
+        Assert.InRange(Read()[s_staked] * Limit, 0.89 * _capacity, _capacity);
+    }
+
+    [Fact]
+    public void The_guard_reads_faster_only_in_the_first_second_of_a_loss()
+    {
+        Run(seconds: 2);
+        Assert.Equal(FloodGuard.Interval, _guard.NextInterval);
+
+        _otherLoss = new LossStatus { SoftnetDrops = 100 };
+        Read();
+        Assert.Equal(FloodGuard.ShortInterval, _guard.NextInterval);
+
+        Run(seconds: 1);
+        Assert.Equal(FloodGuard.Interval, _guard.NextInterval);
+    }
+
     [Theory]
     [InlineData(FilterMode.Enforce, PeerGroup.Staked, 1)]
     [InlineData(FilterMode.Guard, PeerGroup.Unknown, 1)]
@@ -281,27 +308,23 @@ public sealed class FloodGuardTests
         var overflow = Math.Max(_sent.Keys.Sum(Filter) - _capacity, 0) / ReadingsPerSecond;
         _overflowed += overflow;
         var lost = _otherLoss with { UdpReceiveErrors = _otherLoss.UdpReceiveErrors + (ulong)overflow };
-        if (_guard.NeedsCounters(lost))
+        var counters = _counters.Select(cell => new CounterStatus
         {
-            var counters = _counters.Select(cell => new CounterStatus
-            {
-                Role = cell.Key.Pool.Role,
-                Group = cell.Key.Pool.Group,
-                Verdict = cell.Key.Verdict,
-                Reason = cell.Key.Verdict == Verdict.Pass ? _passReason : _rejectReason,
-                Packets = (ulong)cell.Value,
-                Bytes = 0,
-            });
-            var limits = _sent.Keys.Select(pool => new LimitStatus
-            {
-                Role = pool.Role,
-                Group = pool.Group,
-                TotalRate = _limit,
-            });
-            var socketDrops = new Dictionary<PortRole, ulong> { [_losingRole] = lost.UdpReceiveErrors };
-            _reportedDrops += _guard.Update(_mode, lost, socketDrops, [.. counters], [.. limits]).Sum(cell => (double)cell.Packets);
-        }
-
+            Role = cell.Key.Pool.Role,
+            Group = cell.Key.Pool.Group,
+            Verdict = cell.Key.Verdict,
+            Reason = cell.Key.Verdict == Verdict.Pass ? _passReason : _rejectReason,
+            Packets = (ulong)cell.Value,
+            Bytes = 0,
+        });
+        var limits = _sent.Keys.Select(pool => new LimitStatus
+        {
+            Role = pool.Role,
+            Group = pool.Group,
+            TotalRate = _limit,
+        });
+        var socketDrops = new Dictionary<PortRole, ulong> { [_losingRole] = lost.UdpReceiveErrors };
+        _reportedDrops += _guard.Update(_mode, lost, socketDrops, [.. counters], [.. limits]).Sum(cell => (double)cell.Packets);
         return _guard.Shares;
     }
 

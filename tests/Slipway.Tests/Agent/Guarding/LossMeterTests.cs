@@ -52,22 +52,18 @@ public sealed class LossMeterTests : IDisposable
     }
 
     [Fact]
-    public void A_socket_that_is_never_read_stops_counting_and_loses_its_own_totals_until_it_is_read()
+    public void A_socket_that_is_never_read_stops_counting_until_it_is_read()
     {
-        Assert.Equal(31, _sockets.PortsApart.Count);
         Look(0, Socket(8000, queued: 900), Socket(8006, queued: 900), Socket(8007, queued: 900), Socket(8011));
         Look(0, Socket(8000, queued: 900), Socket(8006, queued: 900), Socket(8007, queued: 100), Socket(8011));
-        Assert.Equal([8000, 8006, 8007, 8011], _sockets.PortsApart.Select(port => (int)port));
 
         _time.Advance(ValidatorSockets.UnreadAfter);
         Assert.Equal(
             21UL,
             Look(321, Socket(8000, 900, drops: 1), Socket(8006, 900, drops: 300), Socket(8007, 900, drops: 20), Socket(8011))
         );
-        Assert.Equal([8000, 8007, 8011], _sockets.PortsApart.Select(port => (int)port));
 
         Assert.Equal(5UL, Look(326, Socket(8006, queued: 100, drops: 305)));
-        Assert.Equal([8000, 8006], _sockets.PortsApart.Select(port => (int)port));
 
         ulong Look(int full, params string[] sockets)
         {

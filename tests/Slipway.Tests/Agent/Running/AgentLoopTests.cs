@@ -265,37 +265,37 @@ public sealed class AgentLoopTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_guard_arms_between_two_rounds_but_only_with_a_fresh_stake_table()
+    public async Task The_guard_arms_between_two_rounds_and_stays_armed_while_the_stake_table_comes_and_goes()
     {
         var list = Path.Combine(folder, "stake.json");
         LossMeterTests.Write(folder);
         kernel.Interfaces = [Link(up: true)];
         Configure("\"mode\": \"guard\"", $"\"file\": \"{list}\"");
         await RoundAsync();
-        Flood();
-        await RoundAsync();
-        Assert.Equal((false, "cannot arm, and only observes: there is no stake table yet"), (kernel.Armed, loop.Status!.DescribeGuard()));
-
-        await File.WriteAllTextAsync(list, """{"192.0.2.9": 5000000000}""", TestContext.Current.CancellationToken);
-        File.SetLastWriteTimeUtc(list, time.GetUtcNow().UtcDateTime);
-        time.Advance(TimeSpan.FromSeconds(10));
-        await RoundAsync();
-        Assert.False(kernel.Armed);
+        Assert.Equal(
+            ("there is no stake table yet", "ready; it has not armed yet"),
+            (loop.Status!.Stake!.Stale, loop.Status.DescribeGuard())
+        );
         Flood();
         loop.WatchLosses();
         Assert.True(kernel.Armed);
 
+        WriteStakeList("192.0.2.9");
+        time.Advance(TimeSpan.FromSeconds(10));
+        Flood();
+        await RoundAsync();
+        Assert.Equal((true, null), (kernel.Armed, loop.Status!.Stake!.Stale));
+
         time.Advance(TimeSpan.FromDays(2));
         Flood();
         await RoundAsync();
-        Assert.False(kernel.Armed);
-        Assert.Contains("guard: stood down: the stake list is more than 2 days old", log);
+        Assert.Equal((true, "the stake list is more than 2 days old"), (kernel.Armed, loop.Status!.Stake!.Stale));
         Assert.Equal((FilterMode.Guard, 300UL), (loop.Status!.Mode, loop.Status.Observation!.Lost.NicMissed));
         Assert.Empty(loop.Status.Problems);
     }
 
     [Fact]
-    public async Task The_guard_does_not_arm_by_a_stake_table_that_lacks_the_node()
+    public async Task The_guard_arms_with_a_stake_table_that_lacks_the_node()
     {
         var list = WriteStakeList("198.51.100.1");
         LossMeterTests.Write(folder);
@@ -305,8 +305,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
         Flood();
         await RoundAsync();
 
-        Assert.Equal((false, "this node is not in the stake table"), (kernel.Armed, loop.Status!.Stake!.Stale));
-        Assert.Equal([8000, 8001, 8002], kernel.PortsApart.Select(port => (int)port));
+        Assert.Equal((true, "this node is not in the stake table"), (kernel.Armed, loop.Status!.Stake!.Stale));
     }
 
     [Fact]
@@ -351,7 +350,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
                 Group = PeerGroup.Staked,
                 Verdict = Verdict.Pass,
                 Reason = Reason.Accepted,
-                Packets = kernel.Missed * 100_000,
+                Packets = kernel.Missed * kernel.Missed * 10_000_000,
                 Bytes = 0,
             },
         ];

@@ -16,8 +16,6 @@ internal sealed class FakeDataplane : IDataplane
 
     public int Beats { get; private set; }
 
-    public IReadOnlyList<ushort> PortsApart { get; private set; } = [];
-
     public bool Armed { get; private set; }
 
     public ulong Missed { get; set; }
@@ -43,8 +41,6 @@ internal sealed class FakeDataplane : IDataplane
         Check();
         return Interfaces;
     }
-
-    public void SetPortsApart(IReadOnlyList<ushort> ports) => PortsApart = ports;
 
     public void Beat() => Beats++;
 

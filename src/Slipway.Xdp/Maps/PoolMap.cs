@@ -1,0 +1,32 @@
+using Slipway.Xdp.Interop;
+using Slipway.Xdp.Limits;
+
+namespace Slipway.Xdp.Maps;
+
+/// <summary>The buckets of the pools: slw_totals.pools of bpf/solana_xdp.h.</summary>
+internal sealed unsafe class PoolMap(FileDescriptor map) : IDisposable
+{
+    /// <summary>The size of struct slw_total.</summary>
+    private const int PoolBytes = 64;
+
+    private const int MaxAttempts = 16;
+
+    private readonly MappedMemory _memory = MappedMemory.Map(map, PoolId.All.Count * PoolBytes);
+
+    /// <summary>Raises a pool's debt to at least this value. The program may charge the same bucket at any time.</summary>
+    public void RaiseDebt(PoolId pool, uint debt)
+    {
+        ref var bucket = ref *(ulong*)(_memory.Pointer + pool.Index * PoolBytes);
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            var seen = Volatile.Read(ref bucket);
+            var raised = (ulong)debt << 32 | (uint)seen;
+            if (seen >= raised || Interlocked.CompareExchange(ref bucket, raised, seen) == seen)
+            {
+                return;
+            }
+        }
+    }
+
+    public void Dispose() => _memory.Dispose();
+}
