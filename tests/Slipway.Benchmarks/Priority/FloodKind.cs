@@ -11,6 +11,9 @@ internal sealed record FloodKind(string Key, string Name, int Sources)
     private const int Countless = 1 << 24;
     private const uint ShortHeader = 0x40;
 
+    /// <summary>The number of UDP ports that 'slipway init' guards.</summary>
+    private const int ValidatorPorts = 31;
+
     public static IReadOnlyList<FloodKind> All { get; } =
     [
         new("forged", "16 M sources", Countless),
@@ -20,9 +23,16 @@ internal sealed record FloodKind(string Key, string Name, int Sources)
         new("staked-1", "1 spoofed staked address", 1) { IsStaked = true },
         new("staked-10", "10 spoofed staked addresses", 10) { IsStaked = true },
         new("staked-1000", "1,000 spoofed staked addresses", 1000) { IsStaked = true },
+        new("ports", "1,000 spoofed staked addresses to 31 ports", 1000) { IsStaked = true, Ports = ValidatorPorts },
+        new("none", "no flood", Sources: 0) { Ports = ValidatorPorts },
     ];
 
     public ushort Port { get; private init; } = Packets.Gossip;
+
+    /// <summary>The number of guarded ports, from <see cref="Port"/> on. The flood goes to all of them.</summary>
+    public int Ports { get; private init; } = 1;
+
+    public bool IsNone => Sources == 0;
 
     public byte[] Payload { get; private init; } = Frames.Tagged(4, 132);
 

@@ -52,6 +52,19 @@ internal sealed class FloodRun(VethPair wire, BpfObject programs, FloodKind floo
             }
         });
 
+    /// <summary>Plays a validator's first minute: every sender is new, and a spike overloads the node in every tenth second.</summary>
+    /// <param name="beforeSecond">Called with the number of each second.</param>
+    public void RunFirstMinute(Action<int> beforeSecond) =>
+        wire.World.Inside(() =>
+        {
+            Libc.Favour();
+            for (var second = 0; second < 60; second++)
+            {
+                beforeSecond(second);
+                Play(Phase.Settled, second % 10 == 9 ? HonestSenders.MainnetSpikePerSecond : HonestSenders.MainnetPerSecond, seconds: 1);
+            }
+        });
+
     /// <summary>Returns the share of a sender's packets that the node did not read; null if the sender sent none.</summary>
     public double? GetLoss(Phase phase, Sender sender)
     {
@@ -78,7 +91,7 @@ internal sealed class FloodRun(VethPair wire, BpfObject programs, FloodKind floo
                 Thread.Sleep(1);
             }
 
-            _source.SendBatch(phase, rate);
+            _source.SendBatch(phase, flood.IsNone ? HonestSenders.PerSecond : rate);
 
             // After a stall of this thread, reading catches up at once, as the filter's token buckets do.
             while (usedCapacity < load.Capacity * clock.Elapsed.TotalSeconds)

@@ -68,20 +68,7 @@ internal sealed class PriorityBenchmark(string agentPath, string objectPath, Flo
             var senders = Tool.CompileBpf("Priority/priority.bpf.c", work.FullName);
             foreach (var flood in floods)
             {
-                var table = new Table(
-                    flood.Name,
-                    $"staked, first {FloodLoad.FirstSeconds} s",
-                    "staked",
-                    "fast",
-                    "spoofed",
-                    "unknown",
-                    "flood"
-                );
-                foreach (var protection in protections)
-                {
-                    table.Add([protection.ToString(), .. Measure(senders, flood, protection).Select(FormatPercent)]);
-                }
-
+                var table = flood.IsNone ? MeasureWithoutFlood(senders, flood, protections) : MeasureFlood(senders, flood, protections);
                 Console.Out.WriteLine();
                 table.Write(Console.Out);
             }
@@ -90,6 +77,45 @@ internal sealed class PriorityBenchmark(string agentPath, string objectPath, Flo
         {
             work.Delete(recursive: true);
         }
+    }
+
+    private Table MeasureFlood(string senders, FloodKind flood, Protection[] protections)
+    {
+        var table = new Table(flood.Name, $"staked, first {FloodLoad.FirstSeconds} s", "staked", "fast", "spoofed", "unknown", "flood");
+        foreach (var protection in protections)
+        {
+            table.Add([protection.ToString(), .. Measure(senders, flood, protection).Select(FormatPercent)]);
+        }
+
+        return table;
+    }
+
+    /// <summary>The stake list is missing at first. It then lists the node and omits the node in turn.</summary>
+    private Table MeasureWithoutFlood(string senders, FloodKind none, Protection[] protections)
+    {
+        const int secondsPerList = 7;
+        var table = new Table(none.Name, "dropped by the filter", "lost in all");
+        foreach (var protection in protections.Intersect([Protection.Guard, Protection.Enforce, Protection.NoStake]))
+        {
+            using var programs = new BpfObject(senders);
+            using var node = new ProtectedNode(agentPath, objectPath, none);
+            node.Start(protection, programs);
+            using var run = new FloodRun(node.Wire, programs, none, load);
+            run.RunFirstMinute(second =>
+            {
+                if (second > 0 && second % secondsPerList == 0)
+                {
+                    node.WriteStakeList(listsNode: second / secondsPerList % 2 == 1);
+                }
+            });
+            table.Add([
+                protection.ToString(),
+                Figures.Text(100 * node.MeasureDropped(), "0.000"),
+                FormatPercent(run.GetLoss(Phase.Settled, Sender.ByStake)),
+            ]);
+        }
+
+        return table;
     }
 
     /// <summary>Floods a new node, and returns the losses in the order of the table's columns.</summary>

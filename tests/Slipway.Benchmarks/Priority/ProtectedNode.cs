@@ -24,6 +24,9 @@ internal enum Protection
 
     /// <summary>Mode guard with the quarantine.</summary>
     Quarantine,
+
+    /// <summary>Mode guard without a stake source.</summary>
+    NoStake,
 }
 
 /// <summary>A network namespace whose flooded port is protected by the published agent with its default limits, or by a baseline.</summary>
@@ -39,7 +42,15 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
 
     public VethPair Wire { get; } = new();
 
-    private PortRole Role => flood.Port == Packets.Gossip ? PortRole.Gossip : PortRole.TpuQuic;
+    /// <summary>'slipway init' gives ports the role guarded, whose pools are larger than any flood of this benchmark.</summary>
+    private PortRole Role =>
+        flood.IsNone ? PortRole.Guarded
+        : flood.Port == Packets.Gossip ? PortRole.Gossip
+        : PortRole.TpuQuic;
+
+    private string Ports => flood.Ports == 1 ? $"{flood.Port}" : $"{flood.Port}-{flood.Port + flood.Ports - 1}";
+
+    private string StakeFile => Path.Combine(_folder, "stake-list.json");
 
     /// <param name="programs">priority.bpf.c, loaded.</param>
     public void Start(Protection protection, BpfObject programs)
@@ -50,13 +61,9 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
             AddRateLimitRule();
         }
 
-        if (flood.IsFragments)
-        {
-            using var unfragment = programs.Program("unfragment");
-            Attach(nic => Bpf.TryLinkTcx(unfragment, nic, out _tcxLink));
-        }
-
-        if (protection is Protection.Guard or Protection.Enforce or Protection.Quarantine)
+        using var deliver = programs.Program("deliver");
+        Attach(nic => Bpf.TryLinkTcx(deliver, nic, out _tcxLink));
+        if (protection is not (Protection.None or Protection.Nft or Protection.Ideal))
         {
             StartAgent(protection);
             return;
@@ -65,6 +72,26 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
         // A veth accepts XDP frames only while it has a program.
         using var program = programs.Program(protection == Protection.Ideal ? "ideal" : "pass");
         Attach(nic => Bpf.TryLinkXdp(program, nic, DriverMode, out _xdpLink));
+    }
+
+    public void WriteStakeList(bool listsNode)
+    {
+        File.WriteAllText($"{StakeFile}.new", HonestSenders.CreateStakeList(listsNode));
+        File.Move($"{StakeFile}.new", StakeFile, overwrite: true);
+    }
+
+    /// <summary>Waits for the agent's next status, and returns the share of all packets that the filter has dropped.</summary>
+    public double MeasureDropped()
+    {
+        var now = DateTimeOffset.UtcNow;
+        if (!SpinWait.SpinUntil(() => ReadStatus()?.WrittenAt > now, TimeSpan.FromSeconds(30)))
+        {
+            throw new InvalidOperationException($"{agentPath} writes no status");
+        }
+
+        var counters = ReadStatus()!.Counters;
+        return counters.Where(cell => cell.Verdict == Verdict.Drop).Sum(cell => (double)cell.Packets)
+            / counters.Sum(cell => (double)cell.Packets);
     }
 
     public void Dispose()
@@ -106,8 +133,12 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
 
     private string WriteConfig(Protection protection)
     {
-        var stakeFile = Path.Combine(_folder, "stake-list.json");
-        File.WriteAllText(stakeFile, HonestSenders.CreateStakeList());
+        if (!flood.IsNone)
+        {
+            WriteStakeList(listsNode: true);
+        }
+
+        var stake = $$""" "stake": {"file": "{{StakeFile}}", "refreshSeconds": {{(flood.IsNone ? 1 : 60)}} }, """;
         var quarantine = $$""" "quarantine": {"cpus": "0", "packetsPerSecond": {{NodeQuarantine.PacketsPerSecond}} }, """;
         var configFile = Path.Combine(_folder, "config.json");
         File.WriteAllText(
@@ -117,8 +148,8 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
               "mode": "{{(protection == Protection.Enforce ? "enforce" : "guard")}}",
               {{(protection == Protection.Quarantine ? quarantine : "")}}
               "interfaces": [{"name": "{{VethPair.NodeLink}}"}],
-              "ports": [{"ports": "{{flood.Port}}/udp", "role": "{{EnumNames.Format(Role)}}"}],
-              "stake": {"file": "{{stakeFile}}"},
+              "ports": [{"ports": "{{Ports}}/udp", "role": "{{EnumNames.Format(Role)}}"}],
+              {{(protection == Protection.NoStake ? "" : stake)}}
               "status": {"folder": "{{_folder}}"}
             }
             """
@@ -126,11 +157,12 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
         return configFile;
     }
 
-    private bool IsAgentReady()
+    private bool IsAgentReady() => ReadStatus() is { Interfaces: [{ Attach: "driver-frags" }] };
+
+    private AgentStatus? ReadStatus()
     {
         var file = Path.Combine(_folder, "status.json");
-        return File.Exists(file)
-            && StatusJson.ReadStatus(File.ReadAllBytes(file)) is { Stake.Stale: null, Interfaces: [{ Attach: "driver-frags" }] };
+        return File.Exists(file) ? StatusJson.ReadStatus(File.ReadAllBytes(file)) : null;
     }
 
     private void AddRateLimitRule()
@@ -146,7 +178,7 @@ internal sealed class ProtectedNode(string agentPath, string objectPath, FloodKi
             "add table ip node;",
             "add chain ip node early { type filter hook prerouting priority raw; };",
             "add set ip node sources { type ipv4_addr; size 65536; flags dynamic; timeout 10s; };",
-            $"add rule ip node early ip saddr != {FilterUnderTest.Stakeholder} udp dport {flood.Port}",
+            $"add rule ip node early ip saddr != {FilterUnderTest.Stakeholder} udp dport {Ports}",
             $"update @sources {{ ip saddr limit rate over {limit.PacketsPerSecond}/second burst {limit.Burst} packets }} drop"
         );
     }

@@ -20,7 +20,7 @@ internal sealed unsafe class TrafficSource : IDisposable
     {
         using var map = programs.Map(".data.stream");
         _memory = MappedMemory.Map(map, sizeof(State));
-        foreach (var (index, packet) in HonestSenders.ListPackets(flood).Index())
+        foreach (var (index, packet) in (flood.IsNone ? HonestSenders.ListMainnetPackets() : HonestSenders.ListPackets(flood)).Index())
         {
             Shared->Honest[2 * index] = BitConverter.ToUInt32(packet.Address.GetAddressBytes());
             Shared->Honest[2 * index + 1] = (uint)packet.Sender;
@@ -29,6 +29,8 @@ internal sealed unsafe class TrafficSource : IDisposable
         Shared->FirstSource = flood.FirstSource;
         Shared->Sources = flood.Sources;
         Shared->IsFragments = flood.IsFragments ? 1 : 0;
+        Shared->Ports = flood.Ports;
+        Shared->SocketPort = flood.Port;
         _generator = new PacketGenerator(wire, programs, "send_mixed");
         _frame = Frames.Udp(FilterUnderTest.Stakeholder, FilterUnderTest.Node, 5000, flood.Port, flood.Payload);
         Convert.FromHexString(wire.Nic.Mac.Replace(":", "", StringComparison.Ordinal)).CopyTo(_frame, 0);
@@ -61,6 +63,8 @@ internal sealed unsafe class TrafficSource : IDisposable
         public long FirstSource;
         public long Sources;
         public long IsFragments;
+        public long Ports;
+        public long SocketPort;
         public fixed long Sent[Phases * Senders];
         public fixed uint Honest[2 * HonestSenders.PerSecond];
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* Generates a flood with honest senders inside it. Each packet carries a label, by which the receiver counts it. */
 #include "../Xdp/contenders.bpf.c"
+#include <linux/in.h>
 #include <linux/pkt_cls.h>
 #include <linux/udp.h>
 
@@ -21,6 +22,8 @@ struct stream {
 	__u64 first_source; /* of the flood */
 	__u64 sources;
 	__u64 is_fragments;
+	__u64 ports; /* of the flood, from the frame's port on */
+	__u64 socket_port;
 	__u64 sent[PHASES][SENDERS];
 	struct {
 		__be32 address;
@@ -40,6 +43,7 @@ SEC("xdp/devmap")
 int send_mixed(struct xdp_md *ctx)
 {
 	struct iphdr *ip = (void *)(long)ctx->data + ETH_HLEN;
+	struct udphdr *udp = (void *)(ip + 1);
 	struct label *label = (void *)(long)ctx->data + LABEL_OFFSET;
 	__u64 draw = random_below(stream.per_second);
 	__u64 phase = stream.phase;
@@ -52,6 +56,7 @@ int send_mixed(struct xdp_md *ctx)
 		ip->saddr = stream.honest[draw].address;
 	} else {
 		ip->saddr = bpf_htonl(stream.first_source + random_below(stream.sources));
+		udp->dest = bpf_htons(bpf_ntohs(udp->dest) + random_below(stream.ports));
 		if (stream.is_fragments)
 			ip->frag_off = bpf_htons(1480 / 8);
 	}
@@ -72,15 +77,17 @@ int ideal(struct xdp_md *ctx)
 	return (void *)(label + 1) <= (void *)(long)ctx->data_end && label->sender == FLOOD ? XDP_DROP : XDP_PASS;
 }
 
-/* Turns the fragments that pass the filter into datagrams, so that they use the node's capacity like any other packet. */
+/* Turns every packet that passes the filter into a datagram for one socket, so that all of them use the same capacity. */
 SEC("tc")
-int unfragment(struct __sk_buff *skb)
+int deliver(struct __sk_buff *skb)
 {
 	struct iphdr *ip = (void *)(long)skb->data + ETH_HLEN;
+	struct udphdr *udp = (void *)(ip + 1);
 
-	if ((void *)(ip + 1) <= (void *)(long)skb->data_end && skb->protocol == bpf_htons(ETH_P_IP)) {
+	if ((void *)(udp + 1) <= (void *)(long)skb->data_end && skb->protocol == bpf_htons(ETH_P_IP) && ip->protocol == IPPROTO_UDP) {
 		__be16 offset = ip->frag_off;
 
+		udp->dest = bpf_htons(stream.socket_port);
 		ip->frag_off = 0;
 		bpf_l3_csum_replace(skb, ETH_HLEN + offsetof(struct iphdr, check), offset, 0, sizeof(offset));
 	}
