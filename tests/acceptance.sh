@@ -57,7 +57,7 @@ await_daemon() {
 }
 
 step_init() {
-  "$slipway" init --nodes "$nodes" --name acceptance --control-planes 1 --filter observe \
+  "$slipway" init --nodes "$nodes" --name acceptance --control-planes 1 --filter guard \
     ${cilium:+--cilium-version "$cilium"} "$@" >cluster.yaml
 }
 

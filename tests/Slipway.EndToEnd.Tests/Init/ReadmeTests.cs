@@ -97,7 +97,7 @@ public sealed class ReadmeTests : IDisposable
 
             var built = await ShellAsync(ReadScript(NewClusterPage));
             Assert.Matches("The XDP program handles packets +passed", built.Out);
-            Assert.Matches(@"\nworker1 +observe +\S+ +driver", await SlipwayAsync("xdp", "status"));
+            Assert.Matches(@"\nworker1 +guard +\S+ +driver", await SlipwayAsync("xdp", "status"));
 
             await ShellAsync([
                 login,
@@ -223,6 +223,7 @@ public sealed class ReadmeTests : IDisposable
     {
         Assert.Matches("Network policies are enforced +passed", $"{_printed}");
         Assert.Matches("The XDP program handles packets +passed", $"{_printed}");
+        Assert.Contains("protecting", await SlipwayAsync("xdp", "status"), StringComparison.Ordinal);
         Assert.Matches(@":1\.16\.\S+ 9000 false$", await DescribeCiliumAsync());
         var links = await ShellAsync([
             "export TALOSCONFIG=.slipway/solana/talosconfig",
