@@ -49,7 +49,7 @@ public sealed class FilterWayTests
         await lab.ChangeSpecAsync(spec => spec.Replace("mode: observe", "mode: enforce", StringComparison.Ordinal), cancellationToken);
         var enforce = await lab.UpAsync();
         Assert.True(enforce.ExitCode == 0, enforce.Error);
-        Assert.Contains("met: XDP filter active on w1 (mode: enforce)", enforce.Error + enforce.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("met: XDP filter active", enforce.Error + enforce.Out, StringComparison.Ordinal);
         Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
 
         var unwrapped = (await lab.SlipwayAsync("xdp", "status")).Out.ReplaceLineEndings(" ");
@@ -67,6 +67,7 @@ public sealed class FilterWayTests
         await lab.ChangeSpecAsync(spec => spec.Replace("0.6.0", FilterExtension.Version, StringComparison.Ordinal), cancellationToken);
         var renewal = await lab.UpAsync();
         Assert.True(renewal.ExitCode == 0, renewal.Error);
+        Assert.Contains("met: XDP filter active on w1 (mode: enforce)", renewal.Error + renewal.Out, StringComparison.Ordinal);
         Assert.Contains("after the upgrade, the filter on w1 also drops", renewal.Error + renewal.Out, StringComparison.Ordinal);
         Assert.Matches(@"enforce on w1\s+protecting, without priority", (await lab.SlipwayAsync("status")).Out);
 

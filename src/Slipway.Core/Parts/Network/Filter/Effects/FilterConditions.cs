@@ -42,6 +42,7 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
             .Where(node => wrong.ContainsKey(node.Name))
             .Select(node => wrong[node.Name])
             .OrderByDescending(verdict => verdict.State == ConditionState.Failed)
+            .ThenBy(verdict => verdict.State == ConditionState.Skipped)
             .Take(Named)
             .ToList();
         return told.Count == 0 ? Verdict.Met : told[0] with { Reason = string.Join("; ", told.Select(verdict => verdict.Reason)) };
@@ -74,22 +75,24 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
             }
 
             var version = detail.Extensions.First(extension => extension.Name == FilterExtension.Name).Version;
-            return
-                FilterJudge.Problems(
-                    node,
-                    FilterJudge.ExpectMode(desired.Spec.Xdp, version),
-                    desired.Spec.Xdp.Version,
-                    detail.Extensions,
-                    detail.Services,
-                    file,
-                    now ?? clock.Time.GetUtcNow()
-                )
-                    is [var first, ..]
-                ? Verdict.Waiting($"{node.Name}: {first}", node.Name) with
-                {
-                    Fix = FilterJudge.SuggestRestart(node),
-                }
-                : Verdict.Met;
+            var problems = FilterJudge.Problems(
+                node,
+                FilterJudge.ExpectMode(desired.Spec.Xdp, version),
+                desired.Spec.Xdp.Version,
+                detail.Extensions,
+                detail.Services,
+                file,
+                now ?? clock.Time.GetUtcNow()
+            );
+            if (problems is [var first, ..])
+            {
+                return Verdict.Waiting($"{node.Name}: {first}", node.Name) with { Fix = FilterJudge.SuggestRestart(node) };
+            }
+
+            // An old agent without a stake table does all that it can. The run goes on, but does not call the mode active.
+            var protection = FilterStatus.Read(file.Text!)!.DecideProtection();
+            var isHindered = desired.Spec.Xdp.Mode != FilterMode.Observe && protection.NeedsUpgrade;
+            return isHindered ? Verdict.Skipped($"{node.Name} is {protection.Label}") : Verdict.Met;
         }
         catch (SlipwayException error)
         {
