@@ -35,8 +35,7 @@ profiles:
     client: agave
     cpus: {housekeeping: "0-1,32-33", network: "2-3,34-35", workload: "4-31,36-63", isolation: interrupts, governor: performance}
     nic: {queues: 4}
-    # A placeholder for an installer image with the XDP filter. Remove these two keys and run 'slipway extension installer',
-    # which builds your own image and adds it to the spec.
+    # A placeholder for an installer image with the XDP filter. Remove these two keys, and 'slipway up' builds the image.
     installer: registry.example/installer:v1.13.14
     extensions: [example/slipway-xdp]
 
