@@ -40,7 +40,7 @@ public static class Planner
         HostFamilyFit.WarnAboutLeases,
         OwnerRules.Warnings,
         HubbleCertificates.Warnings,
-        FilterSettings.Warnings,
+        FilterWarnings.Find,
         BootstrapPlanner.Warnings,
         ArrayRules.Warnings,
         ImageRefusals.Warnings,

@@ -52,7 +52,7 @@ public static class FilterModeOperation
             {
                 Warnings =
                 [
-                    .. FilterSettings.Warnings(readOnly.Desired, observed),
+                    .. FilterWarnings.Find(readOnly.Desired, observed),
                     .. sent
                         .Actions.Where(action => MovesFilter(action, observed.Nodes[action.Target]))
                         .Select(action => DescribeMove(action.Target)),

@@ -156,9 +156,6 @@ public static partial class FilterSettings
             .LastOrDefault(file => file.Find("mountPath").Text() == FilterExtension.ConfigFile)
             ?.Find("content") as YamlScalarNode;
 
-    /// <inheritdoc cref="FilterWarnings"/>
-    internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) => FilterWarnings.Find(desired, observed);
-
     /// <summary>True from no filter or observe to guard or enforce, and from guard to enforce.</summary>
     internal static bool DropsMore(Sensitive wanted, Sensitive live) => Rank(wanted) > Rank(live);
 
