@@ -18,6 +18,7 @@ public sealed class IdlePhaseTests
 {
     internal static IReadOnlyList<string> Idle { get; } =
     [
+        PhaseIds.Installers,
         PhaseIds.Registration,
         PhaseIds.ValidatorSettings,
         PhaseIds.Upgrade,

@@ -91,8 +91,7 @@ internal sealed class NodeAddCommand : SlipwayCommand
             new SpecEdit(context.FullPath(input.File), input.Text, text!, $"add {string.Join(", ", names)} under nodes").Write();
         }
 
-        // An installer is built for the nodes in the spec, so a validator has to be added first.
-        var next = isWritten && SpecReader.Read(input.File, text!).HasErrors ? InstallerTag.Command : "slipway plan";
+        var next = isWritten && NeedsRegistry(input.File, text!) ? InstallerTag.PushCommand : "slipway plan";
         var added = new Added(names, isWritten ? input.File : null, stanza, newProfiles);
         context.Output.Write("NodesAdded", added, _ => context.Output.Text(stanza + newProfiles));
         Action<string> report = context.Get(_profile) is null ? context.Output.Hint : context.Output.Warn;
@@ -109,6 +108,11 @@ internal sealed class NodeAddCommand : SlipwayCommand
         );
         return ExitCodes.Ok;
     }
+
+    /// <summary>True if a node needs an installer with the XDP filter, and its Talos is too old to receive one from 'up'.</summary>
+    private static bool NeedsRegistry(string file, string text) =>
+        SpecReader.ReadForInstallers(file, text).Spec is { } spec
+        && spec.Nodes.Any(node => NodeImage.Select(spec, node) is { Archive: not null } image && !image.Talos.IsAtLeast(1, 13));
 
     private static BadInputException Findings(string file, string text) => new(SpecReader.ReadForInstallers(file, text).Findings);
 

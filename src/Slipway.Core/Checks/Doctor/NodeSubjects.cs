@@ -1,8 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Final;
-using Slipway.Core.Filter;
 using Slipway.Core.Installers;
-using Slipway.Core.Upgrades;
 
 namespace Slipway.Core.Doctor;
 
@@ -12,7 +10,7 @@ internal static class NodeSubjects
     /// <param name="stage">When the node is not blank: a machine without a config is looked at as one.</param>
     public static NodeSubject Create(DesiredState desired, NodeSpec node, NodeObservation seen, CheckStages stage)
     {
-        var config = FilterSettings.Complete(desired.Configs[node.Name], node, seen).Reveal();
+        var config = ConfigPlanner.Wanted(desired, node, seen).Reveal();
         var intent = NodeIntentReader.Read(config);
         var image = NodeImage.Select(desired.Spec.For(node), node);
         return CreateWithoutIntent(desired, node, seen, stage) with
@@ -24,7 +22,7 @@ internal static class NodeSubjects
             },
             ConfigChanges =
                 (stage & CheckStages.Running) != 0 && ConfigPlanner.Start(seen, new Sensitive(config)) is { } live
-                    ? CountChanges(seen, InstallImages.AlignFirstInstaller(image, live, config), config)
+                    ? CountChanges(seen, live, config)
                     : null,
         };
     }

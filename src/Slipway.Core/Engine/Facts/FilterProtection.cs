@@ -81,13 +81,16 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     /// <summary>Suggests how to bring the extension of this Slipway onto a node.</summary>
     public static NextStep SuggestUpgrade(ClusterSpec spec, NodeSpec node)
     {
-        if (NodeImage.Select(spec, node).FilterVersion is { } next && next >= s_limitsWithoutStake)
+        var image = NodeImage.Select(spec, node);
+        if (image.FilterVersion is { } next && !FilterExtension.IsOutdated(next.ToString()))
         {
             return NextStep.Run(AdvisedCommand.Up);
         }
 
         var unpin = spec.Xdp.Version is null ? "" : "remove xdp.version, ";
-        return new($"{unpin}run '{FormatBuildCommand(spec, node)}', then", AdvisedCommand.Up);
+        return image.IsBuiltByUp && image.Talos.IsAtLeast(1, 13)
+            ? new($"{unpin}then run", AdvisedCommand.Up)
+            : new($"{unpin}run '{FormatBuildCommand(spec, node)}', then", AdvisedCommand.Up);
     }
 
     /// <summary>Adds the step that makes the filter on this node drop floods.</summary>
@@ -103,7 +106,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         };
 
     private static string FormatBuildCommand(ClusterSpec spec, NodeSpec node) =>
-        spec.TalosOf(node).IsAtLeast(1, 13) ? InstallerTag.Command : $"{InstallerTag.Command} --push REGISTRY/NAME";
+        spec.TalosOf(node).IsAtLeast(1, 13) ? InstallerTag.Command : InstallerTag.PushCommand;
 
     /// <summary>'up' builds the installer only if the spec names none, and can send it to a node only from Talos 1.13 on.</summary>
     private static NextStep SuggestEnabling(ClusterSpec spec, NodeSpec node)

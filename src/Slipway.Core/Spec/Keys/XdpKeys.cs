@@ -24,8 +24,9 @@ internal static class XdpKeys
                 "version",
                 Release,
                 "Version of the extension slipway-xdp that the nodes must run. 'slipway up' upgrades a node that runs a different version, "
-                    + "so the installer in the spec must contain this version. For an installer that 'slipway extension installer' built, "
-                    + "the default is the version in that installer. For other installers, the default is to accept any version.",
+                    + "so the installer in the spec must contain this version. If the spec names no installer, the default is the version "
+                    + "that comes with Slipway. For an installer that 'slipway extension installer' built, it is the version in that "
+                    + "installer. For other installers, the default is to accept any version.",
                 (xdp, version) => xdp with { Version = version }
             )
             .Key(

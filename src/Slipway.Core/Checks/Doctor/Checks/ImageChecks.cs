@@ -52,6 +52,7 @@ internal static class ImageChecks
     public static string AdviseRebuild(NodeImage? image) =>
         image switch
         {
+            { IsBuiltByUp: true } => "",
             { IsBuiltHere: true } => $", then run '{InstallerTag.Command}'",
             { IsStock: false, Schematic: null } => ", and to the installer that the spec names",
             _ => "",

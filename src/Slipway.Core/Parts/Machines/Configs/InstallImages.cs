@@ -35,12 +35,6 @@ internal static class InstallImages
         return wanted.Reveal().Split(image.Reference) is [var before, var after] ? new Sensitive(before + current + after) : wanted;
     }
 
-    /// <summary>Returns the live config with the wanted first installer, if it has the one that a previous release chose.</summary>
-    public static string AlignFirstInstaller(NodeImage image, string live, string wanted) =>
-        wanted.Contains(image.Reference, StringComparison.Ordinal)
-            ? image.PreviousReferences.Aggregate(live, (text, other) => text.Replace(other, image.Reference, StringComparison.Ordinal))
-            : live;
-
     private static string? Read(Sensitive config)
     {
         var documents = MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());

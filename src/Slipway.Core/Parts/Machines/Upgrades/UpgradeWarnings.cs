@@ -21,8 +21,9 @@ internal static class UpgradeWarnings
 
         foreach (var same in FindOldFilters(desired.Spec, observed))
         {
-            yield return $"{ShortList.Names([.. same], 3)}: {FilterExtension.Name} {same.Key} is older than {FilterExtension.Version}, "
-                + $"which comes with this slipway; to upgrade it, run '{InstallerTag.Command}', then 'slipway up'";
+            var names = ShortList.Names([.. same.Select(node => node.Name)], 3);
+            yield return $"{names}: {FilterExtension.Name} {same.Key} is older than {FilterExtension.Version}, "
+                + $"which comes with this slipway; to upgrade it, {FilterProtection.SuggestUpgrade(desired.Spec, same.First())}";
         }
 
         foreach (var warning in FindNewDrops(desired, observed))
@@ -104,7 +105,7 @@ internal static class UpgradeWarnings
             return null;
         }
 
-        if (image is { IsBuiltHere: true, Archive: { } archive })
+        if (image is { IsBuiltHere: true, IsBuiltByUp: false, Archive: { } archive })
         {
             return local.Archives.GetValueOrDefault(archive)?.Digest is not null && local.FindUpgrade(node.Name, seen) is null
                 ? $"this state directory has no record that {image.Name} was sent; only a missing extension or kernel argument, or another "
@@ -137,11 +138,11 @@ internal static class UpgradeWarnings
     }
 
     /// <summary>Nodes by the version of their filter, if that is old and the plan leaves it so.</summary>
-    private static IEnumerable<IGrouping<string, string>> FindOldFilters(ClusterSpec spec, ObservedState observed) =>
+    private static IEnumerable<IGrouping<string, NodeSpec>> FindOldFilters(ClusterSpec spec, ObservedState observed) =>
         from node in spec.Nodes
         where AgentConfigJson.IsWanted(spec, node)
         from extension in observed.Nodes.GetValueOrDefault(node.Name)?.Boot?.Extensions ?? []
         where extension.Name == FilterExtension.Name && FilterExtension.IsOutdated(extension.Version)
         where NodeImage.Select(spec, node).FilterVersion is not { } next || FilterExtension.IsOutdated(next.ToString())
-        group node.Name by extension.Version;
+        group node by extension.Version;
 }
