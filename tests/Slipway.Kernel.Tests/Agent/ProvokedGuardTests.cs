@@ -41,7 +41,7 @@ public sealed class ProvokedGuardTests
 
         var overflowing = Task.Run(() => Probes.Run(wire.Node, GuardTrial.Overflow(policies).Arguments));
         var node = IPAddress.Parse("10.77.0.1");
-        var tables = PortLimits.Read(File.ReadAllText(Path.Combine(home.StatusFolder, "tables.json")))!;
+        var tables = ReadLimits(home);
         // This quarantine is so narrow that the load needs no share for it.
         var loading = Task.Run(() => Probes.Run(wire.World, PriorityTrial.PlanLoad(tables, node, hasQuarantine: false)!.Arguments));
         var reading = Task.Factory.StartNew(() => ReadUntilDone(gossip, loading), TaskCreationOptions.LongRunning);
@@ -73,6 +73,38 @@ public sealed class ProvokedGuardTests
         Assert.StartsWith("staked senders lost 0 of 200 UDP packets", priority.Reason, StringComparison.Ordinal);
         Assert.InRange(await reading, 1, load.Packets!.Value * 0.9);
     }
+
+    [Fact]
+    public async Task The_provocation_needs_neither_a_validator_nor_a_stake_source()
+    {
+        var policies = new PolicySpec();
+        var node = IPAddress.Parse("10.77.0.1");
+        using var wire = new VethPair();
+        using var home = new AgentHome(wire.Node);
+        home.Configure(
+            $$"""
+            "mode": "guard", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "stake": null,
+            "ports": [{"ports": "{{policies.Gossip.Text}}/udp", "role": "guarded"}, {"ports": "{{policies.Rpc.Text}}/tcp", "role": "rpc"}]
+            """
+        );
+        using var agent = home.StartUntil(status => AttachMatrixTests.Attached(status, "driver-frags"));
+        var before = ReadStatus(home);
+        Assert.Null(GuardTrial.FindObstacle(before));
+        Assert.Null(PriorityTrial.PlanLoad(ReadLimits(home), node, hasQuarantine: false));
+
+        var overflowing = Task.Run(() => Probes.Run(wire.Node, GuardTrial.Overflow(policies).Arguments));
+        var knock = Probes.Run(wire.World, GuardTrial.Knock(policies, node).Arguments);
+        var overflow = await overflowing;
+        var ended = DateTimeOffset.UtcNow;
+        home.Until(status => status.WrittenAt > ended);
+
+        var trial = new GuardTrial(before, ReadStatus(home), knock.Packets!.Value) { Overflowed = overflow.Packets!.Value };
+        var verdict = trial.JudgeStranger(hasOwnLimits: false);
+        Assert.True(verdict.Outcome == Outcome.Passed, verdict.Reason);
+    }
+
+    private static PortLimits ReadLimits(AgentHome home) =>
+        PortLimits.Read(File.ReadAllText(Path.Combine(home.StatusFolder, "tables.json")))!;
 
     /// <summary>Reads like a validator. An unread socket would overflow with the datagrams that pass before the guard arms.</summary>
     private static int ReadUntilDone(UdpInbox inbox, Task load)

@@ -75,7 +75,7 @@ public sealed class ReadmeSpecTests(ShippedExtension shipped) : IDisposable
         return service["configFiles"][0]["content"].ToString();
     }
 
-    /// <summary>Sends from random addresses to all of the validator's ports. The frames have no valid MAC, so no socket gets them.</summary>
+    /// <summary>Sends from random addresses to all guarded ports. The frames have no valid MAC, so no socket gets them.</summary>
     private void Flood(FrameSender flooder)
     {
         var node = IPAddress.Parse("10.77.0.1");

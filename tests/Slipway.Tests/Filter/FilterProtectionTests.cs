@@ -84,6 +84,16 @@ public sealed class FilterProtectionTests
         Assert.Equal(dropsMore, warnings.Exists(warning => warning.Contains("policies.denyCIDRs", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void The_plan_of_an_upgrade_says_that_the_specs_limits_count_all_ports()
+    {
+        const string xdp = "mode: guard, version: 0.7.0, limits: {known: {total: {packetsPerSecond: 90000}}}";
+
+        var warnings = UpgradeWarnings.Find(Desired(xdp), Observe("0.6.0", xdp));
+
+        Assert.Contains(warnings, warning => warning.Contains("xdp.limits on all ports of a role together", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("mode: guard", "0.6.0", false)]
     [InlineData("mode: guard", "0.7.0", true)]

@@ -63,7 +63,7 @@ internal sealed class InitCommand : SlipwayCommand
     [
         new("slipway init --nodes 10.0.0.11-13,10.0.0.21 > cluster.yaml", "write a spec with three control planes and one worker"),
         new(
-            "slipway init --nodes 10.0.0.11-15 --filter observe --cilium-version 1.16 --mtu 9000 --masquerade none > cluster.yaml",
+            "slipway init --nodes 10.0.0.11-15 --filter guard --cilium-version 1.16 --mtu 9000 --masquerade none > cluster.yaml",
             "use the XDP filter, Cilium 1.16, jumbo frames and no masquerading"
         ),
         new(

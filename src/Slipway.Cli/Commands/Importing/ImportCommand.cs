@@ -61,7 +61,7 @@ internal sealed class ImportCommand : SlipwayCommand
             "import into ./solana; 'slipway plan -f solana/cluster.yaml' then shows what would change"
         ),
         new(
-            "slipway import --cilium-version 1.16 --mtu 9000 --masquerade none --filter observe",
+            "slipway import --cilium-version 1.16 --mtu 9000 --masquerade none --filter guard",
             "import a cluster without a CNI, and add Cilium 1.16, jumbo frames and the XDP filter to the spec"
         ),
         new(

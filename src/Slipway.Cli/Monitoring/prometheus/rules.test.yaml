@@ -60,6 +60,7 @@ tests:
       # A short flood, and a restart of the validator that is the stake source.
       - {series: 'slipway_xdp_guard_armed{node="w1"}', values: "0x30 1x5 0x83"}
       - {series: 'slipway_xdp_guard_ready{node="w1"}', values: "1x60 0x20 1x38"}
+      - {series: 'slipway_xdp_stake_priority{node="w1"}', values: "1x60 0x20 1x38"}
       - {series: 'slipway_xdp_interface_receive_errors_total{node="w1",interface="eth0"}', values: "0+60x120"}
       # Switched off on purpose: nothing is attached there.
       - {series: 'slipway_xdp_mode{node="w2",mode="off"}', values: "1x120"}
@@ -142,6 +143,7 @@ tests:
       - {series: 'slipway_xdp_stake_age_seconds{node="w1"}', values: "30000x120"}
       - {series: 'slipway_xdp_guard_armed{node="w1"}', values: "1x120"}
       - {series: 'slipway_xdp_guard_ready{node="w2"}', values: "0x120"}
+      - {series: 'slipway_xdp_stake_priority{node="w1"}', values: "0x120"}
       - {series: 'slipway_xdp_interface_receive_errors_total{node="w1",interface="eth0"}', values: "0+6000x120"}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -171,6 +173,7 @@ tests:
           - {labels: '{alertname="XdpFlood"}', value: 1}
           - {labels: '{alertname="XdpGuardArmed"}', value: 1}
           - {labels: '{alertname="XdpGuardCannotArm"}', value: 1}
+          - {labels: '{alertname="XdpNoStakePriority"}', value: 1}
           - {labels: '{alertname="XdpNotAttached"}', value: 1}
           - {labels: '{alertname="XdpProblem"}', value: 1}
           - {labels: '{alertname="XdpStakeOld"}', value: 1}

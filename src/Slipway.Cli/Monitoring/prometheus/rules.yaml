@@ -305,13 +305,22 @@ groups:
           description: >-
             Floods would reach the validator. An extension before 0.7.0 needs a fresh stake table that includes this node. Run:
             slipway xdp status --node {{ $labels.node }}
+      - alert: XdpNoStakePriority
+        expr: min by (node) (slipway_xdp_stake_priority) == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }}: the XDP filter has no fresh stake table that includes this node"
+          description: >-
+            The filter still drops floods, but may not recognize staked senders. Check the stake source in xdp.stake. Run: slipway xdp
+            status --node {{ $labels.node }}
       - alert: XdpStakeOld
         expr: max by (node) (slipway_xdp_stake_age_seconds) > 6 * 3600
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }}: the stake table is {{ $value | humanizeDuration }} old"
-          description: "Staked senders have no priority in a flood. Check the stake source (xdp.stake in cluster.yaml)."
+          description: "New validators are treated as unknown senders. Check the stake source (xdp.stake in cluster.yaml)."
       - alert: NicLosesPackets
         expr: sum by (node, interface) (rate(slipway_xdp_interface_receive_errors_total[5m])) > 10
         for: 5m

@@ -27,6 +27,11 @@ internal static class FilterWarnings
                 : $"{excess} while the stake table is stale or does not list the node",
             "floods that are spread over many ports",
         ];
+        if (spec.Xdp.Limits is not null)
+        {
+            drops.Add("packets over xdp.limits on all ports of a role together, instead of on each port");
+        }
+
         if (isGuard && spec.Policies.DenyCidrs.Count > 0)
         {
             drops.Add("all packets from policies.denyCIDRs, even without a flood");
