@@ -25,6 +25,8 @@ public sealed class RunningPodsTests
     [InlineData(6, true)]
     [InlineData(7, false)]
     [InlineData(7, true)]
+    [InlineData(8, false)]
+    [InlineData(8, true)]
     public void A_released_pod_runs_on_while_its_StatefulSet_gets_the_new_scripts(int format, bool wasTakenOver)
     {
         var released = Released(format);
