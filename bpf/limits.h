@@ -50,9 +50,9 @@ static __always_inline __u32 key_of_source(__u64 prefix_hash, __u32 role)
 	return (__u32)(prefix_hash >> 16) + role;
 }
 
-static __always_inline struct slw_total *pool_of(__u64 role, __u64 group)
+static __always_inline struct slw_total *pool_of(__u64 role, __u64 pool)
 {
-	return &slw_totals.pools[role].of[group];
+	return &slw_totals.pools[role][pool];
 }
 
 /* Charges a bucket that unknown senders share. The update is atomic, because all CPUs contend here in a spoofed flood. */
@@ -116,18 +116,30 @@ static __always_inline bool charge_and_check_quiet(__u64 *bucket, __u64 limit, _
  * otherwise displace the shreds and votes on the others. The quiet ports must also be quiet together, because a flood can be
  * spread over many ports.
  */
-OUT_OF_LINE int try_quiet_port(__u64 role, __u64 group, __u32 port, __u64 all, __u32 packets)
+OUT_OF_LINE int try_quiet_port(__u64 role, __u64 pool, __u32 port, __u64 all, __u32 packets)
 {
 	__u64 limit = SLW_QUIET_LIMIT(all);
 	__u32 cost = packets * SLW_PACKET_UNITS;
 
 	barrier_var(role);
-	barrier_var(group);
-	if (role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
+	barrier_var(pool);
+	if (role >= SLW_ROLE_MAX || pool >= SLW_POOLS)
 		return false;
-	if (!charge_and_check_quiet(&slw_totals.ports[role][group][port % SLW_PORT_BUCKETS].bucket, limit, cost))
+	if (!charge_and_check_quiet(&slw_totals.ports[role][pool][port % SLW_PORT_BUCKETS].bucket, limit, cost))
 		return false;
-	return charge_and_check_quiet(&pool_of(role, group)->quiet, limit, cost);
+	return charge_and_check_quiet(&pool_of(role, pool)->quiet, limit, cost);
+}
+
+/* Charges a pool of unknown senders: that of the whole group, or that of its newcomers. */
+static __always_inline bool try_unknown_pool(const struct slw_role_limits *limits, __u64 role, __u64 pool, __u32 port, __u64 all,
+					     __u32 packets)
+{
+	if (try_charge(&pool_of(role, pool)->bucket, all, packets * SLW_PACKET_UNITS))
+		return true;
+	if (!READ(limits->quiet_ports) || !try_quiet_port(role, pool, port, all, packets))
+		return false;
+	overdraw_pool(pool_of(role, pool), all, packets);
+	return true;
 }
 
 /*
@@ -135,18 +147,19 @@ OUT_OF_LINE int try_quiet_port(__u64 role, __u64 group, __u32 port, __u64 all, _
  * repeat, so they stop here and leave the pool to senders seen before. They cannot evict those senders either: new senders enter
  * the back half of a set, and only a second packet moves a sender to the front half.
  */
-static __always_inline bool is_seen_or_admitted(__u64 prefix_hash, const __u64 *limit, __u64 role, __u32 cost)
+static __always_inline bool is_seen_or_admitted(__u64 prefix_hash, const struct slw_role_limits *limits, __u64 role, __u32 port,
+						__u32 packets)
 {
 	union slw_heard *set = &slw_totals.heard[SLW_HEARD_SET(prefix_hash)];
 	__u32 tag = SLW_HEARD_TAG(prefix_hash);
 
-	if (likely(READ(set->tag[0]) == tag) || READ(set->tag[1]) == tag || !READ(*limit))
+	if (likely(READ(set->tag[0]) == tag) || READ(set->tag[1]) == tag || !READ(limits->newcomers))
 		return true;
 	if (READ(set->tag[2]) == tag || READ(set->tag[3]) == tag) {
 		*(volatile __u64 *)&set->word = READ(set->word) << 16 | tag;
 		return true;
 	}
-	if (!try_charge(&slw_totals.pools[role].newcomers.bucket, READ(*limit), cost))
+	if (!try_unknown_pool(limits, role, SLW_NEWCOMERS, port, READ(limits->newcomers), packets))
 		return false;
 	*(volatile __u32 *)&set->half[1] = READ(set->half[1]) << 16 | tag;
 	return true;
@@ -168,16 +181,6 @@ static __always_inline __u64 halve_burst(__u64 limit)
 	return SLW_LIMIT(DRAIN_OF(limit), half);
 }
 
-static __always_inline bool try_unknown_pool(const struct slw_role_limits *limits, __u64 role, __u32 port, __u64 all, __u32 packets)
-{
-	if (try_charge(&pool_of(role, SLW_GROUP_UNKNOWN)->bucket, all, packets * SLW_PACKET_UNITS))
-		return true;
-	if (!READ(limits->quiet_ports) || !try_quiet_port(role, SLW_GROUP_UNKNOWN, port, all, packets))
-		return false;
-	overdraw_pool(pool_of(role, SLW_GROUP_UNKNOWN), all, packets);
-	return true;
-}
-
 /*
  * Applies the rate limits of an unknown sender. Two CPUs may lose a charge to the sender's own bucket. That is accepted, because a
  * sender normally arrives on one queue and an atomic update is expensive.
@@ -194,7 +197,7 @@ static __always_inline int check_unknown_sender(__u32 key, __u64 prefix_hash, __
 		return WITHIN_LIMITS;
 	limits = &policy->limits[role];
 	barrier_var(limits); /* otherwise its address is computed again for each field */
-	if (!is_seen_or_admitted(prefix_hash, &limits->newcomers, role, cost))
+	if (!is_seen_or_admitted(prefix_hash, limits, role, port, packets))
 		return SLW_CLASS_LIMIT;
 	bucket = bucket_of_unknown(key);
 	if (unlikely(!bucket))
@@ -207,9 +210,11 @@ static __always_inline int check_unknown_sender(__u32 key, __u64 prefix_hash, __
 	if (likely(debt > BURST_OF(own)) && likely(own)) {
 		if (!READ(limits->soft))
 			return SLW_SOURCE_LIMIT;
-		return try_unknown_pool(limits, role, port, halve_burst(all), packets) ? WITHIN_LIMITS : SLW_SOURCE_LIMIT;
+		if (!try_unknown_pool(limits, role, SLW_GROUP_UNKNOWN, port, halve_burst(all), packets))
+			return SLW_SOURCE_LIMIT;
+		return WITHIN_LIMITS;
 	}
-	if (!try_unknown_pool(limits, role, port, all, packets))
+	if (!try_unknown_pool(limits, role, SLW_GROUP_UNKNOWN, port, all, packets))
 		return SLW_CLASS_LIMIT;
 	if (own)
 		*(volatile __u64 *)bucket = debt << 32 | tick;

@@ -322,20 +322,22 @@ struct slw_event {
 	__u8 frame[SLW_EVENT_BYTES];
 };
 
-/* Section .data.totals: the buckets that senders share. Each entry is padded to a cache line. */
+/* Section .data.totals: the buckets that senders share. A role has a pool for each group with limits, and one for newcomers. */
+#define SLW_NEWCOMERS SLW_GROUP_SPECIAL
+#define SLW_POOLS     4
+
+/* Each entry is padded to a cache line. */
 struct slw_total {
 	__u64 bucket;
 	__u64 quiet; /* pools only: the packets of quiet ports that found the pool empty */
 	__u64 reserved[6];
 };
 
-struct slw_pools {
-	struct slw_total of[SLW_GROUP_SPECIAL];
-	struct slw_total newcomers;
-};
-
-/* Recently seen unknown senders. Each set has four tags, newest first: see is_seen_or_admitted. */
-#define SLW_HEARD_SETS	    8192
+/*
+ * Recently seen unknown senders. Each set has four tags, newest first: see is_seen_or_admitted. A set protects only two senders
+ * from a flood, so there are eight times as many sets as a Solana cluster has nodes at most.
+ */
+#define SLW_HEARD_SETS	    65536
 #define SLW_HEARD_SET(prefix_hash) ((prefix_hash) >> 16 & (SLW_HEARD_SETS - 1))
 #define SLW_HEARD_TAG(prefix_hash) ((prefix_hash) >> 48 | 1)
 
@@ -346,9 +348,9 @@ union slw_heard {
 };
 
 struct slw_totals {
-	struct slw_pools pools[SLW_ROLE_MAX];
+	struct slw_total pools[SLW_ROLE_MAX][SLW_POOLS];
 	union slw_heard heard[SLW_HEARD_SETS];
-	struct slw_total ports[SLW_ROLE_MAX][SLW_GROUP_SPECIAL][SLW_PORT_BUCKETS]; /* packets that found the pool empty */
+	struct slw_total ports[SLW_ROLE_MAX][SLW_POOLS][SLW_PORT_BUCKETS]; /* packets that found the pool empty */
 };
 
 /* --- What the loader mirrors ------------------------------------------------------------------------------------- */
@@ -388,7 +390,7 @@ SLW_SIZE(struct slw_cidr_key, 24);
 SLW_SIZE(struct slw_counters, 30720); /* below the 32 KiB that a per-CPU value may have */
 SLW_SIZE(struct slw_event, 160);
 SLW_SIZE(struct slw_total, 64);
-SLW_SIZE(struct slw_totals, 12 * 4 * 64 + 8192 * 8 + 12 * 3 * 64 * 64);
+SLW_SIZE(struct slw_totals, 12 * 4 * 64 + 65536 * 8 + 12 * 4 * 64 * 64);
 SLW_SIZE(struct slw_credits, 32768);
 #endif
 

@@ -58,7 +58,7 @@ internal static class PlannedLimits
                 IsSourceSoft = isSourceSoft,
                 ReservesRate = reserves?.Shared,
                 LeastReserveRate = reserves?.Least,
-                LeastReserveBurst = reserves?.Least is null ? null : PeerReserves.VotesBurst,
+                LeastReserveBurst = reserves is null ? null : PeerReserves.FindLeast(role, group)?.Burst,
                 ProtectsQuietPorts = udp[role].Sum(range => range.Last - range.First + 1) > 1,
             };
         }

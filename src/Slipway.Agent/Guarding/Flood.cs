@@ -90,8 +90,9 @@ internal sealed class Flood(string cause, TimeProvider time)
             return share;
         }
 
-        // The cut goes below the handled rate, so that the node's full queues can drain.
+        // The cut goes below the handled rate, so that the node's full queues can drain. A pool that is already that small stays as it
+        // is: the node then loses packets only because a burst has not ended yet.
         var cut = Math.Min(CutPerLoss * traffic.LossRatio, MaxCut);
-        return Math.Clamp(handledShare, share / 2, share) * (1 - cut);
+        return Math.Min(Math.Max(handledShare, share / 2) * (1 - cut), share);
     }
 }

@@ -96,7 +96,7 @@ internal static class AgentMetrics
                 "slipway_xdp_guard_ready",
                 "gauge",
                 "Whether the guard is able to arm (1) or not (0). Before extension 0.7.0, it cannot arm without a usable stake table.",
-                status.LimitsWithoutStake || status.Stake is { Stale: null } ? 1 : 0
+                1
             );
             text.Single("slipway_xdp_guard_arms_total", "counter", "Total number of times that the guard has armed.", guard.Arms);
             text.Single(

@@ -18,7 +18,10 @@ public sealed class Buckets
     private const uint Batch = 32,
         BatchPeers = 4096,
         PortBuckets = 64,
-        HeardSets = 8192;
+        HeardSets = 65536;
+
+    /// <summary>SLW_NEWCOMERS: their pool has the place of the group that has none.</summary>
+    private const PeerGroup Newcomers = PeerGroup.Special;
 
     /// <summary>How many owners a place of 16 bits tells apart.</summary>
     private const uint Owners = 65536 / Batch;
@@ -149,7 +152,7 @@ public sealed class Buckets
 
     private Reason? ChargeStranger(ulong index, ulong near, Service service, LimitPair limits, uint cost, uint tick)
     {
-        if (limits.Newcomers != Limit.None && !IsHeardOrAdmitted(near, service.Role, limits.Newcomers, cost, tick))
+        if (limits.Newcomers != Limit.None && !IsHeardOrAdmitted(near, service, limits, cost, tick))
         {
             return Reason.ClassLimit;
         }
@@ -158,10 +161,10 @@ public sealed class Buckets
         if (limits.Source != Limit.None && debt > limits.Source.Burst)
         {
             var firstHalf = limits with { Total = limits.Total with { Burst = limits.Total.Burst / 2 } };
-            return limits.IsSourceSoft && TryUnknownPool(service, firstHalf, cost, tick) ? null : Reason.SourceLimit;
+            return limits.IsSourceSoft && TryUnknownPool(service, PeerGroup.Unknown, firstHalf, cost, tick) ? null : Reason.SourceLimit;
         }
 
-        if (!TryUnknownPool(service, limits, cost, tick))
+        if (!TryUnknownPool(service, PeerGroup.Unknown, limits, cost, tick))
         {
             return Reason.ClassLimit;
         }
@@ -174,9 +177,9 @@ public sealed class Buckets
         return null;
     }
 
-    private bool TryUnknownPool(Service service, LimitPair limits, uint cost, uint tick)
+    private bool TryUnknownPool(Service service, PeerGroup group, LimitPair limits, uint cost, uint tick)
     {
-        var pool = new PoolId(service.Role, PeerGroup.Unknown);
+        var pool = new PoolId(service.Role, group);
         if (TryCharge(pool, limits.Total, cost, tick))
         {
             return true;
@@ -213,13 +216,13 @@ public sealed class Buckets
         }
     }
 
-    private bool IsHeardOrAdmitted(ulong near, PortRole role, Limit newcomers, uint cost, uint tick)
+    private bool IsHeardOrAdmitted(ulong near, Service service, LimitPair limits, uint cost, uint tick)
     {
         var set = (near >> 16) % HeardSets;
         var tag = (ushort)(near >> 48 | 1);
         var tags = _heard.GetValueOrDefault(set) ?? new ushort[4];
         var place = Array.IndexOf(tags, tag);
-        if (place < 0 && !TryCharge(new PoolId(role, PeerGroup.Special), newcomers, cost, tick))
+        if (place < 0 && !TryUnknownPool(service, Newcomers, limits with { Total = limits.Newcomers }, cost, tick))
         {
             return false;
         }

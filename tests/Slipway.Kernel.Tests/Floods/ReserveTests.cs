@@ -66,7 +66,7 @@ public sealed class ReserveTests
 
         // Beside so small a pool the reserves are half of it. Rounding a part down costs less than half of that part.
         int Promised(StakedAddress peer) =>
-            peer.Lamports == 0 ? 1 : Math.Max(PeerReserves.VotesBurst, (int)(Pool / 2 * (peer.Lamports / allStake) / 2));
+            peer.Lamports == 0 ? 1 : Math.Max(PeerReserves.Votes, (int)(Pool / 2 * (peer.Lamports / allStake) / 2));
     }
 
     [Fact]
@@ -83,11 +83,7 @@ public sealed class ReserveTests
                 .ToDictionary()
         );
 
-        Assert.InRange(
-            passed[true],
-            Stakeholders * PeerReserves.VotesBurst,
-            Pool + Quiet + Pool / 2 + Stakeholders * PeerReserves.VotesBurst
-        );
+        Assert.InRange(passed[true], Stakeholders * PeerReserves.Votes, Pool + Quiet + Pool / 2 + Stakeholders * PeerReserves.Votes);
         Assert.InRange(passed[false], Pool + 1, Pool + Quiet + Pool / 2);
     }
 
@@ -102,7 +98,7 @@ public sealed class ReserveTests
             new[] { s_ports[0], Vxlan }.Select(port => Enumerable.Range(0, 2 * Pool).Count(_ => Passes(filter, s_spare, port))).ToList()
         );
 
-        Assert.Equal([Pool + Quiet + (lamports > 0 ? PeerReserves.VotesBurst : 1), 2 * Pool], passed);
+        Assert.Equal([Pool + Quiet + (lamports > 0 ? PeerReserves.Votes : 1), 2 * Pool], passed);
         Assert.Equal(group, Assert.Single(filter.Counters(), cell => cell.Verdict == Verdict.Drop).Group);
     }
 

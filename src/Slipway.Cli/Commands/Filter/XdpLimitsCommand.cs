@@ -63,8 +63,8 @@ internal sealed class XdpLimitsCommand()
         console.WriteLine();
         console.Paragraph(
             "",
-            "Each rate limit is packets per second / burst. EACH applies to one sender, and POOL to all senders of the row together. "
-                + "NEWCOMERS is shared by all unknown senders that the XDP filter has not seen before."
+            "Each rate limit is packets per second / burst, on all ports of the role together. EACH applies to one sender, and POOL to "
+                + "all senders of the row. NEWCOMERS is shared by all unknown senders that the XDP filter has not seen before."
         );
         console.Paragraph(
             "",

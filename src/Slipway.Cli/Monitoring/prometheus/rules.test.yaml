@@ -62,8 +62,10 @@ tests:
       - {series: 'slipway_xdp_guard_ready{node="w1"}', values: "1x60 0x20 1x38"}
       - {series: 'slipway_xdp_stake_priority{node="w1"}', values: "1x60 0x20 1x38"}
       - {series: 'slipway_xdp_interface_receive_errors_total{node="w1",interface="eth0"}', values: "0+60x120"}
+      - {series: 'slipway_xdp_mode{node="w1",mode="guard"}', values: "1x120"}
       # Switched off on purpose: nothing is attached there.
       - {series: 'slipway_xdp_mode{node="w2",mode="off"}', values: "1x120"}
+      - {series: 'slipway_xdp_stake_priority{node="w2"}', values: "0x120"}
       - {series: 'slipway_xdp_interface_info{node="w2",interface="eth0",attach="none"}', values: "0x120"}
     promql_expr_test:
       - {expr: "count by (alertname) (max_over_time(ALERTS{alertstate=\"firing\"}[2h]))", eval_time: 2h, exp_samples: []}
@@ -144,6 +146,7 @@ tests:
       - {series: 'slipway_xdp_guard_armed{node="w1"}', values: "1x120"}
       - {series: 'slipway_xdp_guard_ready{node="w2"}', values: "0x120"}
       - {series: 'slipway_xdp_stake_priority{node="w1"}', values: "0x120"}
+      - {series: 'slipway_xdp_mode{node="w1",mode="guard"}', values: "1x120"}
       - {series: 'slipway_xdp_interface_receive_errors_total{node="w1",interface="eth0"}', values: "0+6000x120"}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})

@@ -28,6 +28,7 @@ public sealed class FloodGuardTests
     private Reason _rejectReason = Reason.ClassLimit;
     private Reason _passReason = Reason.Accepted;
     private double _acceptableShare = 1;
+    private bool _hasEndlessBurst;
     private double _overflowed;
     private double _reportedDrops;
 
@@ -140,6 +141,16 @@ public sealed class FloodGuardTests
         Assert.Empty(Read());
 
         Assert.InRange(Read()[s_staked] * Limit, 0.89 * _capacity, _capacity);
+    }
+
+    [Fact]
+    public void A_pool_is_not_cut_again_while_only_its_burst_overloads_the_node()
+    {
+        _sent[s_staked] = 250_000;
+        _capacity = 125_000;
+        _hasEndlessBurst = true;
+
+        Assert.InRange(Run(seconds: 3)[^1][s_staked] * Limit, 0.89 * _capacity, _capacity);
     }
 
     [Fact]
@@ -331,7 +342,8 @@ public sealed class FloodGuardTests
     /// <summary>Counts one interval of a pool's traffic, and returns the rate that gets past the filter.</summary>
     private double Filter(PoolId pool)
     {
-        var accepted = Math.Min(_sent[pool] * _acceptableShare, _limit * _guard.Shares.GetValueOrDefault(pool, 1) ?? int.MaxValue);
+        var poolRate = _hasEndlessBurst ? null : _limit * _guard.Shares.GetValueOrDefault(pool, 1);
+        var accepted = Math.Min(_sent[pool] * _acceptableShare, poolRate ?? int.MaxValue);
         var isEnforced = _mode == FilterMode.Enforce || (_mode == FilterMode.Guard && _guard.Shares.ContainsKey(pool));
         Count(Verdict.Pass, accepted);
         Count(isEnforced ? Verdict.Drop : Verdict.WouldDrop, _sent[pool] - accepted);

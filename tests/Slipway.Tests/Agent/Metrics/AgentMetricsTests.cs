@@ -30,6 +30,23 @@ public sealed class AgentMetricsTests
         Assert.Contains("\nslipway_xdp_stake_age_seconds 12.5\n", text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData("this node is not in the stake table", 0)]
+    public void The_guard_is_ready_whether_or_not_stake_has_priority(string? stale, int priority)
+    {
+        var status = Samples.Full with
+        {
+            Guard = new GuardStatus { Armed = false },
+            Stake = Samples.Full.Stake! with { Stale = stale },
+        };
+
+        var text = AgentMetrics.Render(status);
+
+        Assert.Contains("\nslipway_xdp_guard_ready 1\n", text, StringComparison.Ordinal);
+        Assert.Contains($"\nslipway_xdp_stake_priority {priority}\n", text, StringComparison.Ordinal);
+    }
+
     [Fact]
     [Trait("Needs", "promtool")]
     public async Task Promtool_accepts_every_family()

@@ -86,11 +86,34 @@ public sealed class DefaultLimitsTests
         Assert.Equal(0, found[1].Dropped);
     }
 
+    [Fact]
+    public void Random_sources_take_less_than_a_thousandth_from_a_whole_cluster_of_unknown_senders()
+    {
+        const int nodes = 5000;
+        var (node, random) = (new Node(PortRole.Guarded, PeerGroup.Unknown), new Random(1));
+        var addresses = Enumerable.Range(0, nodes).Select(_ => random.Next()).ToList();
+        node.Send(seconds: 5, (nodes, number => addresses[number % nodes]));
+
+        var found = node.Send(seconds: 20, (50_000, _ => random.Next()), (nodes, number => addresses[number % nodes]));
+
+        Assert.InRange(found[1].Dropped, 0, found[1].Passed / 1000);
+    }
+
+    [Theory]
+    [InlineData(PortRole.Guarded)]
+    [InlineData(PortRole.Quic)]
+    public void The_smallest_reserve_carries_Alpenglows_votes_on_two_ports(PortRole role)
+    {
+        var limit = new Node(role, PeerGroup.Staked).Limit;
+
+        Assert.True(limit is { LeastReserveRate: >= 2 * 50, LeastReserveBurst: >= 2 * 20 });
+    }
+
     [Theory]
     [InlineData(PortRole.Vote, 0, 700)]
     [InlineData(PortRole.Gossip, 0, 700)]
     [InlineData(PortRole.Tvu, 0, 4_000)]
-    [InlineData(PortRole.Guarded, Stakeholders - 1, 50)]
+    [InlineData(PortRole.Guarded, Stakeholders - 1, 100)]
     public void Forged_stakeholders_take_nothing_from_one_whose_rate_follows_its_stake(PortRole role, int honest, int perSecond)
     {
         var node = new Node(role, PeerGroup.Staked, Stakeholders, poolShare: Flood.MinShare);

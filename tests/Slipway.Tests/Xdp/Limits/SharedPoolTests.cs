@@ -48,6 +48,31 @@ public sealed class SharedPoolTests
         Assert.Equal(0, honest);
     }
 
+    [Fact]
+    public void A_flood_from_random_addresses_to_one_port_does_not_stop_new_clients_of_another_port()
+    {
+        var tables = CreateTables();
+        var limits = CreateLimits(PeerGroup.Unknown);
+        var buckets = new Buckets();
+        var random = new Random(1);
+        for (var tick = 0u; tick < (1 + Seconds) * Hz; tick++)
+        {
+            var floodPassed = Enumerable.Range(0, 400).Count(_ => PassesFromNewAddress(port: 8000, tick));
+            var clientPassed = PassesFromNewAddress(port: 8001, tick);
+            if (tick >= Hz)
+            {
+                Assert.InRange(floodPassed, 0, 30);
+                Assert.True(clientPassed);
+            }
+        }
+
+        bool PassesFromNewAddress(ushort port, uint tick)
+        {
+            var source = PacketAddress.From(new IPAddress(random.Next()));
+            return buckets.TakeTokens(tables, source, new Service(PortRole.Guarded, port), PeerGroup.Unknown, limits, 1, tick) is null;
+        }
+    }
+
     /// <summary>Returns the shares of dropped packets, after the bursts are used up. The honest sender uses the last port.</summary>
     private static (double Flood, double Honest) Play(PeerGroup group, int sources, int floodedPorts, int honestRate)
     {
