@@ -253,8 +253,6 @@ public sealed class ReadmeTests : IDisposable
             // A wiped node cannot be checked.
             ["slipway", "status"] => $"{command} || test $? = 5",
             ["slipway", "config", "diff", ..] => $"{command} || test $? = 2",
-            // A node does not tell from which file its installer came.
-            ["slipway", "import", ..] => $"{command} 2> import.log || (test $? = 1 && grep 'no other installer is set' import.log)",
             _ => command,
         };
 
