@@ -35,13 +35,32 @@ public sealed class FirstBootTests
     [InlineData("mitigations=off", false)]
     [InlineData("nosmt", false)]
     [InlineData("iommu=pt", false)]
-    [InlineData("nvme_core.default_ps_max_latency_us=0", false)]
+    [InlineData("hugepages=16", false)]
+    [InlineData("isolcpus=4-7", false)]
+    [InlineData("nohz_full=4-7", false)]
+    [InlineData("rcu_nocbs=4-7", false)]
+    [InlineData("amd_pstate=passive", false)]
+    [InlineData("intel-pstate=disable", false)]
+    [InlineData("processor.max_cstate=1", false)]
+    [InlineData("idle=poll", false)]
+    [InlineData("numa_balancing=disable", false)]
+    [InlineData("audit=0", false)]
+    [InlineData("nmi_watchdog=0", false)]
+    [InlineData("tsc=reliable", false)]
+    [InlineData("skew_tick=1", false)]
+    [InlineData("preempt=none", false)]
+    [InlineData("console=ttyS0", false)]
+    [InlineData("nvme_core.default_ps_max_latency_us=0", true)]
+    [InlineData("talos.device.settle_time=3m", true)]
+    [InlineData("pcie_aspm=off", true)]
+    [InlineData("qlcnic.auto_fw_reset=0", true)]
+    [InlineData("net.naming-scheme=latest", true)]
     [InlineData("net.ifnames=0", true)]
     [InlineData("ixgbe.allow_unsupported_sfp=1", true)]
     [InlineData("intel_iommu=off", true)]
-    public void Only_an_argument_that_the_network_may_need_makes_the_factory_necessary(string argument, bool needsFactory)
+    public void Only_an_argument_that_the_boot_or_the_network_may_need_makes_the_factory_necessary(string argument, bool needsFactory)
     {
-        var spec = ReadSpec($"installerArchive: a.tar, kernelArgs: [nowatchdog, {argument}]");
+        var spec = ReadSpec($"installerArchive: a.tar, kernelArgs: [nowatchdog, '{argument}']");
 
         var image = NodeImage.Select(spec, spec.Nodes[0]);
 

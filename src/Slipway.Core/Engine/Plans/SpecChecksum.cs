@@ -5,43 +5,35 @@ using Slipway.Core.Installers;
 namespace Slipway.Core.Daemon;
 
 /// <summary>
-/// Tells specs apart. Checksums are stored, so an unchanged spec must keep its checksum in a new release. A config is therefore hashed
-/// with <see cref="NodeImage.ReferenceWithAllArguments"/>, whichever first installer is rendered.
+/// Tells specs apart. Checksums are stored, so a new release must recognize those of an unchanged spec: see <see cref="ChecksumForm"/>.
 /// </summary>
 internal static class SpecChecksum
 {
-    private enum Form
-    {
-        Current,
-
-        /// <summary>Releases up to format 7 hashed the first installer without its kernel arguments.</summary>
-        Previous,
-    }
-
     /// <summary>All that it renders. Comments, paths, windows and the daemon's own keys do not count.</summary>
-    public static string ForAll(DesiredState desired) => ForAll(desired, Form.Current);
+    public static string ForAll(DesiredState desired) => ForAll(desired, ChecksumForm.Stored);
 
     /// <summary>Everything counts, also the lines that only say what the daemon may do.</summary>
-    public static string ForWhole(DesiredState desired) => ForWhole(desired, Form.Current);
+    public static string ForWhole(DesiredState desired) => ForWhole(desired, ChecksumForm.Stored);
 
-    public static string ForNode(DesiredState desired, NodeSpec node) => ForNode(desired, node, Form.Current);
+    public static string ForNode(DesiredState desired, NodeSpec node) => ForNode(desired, node, ChecksumForm.Stored);
 
     /// <summary>True if any release computed this value of <see cref="ForAll(DesiredState)"/> for the spec.</summary>
     public static bool Matches(DesiredState desired, string checksum) =>
-        checksum == ForAll(desired, Form.Current) || checksum == ForAll(desired, Form.Previous);
+        ChecksumForm.Earlier.Prepend(ChecksumForm.Stored).Any(form => checksum == ForAll(desired, form));
 
     /// <summary>Replaces the checksums that a previous release stored for this spec with the current ones.</summary>
     public static DaemonRecord Migrate(DaemonRecord record, DesiredState desired)
     {
-        var nodes = desired.Spec.Nodes.Where(node => NodeImage.Select(desired.Spec, node).ReferenceWithoutArguments is not null).ToList();
+        var nodes = desired.Spec.Nodes.Where(node => ChecksumForm.MayDiffer(desired.Spec, node)).ToList();
         if (nodes.Count == 0)
         {
             return record;
         }
 
-        var current = nodes.ToDictionary(node => ForNode(desired, node, Form.Previous), node => ForNode(desired, node));
-        current[ForAll(desired, Form.Previous)] = ForAll(desired);
-        current[ForWhole(desired, Form.Previous)] = ForWhole(desired);
+        var current = new Dictionary<string, string>();
+        nodes.ForEach(node => Add(form => ForNode(desired, node, form)));
+        Add(form => ForAll(desired, form));
+        Add(form => ForWhole(desired, form));
         return record with
         {
             Spec = record.Spec is null ? null : Replace(record.Spec),
@@ -51,6 +43,15 @@ internal static class SpecChecksum
             Applied = ReplaceIn(record.Applied),
             LastApplied = ReplaceIn(record.LastApplied),
         };
+
+        void Add(Func<ChecksumForm, string> hash)
+        {
+            var stored = hash(ChecksumForm.Stored);
+            foreach (var form in ChecksumForm.Earlier)
+            {
+                current[hash(form)] = stored;
+            }
+        }
 
         string Replace(string checksum) => current.GetValueOrDefault(checksum, checksum);
 
@@ -73,11 +74,11 @@ internal static class SpecChecksum
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..16];
     }
 
-    private static string ForAll(DesiredState desired, Form form)
+    private static string ForAll(DesiredState desired, ChecksumForm form)
     {
         var nodes = desired.Spec.Nodes.Where(node => desired.Configs.ContainsKey(node.Name));
         return Hash([
-            .. nodes.OrderBy(node => node.Name, StringComparer.Ordinal).Select(node => DescribeConfig(desired, node, form)),
+            .. nodes.OrderBy(node => node.Name, StringComparer.Ordinal).Select(node => form.DescribeConfig(desired, node)),
             .. desired.Spec.Nodes.Select(node => DescribeImage(desired.Spec, node)).Order(StringComparer.Ordinal),
             $"{desired.Spec.Cilium.Version}",
             desired.CiliumValues.ToJsonString(),
@@ -86,7 +87,7 @@ internal static class SpecChecksum
         ]);
     }
 
-    private static string ForWhole(DesiredState desired, Form form) =>
+    private static string ForWhole(DesiredState desired, ChecksumForm form) =>
         Hash([
             ForAll(desired, form),
             $"{desired.Spec.Daemon}",
@@ -94,16 +95,8 @@ internal static class SpecChecksum
             desired.Text?.Reveal() ?? "",
         ]);
 
-    private static string ForNode(DesiredState desired, NodeSpec node, Form form) =>
-        Hash([DescribeConfig(desired, node, form), DescribeImage(desired.Spec, node)]);
-
-    private static string DescribeConfig(DesiredState desired, NodeSpec node, Form form)
-    {
-        var config = desired.Configs.GetValueOrDefault(node.Name)?.Reveal() ?? "";
-        var image = NodeImage.Select(desired.Spec, node);
-        var hashed = form == Form.Current ? image.ReferenceWithAllArguments : image.ReferenceWithoutArguments;
-        return hashed is null ? config : config.Replace(image.Reference, hashed, StringComparison.Ordinal);
-    }
+    private static string ForNode(DesiredState desired, NodeSpec node, ChecksumForm form) =>
+        Hash([form.DescribeConfig(desired, node), DescribeImage(desired.Spec, node)]);
 
     private static string DescribeImage(ClusterSpec spec, NodeSpec node)
     {

@@ -2,76 +2,155 @@ using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Installers;
 
-/// <summary>Selects the kernel arguments that a machine needs before it can receive its installer archive.</summary>
+/// <summary>
+/// Selects the kernel arguments that a machine gets before it can receive its installer archive. An argument that is not listed here may be
+/// needed to boot or to reach the network, so the first installer has it.
+/// </summary>
 internal static class FirstBootArguments
 {
-    /// <summary>Arguments that name, address, find or disable NICs, or that choose the source of the network configuration.</summary>
-    private static readonly string[] s_networkArguments =
+    private static readonly string[] s_deferrableNames =
     [
-        "ip",
-        "bond",
-        "vlan",
-        "pci",
-        "module_blacklist",
-        "modprobe.blacklist",
-        "talos.platform",
-        "talos.network.interface.ignore",
+        // Memory
+        "hugepages",
+        "hugepagesz",
+        "default_hugepagesz",
+        "hugepage_alloc_threads",
+        "hugetlb_cma",
+        "hugetlb_free_vmemmap",
+        "transparent_hugepage",
+        "transparent_hugepage_shmem",
+        "thp_anon",
+        "numa",
+        "numa_balancing",
+        "init_on_alloc",
+        "init_on_free",
+        "slab_nomerge",
+        "swapaccount",
+        // CPUs, power management and clocks
+        "nosmt",
+        "isolcpus",
+        "nohz",
+        "nohz_full",
+        "rcu_nocbs",
+        "rcu_nocb_poll",
+        "irqaffinity",
+        "idle",
+        "amd_pstate",
+        "amd_prefcore",
+        "intel_pstate",
+        "tsc",
+        "clocksource",
+        "skew_tick",
+        "split_lock_detect",
+        "mce",
+        // Scheduler
+        "preempt",
+        "threadirqs",
+        "noautogroup",
+        "schedstats",
+        "psi",
+        // Mitigations
+        "mitigations",
+        "pti",
+        "nopti",
+        "nospectre_v1",
+        "nospectre_v2",
+        "spectre_v2",
+        "spectre_v2_user",
+        "spectre_bhi",
+        "spec_store_bypass_disable",
+        "nospec_store_bypass_disable",
+        "spec_rstack_overflow",
+        "retbleed",
+        "l1tf",
+        "mds",
+        "tsx",
+        "tsx_async_abort",
+        "mmio_stale_data",
+        "srbds",
+        "gather_data_sampling",
+        "reg_file_data_sampling",
+        "nokaslr",
+        "randomize_kstack_offset",
+        // Watchdogs and panics
+        "nowatchdog",
+        "nmi_watchdog",
+        "nosoftlockup",
+        "softlockup_panic",
+        "watchdog_thresh",
+        "panic",
+        "crashkernel",
+        // Console, logging and auditing
+        "console",
+        "consoleblank",
+        "earlycon",
+        "earlyprintk",
+        "quiet",
+        "debug",
+        "loglevel",
+        "log_buf_len",
+        "audit",
+        "audit_backlog_limit",
+        "talos.auditd.disabled",
     ];
 
-    /// <summary>Prefixes of the parameters of udev's NIC naming, of the network stack, and of the drivers of server NICs.</summary>
-    private static readonly string[] s_networkModules =
+    /// <summary>Modules and groups whose parameters can all wait.</summary>
+    private static readonly string[] s_deferrablePrefixes =
     [
-        "net",
-        "ipv6",
-        "bonding",
-        "atlantic",
-        "be2net",
-        "bnx2",
-        "bnx2x",
-        "bnxt_en",
-        "cxgb4",
-        "e1000",
-        "e1000e",
-        "ena",
-        "enic",
-        "gve",
-        "hv_netvsc",
-        "i40e",
-        "iavf",
-        "ice",
-        "idpf",
-        "igb",
-        "igbvf",
-        "igc",
-        "ionic",
-        "ixgbe",
-        "ixgbevf",
-        "mlx4_core",
-        "mlx4_en",
-        "mlx5_core",
-        "nfp",
-        "qed",
-        "qede",
-        "r8169",
-        "sfc",
-        "tg3",
-        "virtio_net",
-        "vmxnet3",
+        "processor.",
+        "intel_idle.",
+        "cpuidle.",
+        "cpufreq.",
+        "amd_pstate.",
+        "rcupdate.",
+        "rcutree.",
+        "workqueue.",
+        "zswap.",
+        "page_alloc.",
+        "kvm.",
+        "kvm_amd.",
+        "kvm_intel.",
+        "printk.",
+        "talos.dashboard.",
+        "talos.logging.",
+        "sysctl.vm.",
+        "sysctl.kernel.",
+        "iommu.",
     ];
+
+    private static readonly string[] s_iommuNames = ["iommu", "intel_iommu", "amd_iommu"];
+
+    /// <summary>Other values switch the IOMMU off or work around its defects, which some NICs and disks depend on.</summary>
+    private static readonly string[] s_iommuTuning = ["on", "pt", "nopt", "strict", "fullflush"];
 
     /// <summary>Lists the kernelArgs of the node and its profile that an image factory may see.</summary>
     public static IReadOnlyList<string> ListPublic(NodeSpec node) =>
-        [.. (node.Layout?.KernelArgs ?? []).Union(node.KernelArgs).Where(argument => IsPublic(argument, node))];
+        [.. ListAll(node).Where(argument => IsPublic(argument, node) || IsPublic(Normalize(argument), node))];
 
-    /// <summary>True if the machine may be unreachable when it boots without this argument.</summary>
-    public static bool AffectsNetwork(string argument)
+    /// <summary>Like <see cref="ListPublic"/>, but recognizes a name only as it is spelled, as an earlier release did.</summary>
+    public static IReadOnlyList<string> ListPublicAsSpelled(NodeSpec node) =>
+        [.. ListAll(node).Where(argument => IsPublic(argument, node))];
+
+    /// <summary>True if the argument is known to affect neither the boot nor the network.</summary>
+    public static bool CanWaitForArchive(string argument)
     {
-        // The kernel treats dashes and underscores in a name alike.
-        var name = argument.Split('=')[0].Replace('-', '_');
+        var parts = Normalize(argument).Split('=', 2);
+        var name = parts[0];
+        if (s_iommuNames.Contains(name))
+        {
+            return parts[^1].Split(',').All(s_iommuTuning.Contains);
+        }
 
-        // Some NICs work only without an IOMMU. Its other settings are tuning.
-        var disablesIommu = argument.EndsWith("iommu=off", StringComparison.Ordinal);
-        return disablesIommu || s_networkArguments.Contains(name) || s_networkModules.Contains(name.Split('.')[0]);
+        return s_deferrableNames.Contains(name) || s_deferrablePrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<string> ListAll(NodeSpec node) => (node.Layout?.KernelArgs ?? []).Union(node.KernelArgs);
+
+    /// <summary>The kernel treats dashes and underscores in a name alike.</summary>
+    private static string Normalize(string argument)
+    {
+        var name = argument.Split('=')[0];
+        return name.Replace('-', '_') + argument[name.Length..];
     }
 
     /// <summary>Possible secrets stay in the locally built archive. So do a node's addresses, if its machine config sets them.</summary>

@@ -40,6 +40,9 @@ public sealed partial record NodeImage
     /// </summary>
     internal bool IsBuiltByUp { get; init; }
 
+    /// <summary>True if 'up' can provide this image without an operator's build.</summary>
+    internal bool CanUpBuild => IsBuiltByUp && AcceptsArchive(Talos);
+
     public required ReleaseVersion Talos { get; init; }
 
     public bool SecureBoot { get; init; }
@@ -55,12 +58,15 @@ public sealed partial record NodeImage
     /// <summary>The first installer of a node with an archive, as releases up to format 7 chose it: without kernel arguments.</summary>
     internal string? ReferenceWithoutArguments { get; init; }
 
-    /// <summary>The first installer as the release after that chose it: with all kernel arguments that are not secret.</summary>
+    /// <summary>The first installer as the next release chose it: with <see cref="FirstBootArguments.ListPublicAsSpelled"/>.</summary>
+    internal string? ReferenceWithArgumentsAsSpelled { get; init; }
+
+    /// <summary>The first installer with all kernel arguments that are not secret. It represents them in the spec's checksum.</summary>
     internal string? ReferenceWithAllArguments { get; init; }
 
     /// <summary>Other first installers that previous releases wrote into the machine config for the same spec.</summary>
     internal IEnumerable<string> PreviousReferences =>
-        new[] { ReferenceWithoutArguments, ReferenceWithAllArguments }.OfType<string>().Except([Reference]);
+        new[] { ReferenceWithoutArguments, ReferenceWithArgumentsAsSpelled }.OfType<string>().Except([Reference]);
 
     /// <summary>Extensions of the cluster, the profile and the node, as <c>vendor/name</c>; sorted.</summary>
     public IReadOnlyList<string> ListedExtensions { get; init; } = [];
@@ -123,6 +129,9 @@ public sealed partial record NodeImage
         return image.IsBuiltHere || BringsFilter(spec, image.Reference, archive) ? WithFilter(image, spec) : image;
     }
 
+    /// <summary>True if this Talos version can receive an installer archive through its API.</summary>
+    internal static bool AcceptsArchive(ReleaseVersion talos) => talos.IsAtLeast(1, 13);
+
     /// <summary>Extensions that an upgrade may take from the node. Only a validator has a use for the filter.</summary>
     internal static IEnumerable<string> Droppable(ClusterSpec spec, NodeSpec node) =>
         ValidatorNodes.Contains(node) ? spec.DropExtensions : spec.DropExtensions.Append(FilterExtension.Name);
@@ -148,19 +157,20 @@ public sealed partial record NodeImage
     }
 
     /// <summary>
-    /// Chooses the system that a blank machine runs until it receives its archive. The archive arrives over the network, which may depend
-    /// on the NIC's firmware and on some kernel arguments. All other arguments can wait, so they create no need for an image factory.
+    /// Chooses the system that a blank machine runs until it receives its archive. That system must boot and reach the network, which may
+    /// depend on firmware and on kernel arguments. Arguments that only tune the machine can wait, so they need no image factory.
     /// </summary>
     private static NodeImage WithFirstInstaller(ClusterSpec spec, NodeSpec node, NodeImage image)
     {
         var schematic = new Schematic { Extensions = [.. image.ListedExtensions.Where(IsOfficial)] };
         var arguments = FirstBootArguments.ListPublic(node);
-        var first = Choose(arguments.Where(FirstBootArguments.AffectsNetwork));
+        var first = Choose(arguments.Where(argument => !FirstBootArguments.CanWaitForArchive(argument)));
         return image with
         {
             Reference = first.Reference,
             ReferenceSchematic = first.Schematic,
             ReferenceWithoutArguments = arguments.Count == 0 ? null : Choose([]).Reference,
+            ReferenceWithArgumentsAsSpelled = arguments.Count == 0 ? null : Choose(FirstBootArguments.ListPublicAsSpelled(node)).Reference,
             ReferenceWithAllArguments = arguments.Count == 0 ? null : Choose(arguments).Reference,
         };
 
