@@ -1,3 +1,4 @@
+using Slipway.Core.Installers;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Installers;
@@ -33,7 +34,7 @@ internal static class InstallerScript
             lines.Add($"# to overwrite the image that the spec names: {CopyCommand(file, reference)}");
         }
 
-        if (request.IsSent && !request.Image.Talos.IsAtLeast(1, 13))
+        if (request.IsSent && !NodeImage.AcceptsArchive(request.Image.Talos))
         {
             lines.Add($"# Talos {request.Image.Talos} accepts installers only from a registry: add --push REGISTRY/NAME");
         }

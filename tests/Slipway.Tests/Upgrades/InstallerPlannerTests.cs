@@ -3,7 +3,9 @@ using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
+using Slipway.Core.Spec.Rules;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig.Versions;
 using Slipway.Tests.Planning;
@@ -13,6 +15,8 @@ namespace Slipway.Tests.Upgrades;
 /// <summary>The installer that 'up' builds for validator nodes when the spec names none.</summary>
 public sealed class InstallerPlannerTests
 {
+    private const string BootId = "the current boot";
+
     private DesiredState _desired = Sample.Desired(1, 2);
 
     private LocalObservation _local = new();
@@ -117,6 +121,80 @@ public sealed class InstallerPlannerTests
         Assert.Equal(["w1", "w2"], Plan().Select(action => action.Target));
     }
 
+    [Theory]
+    [InlineData]
+    [InlineData("nosmt")]
+    public void A_removed_argument_is_found_while_the_filter_is_off(params string[] remaining)
+    {
+        _boot = _boot with { Cmdline = "nosmt nowatchdog" };
+        SetArguments("nosmt", "nowatchdog");
+        Record(InstallerTag.For(Image, new(0, 6, 0)).FileName);
+        Spec = Spec with { Xdp = new() };
+        Assert.Empty(Plan());
+
+        SetArguments(remaining);
+        Assert.Equal(["w1"], Plan().Select(action => action.Target));
+        Assert.Contains("dropExtensions", Assert.Single(UpgradeRefusals.Find(_desired, Observe())).Hint, StringComparison.Ordinal);
+
+        Spec = Spec with { DropExtensions = [FilterExtension.Name] };
+        Assert.Contains("w1", Plan().Select(action => action.Target));
+    }
+
+    [Fact]
+    public void Another_Talos_version_is_found_while_the_filter_is_off()
+    {
+        Spec = Spec with { Xdp = new(), Talos = new(1, 13, 10) };
+
+        Assert.Contains("w1", Plan().Select(action => action.Target));
+    }
+
+    [Fact]
+    public void An_added_argument_is_found_while_the_filter_is_off()
+    {
+        Spec = Spec with { Xdp = new() };
+        SetArguments("nosmt", "nowatchdog");
+
+        Assert.Equal(["w1", "w2"], Plan().Select(action => action.Target));
+    }
+
+    [Fact]
+    public void An_upgrade_that_was_interrupted_before_its_reboot_is_planned_again()
+    {
+        Record(Image.Name, writtenIn: BootId);
+
+        Assert.Equal([Image.Name, "w1"], Plan().Select(action => action.Target));
+    }
+
+    [Fact]
+    public void An_upgrade_that_was_rolled_back_is_planned_again()
+    {
+        Record(UpgradeRecord.Former, left: Image.Name);
+
+        Assert.Equal([Image.Name, "w1"], Plan().Select(action => action.Target));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_advice_for_an_old_filter_names_the_build_command_only_for_a_named_installer(bool isNamed)
+    {
+        var xdp = new XdpSpec
+        {
+            Mode = FilterMode.Guard,
+            Quarantine = true,
+            Version = new(0, 3, 0),
+        };
+        Spec = Spec with { Xdp = xdp, InstallerArchive = isNamed ? "a.tar" : null };
+
+        string?[] hints =
+        [
+            FilterRules.CheckQuarantine(Spec, "cluster.yaml").First().Hint,
+            ImageRefusals.Find(_desired, Observe()).First().Hint,
+        ];
+
+        Assert.All(hints, hint => Assert.Equal(isNamed, hint!.Contains(InstallerTag.Command, StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Talos_before_1_13_gets_no_build_and_is_refused_before_its_installation()
     {
@@ -139,17 +217,20 @@ public sealed class InstallerPlannerTests
         Assert.Equal("the daemon builds no installer", reason);
     }
 
-    private void Record(string? image) =>
+    private void SetArguments(params string[] arguments) =>
+        Spec = Spec with { Nodes = [.. Spec.ControlPlanes, .. Spec.Workers.Select(node => node with { KernelArgs = arguments })] };
+
+    private void Record(string? image, string? writtenIn = null, string? left = null) =>
         _local = image is null
             ? new()
-            : new() { Upgraded = new Dictionary<string, UpgradeRecord> { ["w1"] = new(image, WrittenIn: null) } };
+            : new() { Upgraded = new Dictionary<string, UpgradeRecord> { ["w1"] = new(image, writtenIn) { Left = left } } };
 
     private ObservedState Observe()
     {
         var converged = Sample.Converged(_desired);
         var nodes = converged.Nodes.ToDictionary(
             pair => pair.Key,
-            pair => pair.Key == "cp1" ? pair.Value : pair.Value with { Boot = _boot }
+            pair => pair.Key == "cp1" ? pair.Value : pair.Value with { Boot = _boot, BootId = BootId }
         );
         return converged with { Nodes = nodes, Local = converged.Local with { Upgraded = _local.Upgraded } };
     }

@@ -249,7 +249,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
 
     private static void ThrowIfUndeliverable(string file, List<InstallerRequest> requests, bool isPrinted)
     {
-        if (!isPrinted && requests.Find(request => request.IsSent && !request.Image.Talos.IsAtLeast(1, 13)) is { } old)
+        if (!isPrinted && requests.Find(request => request.IsSent && !NodeImage.AcceptsArchive(request.Image.Talos)) is { } old)
         {
             throw TextFiles.Bad(
                 file,

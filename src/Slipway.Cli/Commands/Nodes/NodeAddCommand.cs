@@ -112,7 +112,7 @@ internal sealed class NodeAddCommand : SlipwayCommand
     /// <summary>True if a node needs an installer with the XDP filter, and its Talos is too old to receive one from 'up'.</summary>
     private static bool NeedsRegistry(string file, string text) =>
         SpecReader.ReadForInstallers(file, text).Spec is { } spec
-        && spec.Nodes.Any(node => NodeImage.Select(spec, node) is { Archive: not null } image && !image.Talos.IsAtLeast(1, 13));
+        && spec.Nodes.Any(node => NodeImage.Select(spec, node) is { Archive: not null } image && !NodeImage.AcceptsArchive(image.Talos));
 
     private static BadInputException Findings(string file, string text) => new(SpecReader.ReadForInstallers(file, text).Findings);
 

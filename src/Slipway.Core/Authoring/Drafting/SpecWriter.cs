@@ -110,7 +110,7 @@ public static class SpecWriter
     }
 
     internal static bool NeedsRegistry(SpecDraft draft) =>
-        draft.Nodes.Any(node => node.Client is not null && !(node.Talos ?? draft.Talos).IsAtLeast(1, 13));
+        draft.Nodes.Any(node => node.Client is not null && !NodeImage.AcceptsArchive(node.Talos ?? draft.Talos));
 
     private static bool IsSimulated(IReadOnlyList<DraftNode> nodes) => nodes.Any(node => node.Observation.IsRehearsed);
 

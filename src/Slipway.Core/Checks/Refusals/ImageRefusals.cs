@@ -29,15 +29,16 @@ internal static class ImageRefusals
     private static IEnumerable<ChangeRefusal> FindOldFilters(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope
         where desired.Spec.Xdp.Quarantine && AgentConfigJson.IsWanted(desired.Spec, node)
-        let running = observed.Nodes.GetValueOrDefault(node.Name)?.Boot?.Extensions.FirstOrDefault(has => has.Name == FilterExtension.Name)
-        let next = NodeImage.Select(desired.Spec, node).FilterVersion?.ToString() ?? running?.Version
+        let image = NodeImage.Select(desired.Spec, node)
+        let next = image.FilterVersion?.ToString() ?? observed.Nodes.GetValueOrDefault(node.Name)?.FilterVersion
+        let update = image.CanUpBuild ? "remove xdp.version" : $"first run '{InstallerTag.Command}'"
         where ReleaseVersion.TryParse(next, out var version) && version < NodeQuarantine.OldestExtension
         select new ChangeRefusal(
             [node.Name],
             $"{FilterExtension.Name} {next} would refuse its configuration, because it cannot apply a rate limit to xdp.quarantine",
             $"{NodeQuarantine.OldestExtension} or later",
             next!,
-            $"first run '{InstallerTag.Command}', or remove xdp.quarantine until the node has a newer installer"
+            $"{update}, or remove xdp.quarantine until the node has a newer installer"
         );
 
     private static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed, CheckOutcome outcome) =>

@@ -44,7 +44,8 @@ internal static class ExtensionRules
     }
 
     private static bool NeedsRegistry(SpecValue root, SpecValue node) =>
-        (node.TextOf("talos", "version") ?? root.TextOf("talos", "version")) is { } talos && !ReleaseVersion.Parse(talos).IsAtLeast(1, 13);
+        (node.TextOf("talos", "version") ?? root.TextOf("talos", "version")) is { } talos
+        && !NodeImage.AcceptsArchive(ReleaseVersion.Parse(talos));
 
     /// <summary>An image factory of the operator's own may have the filter.</summary>
     private static bool ListsFilter(SpecValue root, SpecValue node) =>

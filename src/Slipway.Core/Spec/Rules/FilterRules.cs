@@ -116,7 +116,9 @@ internal static class FilterRules
 
         if (spec.Xdp.Version is { } version && version < NodeQuarantine.OldestExtension)
         {
-            var hint = $"set xdp.version to {FilterExtension.Version}, and run '{InstallerTag.Command}'";
+            var canUpBuild = ValidatorNodes.Find(spec).All(node => NodeImage.Select(spec, node).CanUpBuild);
+            var build = canUpBuild ? "" : $", and run '{InstallerTag.Command}'";
+            var hint = $"set xdp.version to {FilterExtension.Version}{build}";
             yield return Warn(spec, file, key, $"the extension {version} cannot rate limit the quarantine", hint) with
             {
                 Severity = Severity.Error,

@@ -180,7 +180,7 @@ internal static class VersionRules
             var version = node.Find("talos", "version") ?? root.Find("talos", "version");
             if (
                 version is not null
-                && !ReleaseVersion.Parse(version.Text).IsAtLeast(1, 13)
+                && !NodeImage.AcceptsArchive(ReleaseVersion.Parse(version.Text))
                 && FindInstallerChoice(root, node)?.Find("installerArchive") is { } archive
             )
             {

@@ -213,10 +213,10 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     {
         if (Departures.Any(departure => departure.Returns))
         {
-            yield return new(PhaseIds.Installers, InstallerPhase.Title, PlanBuilds, InstallerPhase.For);
+            yield return new(PhaseIds.Installers, InstallerPhase.Title, PlanMissingInstallers, InstallerPhase.For);
         }
 
-        static IReadOnlyList<PlannedAction> PlanBuilds(DesiredState desired, ObservedState observed) =>
+        static IReadOnlyList<PlannedAction> PlanMissingInstallers(DesiredState desired, ObservedState observed) =>
             InstallerPlanner.ForNodes(desired.Spec, desired.ActiveNodes, observed.Local);
     }
 

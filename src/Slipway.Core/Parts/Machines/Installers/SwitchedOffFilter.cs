@@ -8,7 +8,28 @@ namespace Slipway.Core.Installers;
 /// </summary>
 internal static class SwitchedOffFilter
 {
-    /// <summary>Returns the image for the filter switched on, if the node runs that image and may keep it; otherwise null.</summary>
+    /// <summary>True if the node may keep its image: it lacks nothing, and its last upgrade shows no other inputs.</summary>
+    public static bool KeepsImage(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
+    {
+        if (FindKeptImage(spec, node, seen) is null)
+        {
+            return false;
+        }
+
+        // Only the record reveals a kernel argument that was removed from the spec.
+        var recorded = local.FindUpgrade(node.Name, seen)?.Image;
+        return recorded is null or UpgradeRecord.Former
+            || ImageDifferences.MayHaveSameInputs(SelectSwitchedOn(spec, node, InstallerTag.Find(recorded)?.Filter), recorded);
+    }
+
+    /// <summary>Returns the installer that Slipway built for the node's filter, if its record names one; otherwise null.</summary>
+    public static string? FindBuiltImage(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
+    {
+        var isSwitchedOff = spec.Xdp.Mode == FilterMode.Off && ValidatorNodes.Contains(node) && seen.HasFilterExtension;
+        return isSwitchedOff && local.FindUpgrade(node.Name, seen)?.Image is { } name && InstallerTag.Find(name) is not null ? name : null;
+    }
+
+    /// <summary>Returns the image for the filter switched on, if the node has all its contents and may keep them; otherwise null.</summary>
     public static NodeImage? FindKeptImage(ClusterSpec spec, NodeSpec node, NodeObservation seen)
     {
         if (spec.Xdp.Mode != FilterMode.Off || spec.DropExtensions.Contains(FilterExtension.Name))
@@ -22,8 +43,11 @@ internal static class SwitchedOffFilter
         }
 
         // The version of a filter that is off does not matter.
-        var image = NodeImage.Select(spec with { Xdp = spec.Xdp with { Mode = FilterMode.Observe } }, node) with { FilterVersion = null };
+        var image = SelectSwitchedOn(spec, node, filter: null) with { FilterVersion = null };
         var lacksContent = ImageDifferences.ExtensionChanges(image, boot).Any() || ImageDifferences.MissingArguments(image, boot).Any();
         return image.IsBuiltByUp && seen.Talos == image.Talos && !lacksContent ? image : null;
     }
+
+    private static NodeImage SelectSwitchedOn(ClusterSpec spec, NodeSpec node, ReleaseVersion? filter) =>
+        NodeImage.Select(spec with { Xdp = spec.Xdp with { Mode = FilterMode.Observe, Version = filter } }, node);
 }

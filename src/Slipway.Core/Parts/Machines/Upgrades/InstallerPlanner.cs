@@ -28,7 +28,7 @@ internal static class InstallerPlanner
 
     /// <summary>An older Talos could not receive the archive, which <see cref="UpgradeRefusals"/> reports.</summary>
     public static bool NeedsBuild(NodeImage image, LocalObservation local) =>
-        image is { IsBuiltByUp: true, Archive: { } archive } && image.Talos.IsAtLeast(1, 13) && !local.Archives.ContainsKey(archive);
+        image is { CanUpBuild: true, Archive: { } archive } && !local.Archives.ContainsKey(archive);
 
     private static bool NeedsUpgrade(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
         observed.Nodes.TryGetValue(node.Name, out var seen)

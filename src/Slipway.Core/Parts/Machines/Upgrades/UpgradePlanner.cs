@@ -35,7 +35,7 @@ public static class UpgradePlanner
     /// <summary>Null when the node needs no upgrade at this moment, or is not in a state in which that can be known.</summary>
     public static PlannedAction? ForNode(UpgradeStage moment, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
-        if (SwitchedOffFilter.FindKeptImage(spec, node, seen) is not null)
+        if (SwitchedOffFilter.KeepsImage(spec, node, seen, local))
         {
             return null;
         }
@@ -67,7 +67,7 @@ public static class UpgradePlanner
         var image = NodeImage.Select(spec, node);
         List<ConfigChange> changes =
             moment == UpgradeStage.BeforeConfig || image.Archive is not null
-                ? ImageChanges(image, node, seen, boot, local)
+                ? ImageChanges(spec, image, node, seen, boot, local)
                 : [.. ReleaseChanges(image, seen, boot), .. ArgumentChanges(spec, node, image, boot)];
         if (image.Archive is null && local.Upgraded.GetValueOrDefault(node.Name)?.Image == UpgradeRecord.BeforeWipe)
         {
@@ -113,13 +113,10 @@ public static class UpgradePlanner
         && record.Image != local.IdentifyArchive(image);
 
     /// <summary>An older Slipway would replace the filter that a newer one has installed, unless the spec pins its version.</summary>
-    private static Downgrade? FindFilterDowngrade(NodeImage image, NodeObservation seen)
-    {
-        var running = seen.Boot?.Extensions.FirstOrDefault(extension => extension.Name == FilterExtension.Name)?.Version;
-        return image is { IsBuiltByUp: true, FilterVersion: { } wanted } && ReleaseVersion.TryParse(running, out var runs)
+    private static Downgrade? FindFilterDowngrade(NodeImage image, NodeObservation seen) =>
+        image is { IsBuiltByUp: true, FilterVersion: { } wanted } && ReleaseVersion.TryParse(seen.FilterVersion, out var runs)
             ? Downgrade.Find(FilterExtension.Name, "xdp.version", runs, wanted)
             : null;
-    }
 
     private static PlannedAction Action(
         UpgradeStage moment,
@@ -166,6 +163,7 @@ public static class UpgradePlanner
             : "";
 
     private static List<ConfigChange> ImageChanges(
+        ClusterSpec spec,
         NodeImage image,
         NodeSpec node,
         NodeObservation seen,
@@ -195,6 +193,8 @@ public static class UpgradePlanner
         {
             { IsBuiltByUp: true } => FindOtherImageByInputs(image, node, seen, local),
             { Archive: { } archive } => FindOtherImageByDigest(archive, node, seen, local),
+            // The stock installer has no schematic that would differ from an image with the filter.
+            { IsStock: true } when SwitchedOffFilter.FindBuiltImage(spec, node, seen, local) is { } built => built,
             _ => FindOtherImageByName(image, node, seen, local),
         };
         if (otherImage is not null)

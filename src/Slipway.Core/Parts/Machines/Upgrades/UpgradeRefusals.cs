@@ -26,7 +26,7 @@ public static class UpgradeRefusals
     public static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, NodeObservation seen)
     {
         var image = NodeImage.Select(spec, node);
-        if (image.IsBuiltByUp && !image.Talos.IsAtLeast(1, 13))
+        if (image.IsBuiltByUp && !NodeImage.AcceptsArchive(image.Talos))
         {
             return new ChangeRefusal(
                 [node.Name],
@@ -47,7 +47,7 @@ public static class UpgradeRefusals
             return losses;
         }
 
-        return image.Archive is not null && !runs.IsAtLeast(1, 13)
+        return image.Archive is not null && !NodeImage.AcceptsArchive(runs)
             ? new ChangeRefusal(
                 [node.Name],
                 $"Talos {runs} does not support installer archives",
