@@ -239,6 +239,17 @@ public sealed class ReinstallTests
         return record.With(new ReinstallApproval(record.Reinstalls[0].Node, record.Reinstalls[0].Digest, "operator", s_now));
     }
 
+    [Fact]
+    public void A_reinstall_that_needs_the_build_of_an_installer_is_refused()
+    {
+        Spec(node => node with { Profile = "agave" });
+        _desired = _desired with { Spec = _desired.Spec with { Xdp = new() { Mode = FilterMode.Guard } } };
+
+        var refused = Assert.IsType<Reinstall.Refused>(ReinstallPlanner.Plan(_desired, Node, _seen, new DaemonRecord(), s_now));
+
+        Assert.Equal("the daemon builds no installer: run 'slipway reprovision w1'", refused.Reason);
+    }
+
     private BlankNodes Review(DaemonRecord record, DateTimeOffset? now = null) =>
         new([ReinstallPlanner.Plan(_desired, Node, _seen, record, now ?? s_now)], record, _desired.Spec, now ?? s_now);
 

@@ -1,12 +1,18 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Installers;
 using Slipway.Core.Installers.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Secrets;
 using Slipway.Core.Secrets.Effects;
+using Slipway.Core.Spec;
+using Slipway.Core.Upgrades;
+using Slipway.Core.Upgrades.Effects;
 using Slipway.Tests.Planning;
 
 namespace Slipway.Tests.Running;
@@ -61,5 +67,47 @@ public sealed class SinglePhaseTests : IDisposable
         Assert.Equal((FailureReason.Preflight, "it is empty"), (error.Reason, error.Found));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_reset_requires_the_archive_only_if_an_installation_follows(bool wipes)
+    {
+        var archives = new Dictionary<string, ArchiveObservation> { ["installer.tar"] = new(null, 0, "it is empty") };
+        var state = new FactStore { Local = new() { Archives = archives } };
+        var desired = Sample.Desired();
+        desired = desired with { Spec = desired.Spec with { InstallerArchive = "installer.tar" } };
+        var reset = PlannedAction.Update("w1", "reset", ActionCost.Reboot) with { Phase = PhaseIds.Reset };
+        var plan = Planner.Plan(desired, Sample.Converged(desired)) with { Actions = [reset] };
+        var check = new ArchiveCheck(desired, state, builder: null, plan, wipes);
+
+        var error = await Record.ExceptionAsync(() => check.RunAsync(TestContext.Current.CancellationToken));
+
+        Assert.Equal(wipes ? "the installer archive installer.tar: it is empty" : null, error?.Message);
+    }
+
+    [Fact]
+    public async Task A_build_that_writes_an_unusable_installer_fails()
+    {
+        var desired = SingleWorker.Render("profile: agave", "xdp: {mode: guard}");
+        desired = desired with { Spec = desired.Spec with { InstallerFolder = _folder.Path } };
+        using var journal = FileJournal.Start(_folder, TimeProvider.System);
+        var effects = new EffectRecorder(journal, new RunLog(new RecordingReporter(), TimeProvider.System), TimeProvider.System);
+        var local = new LocalFacts(_folder, new ReadOnlyJournal(_folder.Path), desired, new FactStore(), new(), TimeProvider.System);
+        var phase = new InstallerPhase(new BrokenBuilder(), local, desired, effects);
+        var builds = InstallerPlanner.Plan(desired, Sample.Blank(desired));
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => phase.ApplyAsync(builds, TestContext.Current.CancellationToken));
+
+        Assert.Equal((FailureReason.Rejected, "it is not an image archive"), (error.Reason, error.Found));
+    }
+
     public void Dispose() => Directory.Delete(_folder.Path, recursive: true);
+
+    private sealed class BrokenBuilder : IInstallerBuilder
+    {
+        public void Check(ClusterSpec spec, NodeImage image) { }
+
+        public Task BuildAsync(ClusterSpec spec, NodeImage image, CancellationToken cancellationToken) =>
+            File.WriteAllTextAsync(image.Archive!, "not a tar file", cancellationToken);
+    }
 }
