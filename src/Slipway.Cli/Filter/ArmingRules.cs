@@ -35,7 +35,7 @@ internal static class ArmingRules
 
         if (report.Since is null)
         {
-            yield return Unknown("the agent is too old to record what it observes", "run 'slipway extension installer', then 'slipway up'");
+            yield return Unknown("the agent is too old to record what it observes", $"{filter.Upgrade}");
             yield break;
         }
 

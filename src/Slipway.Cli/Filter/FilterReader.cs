@@ -1,4 +1,5 @@
 using System.Text;
+using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
@@ -10,12 +11,9 @@ using Slipway.Xdp.Status;
 namespace Slipway.Cli.Filter;
 
 /// <summary>Reads the agents' files from the nodes through the Talos API (call Read, needs os:admin).</summary>
-internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
+internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProvider time)
 {
     public const string TablesFile = PortLimits.File;
-
-    /// <summary>The spec, from which the reports get their next steps; null for none.</summary>
-    public ClusterSpec? Spec { get; init; }
 
     /// <summary>One report for each node, in order; also for nodes that do not answer.</summary>
     public async Task<IReadOnlyList<NodeFilterReport>> ReadAsync(
@@ -51,12 +49,17 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
     private async Task<NodeFilterReport> ReadAsync(NodeSpec node, bool tables, CancellationToken cancellationToken)
     {
         var report = await ReadAgentAsync(node, tables, cancellationToken);
-        return Spec is null ? report : report with { Protection = report.Protection.WithStep(Spec, node) };
+        return report with { Protection = report.Protection.WithStep(spec, node) };
     }
 
     private async Task<NodeFilterReport> ReadAgentAsync(NodeSpec node, bool tables, CancellationToken cancellationToken)
     {
-        var report = new NodeFilterReport { Node = node.Name, Address = node.Address.ToString() };
+        var report = new NodeFilterReport
+        {
+            Node = node.Name,
+            Address = node.Address.ToString(),
+            Upgrade = FilterProtection.SuggestUpgrade(spec, node),
+        };
         try
         {
             var port = fleet.Node(node);
@@ -68,28 +71,30 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             }
 
             report = Evaluate(report, read, began);
-            if (report.HasStatusFile == false && await LacksExtensionAsync(port, cancellationToken))
-            {
-                return report with { Protection = FilterProtection.Missing, Problems = [FilterProtection.Missing.Cause!] };
-            }
-
-            // A stopped agent's last status looks fresh for a while.
-            if ((await port.ServicesAsync(cancellationToken)).FirstOrDefault(FilterJudge.NeedsStart) is not { } service)
-            {
-                return report;
-            }
-
-            var state = service.Problem is { } problem ? $"stopped ({problem})" : "stopped";
+            var isMissing = report.HasStatusFile == false && await LacksExtensionAsync(port, cancellationToken);
+            var stopped = isMissing ? null : (await port.ServicesAsync(cancellationToken)).FirstOrDefault(FilterJudge.NeedsStart);
+            var agent = (read with { Now = read.Now ?? began }).Summarize();
+            var protection = FilterProtection.Decide(hasExtension: !isMissing, isStopped: stopped is not null, agent);
             return report with
             {
-                Protection = FilterProtection.Stopped,
-                Problems = [$"the agent is {state}; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it"],
+                // The problems explain an unknown state in more detail.
+                Protection = protection.State == FilterState.Unknown ? FilterProtection.Unknown(cause: null) : protection,
+                Problems =
+                    isMissing ? [protection.Cause!]
+                    : stopped is not null ? [DescribeStop(node, stopped)]
+                    : report.Problems,
             };
         }
         catch (SlipwayException error)
         {
             return report with { Problems = [error.Message] };
         }
+    }
+
+    private static string DescribeStop(NodeSpec node, ServiceObservation service)
+    {
+        var state = service.Problem is { } problem ? $"stopped ({problem})" : "stopped";
+        return $"the agent is {state}; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it";
     }
 
     private static async Task<bool> LacksExtensionAsync(ITalosNode node, CancellationToken cancellationToken) =>
@@ -134,14 +139,13 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
         var judged = FilterStatus.Read(text);
         if (judged is not null && BlindFilter.Find(judged) is { } blind)
         {
-            problems.Add($"{blind}; {BlindFilter.Fix}");
+            problems.Add($"{blind}; {BlindFilter.SuggestFix(report.Upgrade)}");
         }
 
         return report with
         {
             Status = status,
             Age = age,
-            Protection = silence is null && judged is not null ? judged.DecideProtection() : report.Protection,
             Problems = [.. problems, .. status.Problems.Where(problem => !FilterStatus.IsFallback(problem))],
         };
     }
@@ -176,6 +180,9 @@ internal sealed record NodeFilterReport
 
     /// <summary>Null when the node did not tell.</summary>
     internal bool? HasStatusFile { get; init; }
+
+    /// <summary>How to bring the current extension onto the node.</summary>
+    internal NextStep Upgrade { get; init; } = NextStep.Run(AdvisedCommand.Up);
 
     /// <summary>Null when not requested.</summary>
     public AgentTables? Tables { get; init; }

@@ -34,16 +34,16 @@ internal sealed record ClusterView(ClusterStatus Status, DateTimeOffset Time, IR
             {
                 Approvals = repairs.Approvals,
                 Failures = repairs.Failures,
-                UnwellFilters =
-                [
-                    .. Status.Facts.UnwellFilters.Union(filters?.Where(filter => !filter.Healthy).Select(filter => filter.Node) ?? []),
-                ],
+                UnwellFilters = [.. Status.Facts.UnwellFilters.Union(SelectNodes(filters, filter => !filter.Healthy))],
                 MissingFilters =
                 [
-                    .. filters?.Where(filter => filter.Protection.State == FilterState.Missing).Select(filter => filter.Node) ?? [],
+                    .. Status.Facts.MissingFilters.Union(SelectNodes(filters, filter => filter.Protection.State == FilterState.Missing)),
                 ],
             }
         );
+
+    private static IEnumerable<string> SelectNodes(IReadOnlyList<NodeFilterReport>? filters, Func<NodeFilterReport, bool> matches) =>
+        filters?.Where(matches).Select(filter => filter.Node) ?? [];
 }
 
 /// <summary>Checks a cluster when a check is due, logs new and resolved differences from the spec, and updates the metrics.</summary>

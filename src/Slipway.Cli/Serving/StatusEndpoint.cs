@@ -73,7 +73,7 @@ internal sealed class StatusEndpoint(
         }
 
         var nodes = session.Spec.Nodes.Where(node => AgentConfigJson.IsWanted(session.Spec, node));
-        return await new FilterReader(session.Fleet, time) { Spec = session.Spec }.ReadWithinAsync(nodes, s_patience);
+        return await new FilterReader(session.Fleet, session.Spec, time).ReadWithinAsync(nodes, s_patience);
     }
 
     private async Task<PairHistory[]> ReadPairsAsync()

@@ -53,6 +53,12 @@ public enum FilterMode
     Guard,
 }
 
+internal static class FilterModes
+{
+    /// <summary>True for the modes in which the filter drops packets.</summary>
+    public static bool MayDrop(this FilterMode mode) => mode is FilterMode.Guard or FilterMode.Enforce;
+}
+
 /// <summary>Changes to the filter's rate limits. Null keeps the default.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LimitsSpec

@@ -81,15 +81,13 @@ internal sealed partial class TalosNode
     /// call Time is unreliable: it fails when the NTP server does not answer, and up to 1.12 in maintenance mode.
     /// </summary>
     public Task<ClockReading?> ClockAsync(CancellationToken cancellationToken) =>
-        QueryAsync(
-            connections.LastWasMaintenance,
-            async connection =>
-                await new ResourceState(connection).FindAsync(CosiKinds.CpuStatistics, cancellationToken) is { } statistics
-                && statistics.Updated != default
-                    ? new ClockReading(statistics.Updated, statistics.Updated + TimeSpan.FromSeconds(30))
-                    : null,
-            cancellationToken
-        );
+        QueryAsync(connections.LastWasMaintenance, connection => ReadClockAsync(connection, cancellationToken), cancellationToken);
+
+    private static async Task<ClockReading?> ReadClockAsync(TalosConnection connection, CancellationToken cancellationToken) =>
+        await new ResourceState(connection).FindAsync(CosiKinds.CpuStatistics, cancellationToken) is { } statistics
+        && statistics.Updated != default
+            ? new ClockReading(statistics.Updated, statistics.Updated + TimeSpan.FromSeconds(30))
+            : null;
 
     private static Task<ClockObservation?> ClockAsync(TalosConnection connection, CancellationToken cancellationToken) =>
         OrNull(async () =>

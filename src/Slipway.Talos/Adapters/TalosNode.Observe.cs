@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
+using Slipway.Core.Filter.Effects;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
@@ -295,11 +296,15 @@ internal sealed partial class TalosNode
         CancellationToken cancellationToken
     )
     {
-        var file = await ReadAsync(new FilesApi(connection), FilterExtension.StatusFile, cancellationToken);
+        var status = await TimedStatus.ReadAsync(
+            () => OrNull(() => ReadClockAsync(connection, cancellationToken)),
+            () => ReadAsync(new FilesApi(connection), FilterExtension.StatusFile, cancellationToken),
+            known: null
+        );
         var services = await OrNull(async () => await ServicesAsync(connection, cancellationToken)) ?? [];
         return seen with
         {
-            FilterAgent = file.Text is { } text ? FilterStatus.Read(text)?.Summarize() : null,
+            FilterAgent = status.Summarize(),
             // A node that goes down stops all its services.
             IsFilterStopped = seen.Stage is NodeStage.Running or NodeStage.Booting && services.Any(FilterJudge.NeedsStart),
         };

@@ -61,6 +61,7 @@ public sealed class FilterWayTests
         Assert.True(fallback.ExitCode == 0, fallback.Error);
         Assert.Matches(@"drops no flood yet: remove xdp.version", fallback.Out);
         Assert.Equal(0, (await lab.SlipwayAsync("xdp", "status")).ExitCode);
+        Assert.Equal(3, (await lab.SlipwayAsync("xdp", "mode", "guard", "--yes")).ExitCode);
         Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
 
         installerFilter = ReleaseVersion.Parse(FilterExtension.Version);
@@ -203,6 +204,31 @@ public sealed class FilterWayTests
             var run = await lab.SlipwayAsync([.. command, "--yes"]);
             Assert.True(run.ExitCode == 0, run.Out + run.Error);
         }
+    }
+
+    [Fact]
+    public async Task A_hung_agent_is_not_observed_as_protecting()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        await using var lab = await Lab.StartAsync(1, 1, cancellationToken);
+        await lab.ChangeSpecAsync(
+            spec => spec + $"profiles: {{agave: {{installer: '{With}'}}}}\nxdp: {{mode: guard}}\n",
+            cancellationToken
+        );
+        var up = await lab.UpAsync();
+        Assert.True(up.ExitCode == 0, up.Error);
+        await using var session = await new SteppedDaemon(lab).OpenAsync();
+        var worker = session.Fleet.Node(session.Spec.Nodes[^1]);
+        Assert.Equal(FilterState.Protecting, await ObserveAsync());
+
+        var machine = lab.Host.Machines[1];
+        machine.FilterAgent!.EndedAt = machine.Simulation.Clock.GetUtcNow() - TimeSpan.FromMinutes(2);
+
+        Assert.Equal(FilterState.Unknown, await ObserveAsync());
+        Assert.Matches("filter +unknown on w1", (await lab.SlipwayAsync("status")).Out);
+
+        async Task<FilterState> ObserveAsync() =>
+            FilterProtection.Decide(await worker.ObserveAsync(Core.Ports.ObservationDepth.Full, cancellationToken)).State;
     }
 
     [Fact]

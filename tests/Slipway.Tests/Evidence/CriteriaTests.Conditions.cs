@@ -77,7 +77,8 @@ public sealed partial class CriteriaTests
                 Counters = [.. status.Counters!.Select(counter => counter with { Reason = "GossipTag" })],
             }
         ),
-        ["xdp.limits: xdp.stake is not set"] = Both(
+        ["xdp.limits: no rate limit is in force"] = OnFilter(filter => filter with { Mode = FilterMode.Observe }),
+        ["xdp.protection: xdp.stake is not set"] = Both(
             OnSpec(spec => spec with { Xdp = spec.Xdp with { Stake = null } }),
             OnFilter(filter => filter with { Mode = FilterMode.Observe, Stake = null })
         ),

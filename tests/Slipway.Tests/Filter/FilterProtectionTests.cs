@@ -136,6 +136,45 @@ public sealed class FilterProtectionTests
     }
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(60, false)]
+    public void Doctor_calls_a_filter_protecting_only_by_a_current_status(int age, bool isProtecting)
+    {
+        var spec = Desired("mode: guard").Spec;
+        var now = DateTimeOffset.UnixEpoch.AddSeconds(age);
+        var detail = NodeDetail.Nothing with
+        {
+            Extensions = [new(FilterExtension.Name, FilterExtension.Version)],
+            Services = [new(FilterExtension.Service, "Running", true, "")],
+            Clock = new("ntp", now, now),
+        };
+        var status = FormatStatus("guard", Listed, Current + """, "writtenAt": "1970-01-01T00:00:00Z", "everySeconds": 5""");
+        var subject = Subjects.Worker() with { Spec = spec, Node = spec.Nodes[^1], Detail = detail };
+
+        var lines = subject.WithFile(FilterExtension.StatusFile, new(status, null)).Lines("xdp.extension");
+
+        Assert.Equal(isProtecting, lines.Any(line => line.Subject == "protection"));
+    }
+
+    [Fact]
+    public void The_plan_suggests_a_pending_upgrade_before_a_mode_that_needs_it()
+    {
+        var warnings = FilterWarnings.Find(Desired("mode: observe, version: 0.7.0"), Observe("0.6.0", "mode: observe"));
+
+        Assert.EndsWith("run 'slipway up' and 'slipway xdp mode guard'", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_old_agent_needs_the_upgrade_first_if_the_spec_has_lost_its_stake_source()
+    {
+        var spec = Desired("mode: observe").Spec;
+
+        var protection = Status("observe", Listed, Old).DecideProtection().WithStep(spec, spec.Nodes[^1]);
+
+        Assert.EndsWith("'slipway up' and 'slipway xdp mode guard'", protection.Fix, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("guard", SuccessOutcome.Proven)]
     [InlineData("observe", SuccessOutcome.NotSetUp)]
     internal void Verify_gives_a_check_mark_only_if_every_node_is_protected(string mode, SuccessOutcome outcome)
@@ -198,15 +237,15 @@ public sealed class FilterProtectionTests
         return all with { Desired = all.Desired with { Spec = spec }, Nodes = [.. all.Nodes.SkipLast(1), change(all.Nodes[^1])] };
     }
 
-    private static FilterStatus Status(string mode, string stake, string fields) =>
-        FilterStatus.Read(
-            $$"""
+    private static FilterStatus Status(string mode, string stake, string fields) => FilterStatus.Read(FormatStatus(mode, stake, fields))!;
+
+    private static string FormatStatus(string mode, string stake, string fields) =>
+        $$"""
             {
               "schema": 1, "config": {}, "mode": "{{mode}}", "stake": {{stake}},
               "interfaces": [{"name": "eth0", "slot": "own", "attach": "driver"}], {{fields}}
             }
-            """
-        )!;
+            """;
 
     /// <summary>A validator node that runs this version of the extension, with the settings of <paramref name="xdp"/>.</summary>
     private static ObservedState Observe(string version, string xdp)

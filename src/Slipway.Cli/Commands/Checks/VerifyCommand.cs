@@ -133,7 +133,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         var node = ChosenNodes.SelectOne(spec, [name], _provoke.Name);
         return context.Get(_passive)
                 ? throw TextFiles.Bad(_provoke.Name, "needs probe pods, which --passive disables", "only one of the two")
-            : spec.Xdp.Mode is not (FilterMode.Guard or FilterMode.Enforce) || !AgentConfigJson.IsWanted(spec, node)
+            : !spec.Xdp.Mode.MayDrop() || !AgentConfigJson.IsWanted(spec, node)
                 ? throw TextFiles.Bad(
                     _provoke.Name,
                     $"{node.Name} has no XDP filter in mode guard or enforce",

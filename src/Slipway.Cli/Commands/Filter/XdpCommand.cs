@@ -54,7 +54,7 @@ internal abstract class XdpCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        var reader = new FilterReader(session.Fleet, session.Time) { Spec = session.Spec };
+        var reader = new FilterReader(session.Fleet, session.Spec, session.Time);
         var reports = await reader.ReadAsync(nodes, tables, cancellationToken);
         return [.. reports.Zip(nodes, (report, node) => AgentConfigJson.IsWanted(session.Spec, node) ? report : ExplainUnwanted(report))];
     }

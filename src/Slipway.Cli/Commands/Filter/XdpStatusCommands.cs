@@ -51,7 +51,7 @@ internal sealed class XdpTopCommand : XdpCommand
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         var nodes = Nodes(context, session);
-        var reader = new FilterReader(session.Fleet, session.Time);
+        var reader = new FilterReader(session.Fleet, session.Spec, session.Time);
         var before = new Dictionary<string, AgentStatus>(StringComparer.Ordinal);
         var live = context.Environment.OutIsTerminal && context.Settings.Format == OutputFormat.Table;
         for (var sample = 1; ; sample++)

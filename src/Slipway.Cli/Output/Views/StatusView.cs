@@ -79,8 +79,10 @@ internal static class StatusView
         void WriteFilters()
         {
             var groups = status
-                .Protection.Where(node => node.FilterProtection is not null)
-                .GroupBy(node => (Mode: node.Filter, Protection: node.FilterProtection!), node => node.Node)
+                .ValidatorProtection.GroupBy(
+                    node => (Mode: node.IsFilterMissing ? node.FilterProtection!.Label : node.Filter, Protection: node.FilterProtection!),
+                    node => node.Node
+                )
                 .ToList();
             if (groups.Count == 0)
             {

@@ -1,3 +1,5 @@
+using Slipway.Core.Evidence.Criteria;
+
 namespace Slipway.Core.Evidence;
 
 /// <summary>These eight criteria of success sum up a report of <c>verify</c>. Each follows from its lines.</summary>
@@ -23,7 +25,12 @@ internal static class SuccessCriteria
             ]
         ),
         new("kube-proxy", "eBPF has replaced kube-proxy", ["cilium.kube-proxy", "connectivity.services"], ["performance.socket-lb"]),
-        new("xdp", "The XDP program handles packets", ["xdp.attached", "xdp.counters", "xdp.protection"], ["xdp.priorities", "xdp.limits"]),
+        new(
+            "xdp",
+            "The XDP program handles packets",
+            ["xdp.attached", "xdp.counters", FilterCriteria.Protection],
+            ["xdp.priorities", "xdp.limits"]
+        ),
         new(
             "policies",
             "Network policies are enforced",
@@ -66,8 +73,8 @@ internal sealed record SuccessCriterion(string Id, string Asked, IReadOnlyList<s
                 null or { Outcome: EvidenceOutcome.Unknown } => SuccessOutcome.NotMeasured,
                 var line when line.Proofs.Any(proof => proof.IsSkipped) => SuccessOutcome.NotMeasured,
                 // The filter must protect every node, and the line shows only the best of them.
-                { Id: "xdp.protection", Proofs: var proofs } when proofs.Any(proof => proof.Outcome == EvidenceOutcome.NotApplicable) =>
-                    SuccessOutcome.NotSetUp,
+                { Id: FilterCriteria.Protection, Proofs: var proofs }
+                    when proofs.Any(proof => proof.Outcome == EvidenceOutcome.NotApplicable) => SuccessOutcome.NotSetUp,
                 { Outcome: EvidenceOutcome.Proven } => SuccessOutcome.Proven,
                 _ => SuccessOutcome.NotSetUp,
             };

@@ -15,7 +15,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     public static FilterProtection Missing { get; } =
         new(FilterState.Missing, $"the node booted an image without the extension {FilterExtension.Name}");
 
-    public static FilterProtection Stopped { get; } = new(FilterState.Off, "its agent is stopped");
+    public static FilterProtection Stopped { get; } = new(FilterState.Off, "its agent is stopped") { IsAgentStopped = true };
 
     /// <summary>The next step for a filter that drops no flood; null until <see cref="WithStep"/>.</summary>
     [JsonIgnore]
@@ -37,6 +37,11 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
     /// <summary>True if the agent has a fault, which neither a mode nor an image fixes.</summary>
     private bool IsFaulty { get; init; }
 
+    private bool IsAgentStopped { get; init; }
+
+    /// <summary>True for an agent before 0.7.0, for which 'xdp mode guard' requires a stake source in the spec.</summary>
+    private bool IsAgentOld { get; init; }
+
     public static FilterProtection Unknown(string? cause) => new(FilterState.Unknown, cause);
 
     /// <summary>True for a version of the extension that drops a flood only with a fresh stake table that lists the node.</summary>
@@ -44,17 +49,25 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         ReleaseVersion.TryParse(version ?? "", out var found) && found < s_limitsWithoutStake;
 
     public static FilterProtection Decide(NodeObservation? seen) =>
-        seen switch
-        {
-            not { Mode: NodeMode.Configured, Boot.Installing: false } => Unknown("the node was not seen running"),
-            { HasFilterExtension: false } => Missing,
-            { IsFilterStopped: true } => Stopped,
-            { FilterAgent: { } agent } => Decide(agent),
-            _ => Unknown("its agent has written no status"),
-        };
+        seen is { Mode: NodeMode.Configured, Boot.Installing: false }
+            ? Decide(seen.HasFilterExtension, seen.IsFilterStopped, seen.FilterAgent)
+            : Unknown("the node was not seen running");
+
+    /// <summary>Decides for a running node. A stopped agent comes before its last status, which looks current for a while.</summary>
+    /// <param name="agent">Null if the node has no readable status.</param>
+    public static FilterProtection Decide(bool hasExtension, bool isStopped, FilterAgentObservation? agent) =>
+        !hasExtension ? Missing
+        : isStopped ? Stopped
+        : agent is null ? Unknown("its agent has written no readable status")
+        : Decide(agent);
 
     public static FilterProtection Decide(FilterAgentObservation agent)
     {
+        if (agent.Silence is { } silence)
+        {
+            return Unknown(silence);
+        }
+
         var needsUpgrade = !agent.LimitsWithoutStake && agent.StakeProblem is not null;
         // An old agent in mode enforce keeps its rate limits with a stale table, as long as the table lists the node.
         var isHindered = needsUpgrade && agent is not { Mode: FilterMode.Enforce, IsInStakeTable: true };
@@ -75,7 +88,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
             ),
             _ => new(FilterState.Protecting, $"without priority for stake ({agent.StakeProblem})"),
         };
-        return protection with { NeedsUpgrade = isHindered };
+        return protection with { NeedsUpgrade = isHindered, IsAgentOld = !agent.LimitsWithoutStake };
     }
 
     /// <summary>Suggests how to bring the extension of this Slipway onto a node.</summary>
@@ -123,8 +136,8 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
             return NextStep.SeeWhy(AdvisedCommand.Doctor(node.Name));
         }
 
-        var isSpecDropping = spec.Xdp.Mode is FilterMode.Guard or FilterMode.Enforce;
-        if (NeedsUpgrade)
+        var isSpecDropping = spec.Xdp.Mode.MayDrop();
+        if (NeedsUpgrade || (IsAgentOld && spec.Xdp.Stake is null))
         {
             var upgrade = SuggestUpgrade(spec, node);
             return isSpecDropping ? upgrade : upgrade.Append($" and '{AdvisedCommand.GuardFilter}'");
@@ -137,8 +150,8 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
                 : new("to upgrade the node to the spec's image, run", AdvisedCommand.Up);
         }
 
-        var isAsInSpec = !isSpecDropping && this != Stopped;
-        return NextStep.Run(isAsInSpec ? AdvisedCommand.GuardFilter : AdvisedCommand.Up);
+        // 'up' applies the spec's mode, and starts a stopped agent.
+        return NextStep.Run(isSpecDropping || IsAgentStopped ? AdvisedCommand.Up : AdvisedCommand.GuardFilter);
     }
 }
 
@@ -168,7 +181,10 @@ internal enum FilterState
 /// <param name="Mode">The mode in force.</param>
 internal sealed record FilterAgentObservation(DateTimeOffset LoadedAt, bool HasFile, FilterMode Mode)
 {
-    public bool MayDrop => Mode is FilterMode.Guard or FilterMode.Enforce;
+    public bool MayDrop => Mode.MayDrop();
+
+    /// <summary>Why the status is stale; null if it is current, or if its age is unknown.</summary>
+    public string? Silence { get; init; }
 
     /// <summary>True if the filter is attached to at least one interface.</summary>
     public bool IsAttached { get; init; }

@@ -57,6 +57,7 @@ public sealed class FilterReaderTests : IDisposable
         var word = await ReadAsync(node, _world.Time.GetUtcNow() - TimeSpan.FromSeconds(silentFor));
 
         Assert.Equal(healthy, word.Healthy);
+        Assert.Equal(healthy, word.Protection.State != FilterState.Unknown);
     }
 
     [Fact]
@@ -107,7 +108,11 @@ public sealed class FilterReaderTests : IDisposable
         );
 
         return Assert.Single(
-            await new FilterReader(_world, _world.Time).ReadAsync([node.Spec], tables: false, TestContext.Current.CancellationToken)
+            await new FilterReader(_world, _world.Desired.Spec, _world.Time).ReadAsync(
+                [node.Spec],
+                tables: false,
+                TestContext.Current.CancellationToken
+            )
         );
     }
 }

@@ -88,11 +88,10 @@ internal static class FilterChecks
     {
         if (BlindFilter.Find(status) is { } blind)
         {
-            var fix = subject.ChooseFix(
-                BlindFilter.Fix,
-                $"{UpgradeImage}. Without a reboot, or if the filter is up to date, set \"slot\": \"tcx\" for each entry of "
-                    + $"\"interfaces\" in {AgentSettings}"
-            );
+            var fix = subject.Spec is { } spec
+                ? BlindFilter.SuggestFix(FilterProtection.SuggestUpgrade(spec, subject.Node))
+                : $"{UpgradeImage}. Without a reboot, or if the filter is up to date, set \"slot\": \"tcx\" for each entry of "
+                    + $"\"interfaces\" in {AgentSettings}";
             yield return Fail("the filter reads the packets of its links", blind, fix, "packets");
         }
 
@@ -102,10 +101,11 @@ internal static class FilterChecks
             yield return Warn("the NIC's interrupts on cpus.network", unmoved, fix, "interrupts");
         }
 
-        // A run reports an unprotected node among its warnings.
-        if (subject.Stage != CheckStages.AfterRun && HasCurrentStatus(subject))
+        // A run reports an unprotected node among its warnings, and JudgeAgent reports a stale status.
+        var protection = status.DecideProtection(subject.Detail.Clock?.Local);
+        if (subject.Stage != CheckStages.AfterRun && protection.State != FilterState.Unknown)
         {
-            yield return JudgeProtection(subject, status.DecideProtection());
+            yield return JudgeProtection(subject, protection);
         }
 
         if (status.Summarize() is { HasStakeSource: true } agent)
@@ -144,9 +144,6 @@ internal static class FilterChecks
             var found => Warn(expected, found, fix, "agent"),
         };
     }
-
-    private static bool HasCurrentStatus(NodeSubject subject) =>
-        FilterJudge.DescribeProblem(subject.File(FilterExtension.StatusFile), subject.Detail.Clock?.Local, out _) is null;
 
     private static Verdict JudgeProtection(NodeSubject subject, FilterProtection protection)
     {

@@ -18,16 +18,15 @@ internal static class FilterCriteria
     public static IReadOnlyList<Criterion> All { get; } =
     [
         new("xdp.attached", "The XDP filter is attached to all NICs of validator nodes", answers => JudgeInstalled(answers, JudgeAttached)),
-        new("xdp.counters", "Its packet counters move", answers => Judge(answers, JudgeCounters)),
+        new("xdp.counters", "Its packet counters move", answers =>
+            Judge(answers, (node, samples) => JudgeCounters(answers.Desired.Spec, node, samples))
+        ),
         new(Protection, "The filter drops floods", answers =>
             JudgeInstalled(answers, (node, samples) => JudgeProtection(answers.Desired.Spec, node, samples[^1]))
         ),
         new("xdp.priorities", "Validators with stake have priority", JudgePriorities),
         new("xdp.limits", "Packets over a sender's rate limit are dropped", JudgeLimits),
     ];
-
-    private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<IReadOnlyList<FilterStatus>, Verdict> judge) =>
-        Judge(answers, (_, samples) => judge(samples));
 
     private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<NodeSpec, IReadOnlyList<FilterStatus>, Verdict> judge)
     {
@@ -79,14 +78,16 @@ internal static class FilterCriteria
             return Verdict.Pass($"{protection}");
         }
 
-        var lacksMode = spec.Xdp.Mode is FilterMode.Guard or FilterMode.Enforce && !status.Summarize().MayDrop;
-        return lacksMode
+        return LacksMode(spec, status)
             ? Verdict.Fail($"xdp.mode is {spec.Xdp.Mode.ToString().ToLowerInvariant()}, but the filter is {protection}", protection.Fix!)
             : Verdict.NotApplicable($"{protection}") with
             {
                 Step = protection.Step,
             };
     }
+
+    /// <summary>True if the spec asks for a mode that drops packets, and the agent runs in a mode that does not.</summary>
+    private static bool LacksMode(ClusterSpec spec, FilterStatus status) => spec.Xdp.Mode.MayDrop() && !status.Mode.MayDrop();
 
     private static Verdict JudgeAttached(NodeSpec node, IReadOnlyList<FilterStatus> samples)
     {
@@ -115,11 +116,11 @@ internal static class FilterCriteria
         return Verdict.Pass(string.Join(", ", links.Select(link => $"{link.Name}: {link.Attach}")));
     }
 
-    private static Verdict JudgeCounters(IReadOnlyList<FilterStatus> samples)
+    private static Verdict JudgeCounters(ClusterSpec spec, NodeSpec node, IReadOnlyList<FilterStatus> samples)
     {
         if (BlindFilter.Find(samples[0], samples[^1]) is { } blind)
         {
-            return Verdict.Fail(blind, BlindFilter.Fix);
+            return Verdict.Fail(blind, BlindFilter.SuggestFix(FilterProtection.SuggestUpgrade(spec, node)));
         }
 
         var before = Sum(samples[0], _ => true);
@@ -213,7 +214,9 @@ internal static class FilterCriteria
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
         return last.Mode switch
         {
-            _ when !last.DecideProtection().DropsFloods => JudgeProtection(spec, node, last),
+            // Scripts rely on this failure. Its cause and its fix are reported only once, with the filter's protection.
+            _ when LacksMode(spec, last) => Verdict.Fail("no rate limit is in force", $"fix {Protection} first"),
+            _ when !last.DecideProtection().DropsFloods => Verdict.NotApplicable($"no rate limit is in force; {Protection} says why"),
             _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a rate limit"),
             _ when quarantined > 0 => Verdict.Counted(quarantined, "packets over a rate limit sent to the quarantine CPU"),
             FilterMode.Guard => Verdict.NotApplicable(

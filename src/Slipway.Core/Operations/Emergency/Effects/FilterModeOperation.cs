@@ -44,6 +44,7 @@ public static class FilterModeOperation
             var nodes = spec.Nodes.Where(node => mode == FilterMode.Off || AgentConfigJson.IsWanted(spec, node)).ToList();
             await FilterModePhase.For(readOnly, nodes).ObserveAsync(cancellationToken);
             var observed = readOnly.Facts.Snapshot();
+            ThrowIfIgnored(source.File, spec, mode, nodes, observed);
             var seen = nodes.ConvertAll(node => observed.Nodes[node.Name]);
             var withoutFilter =
                 mode == FilterMode.Off ? [] : seen.FindAll(one => (one.IsBlank || one.Config is not null) && !one.HasFilterExtension);
@@ -99,6 +100,23 @@ public static class FilterModeOperation
                 file,
                 "the spec has no validator node, so no node runs the XDP filter",
                 "a node with a validator's profile"
+            );
+        }
+    }
+
+    /// <summary>Refuses a mode that would not take effect, because an old agent has no stake source and would keep observing.</summary>
+    private static void ThrowIfIgnored(string file, ClusterSpec spec, FilterMode mode, List<NodeSpec> nodes, ObservedState observed)
+    {
+        var wanted = spec.Xdp with { Mode = mode };
+        var outdated = nodes.FindAll(node => FilterJudge.ExpectMode(wanted, observed.Nodes[node.Name].FilterVersion) != mode);
+        if (outdated.Count > 0)
+        {
+            throw OperationInput.Invalid(
+                file,
+                $"xdp.mode: {mode.ToString().ToLowerInvariant()} needs a stake source on "
+                    + $"{string.Join(", ", outdated.Select(node => node.Name))}: an extension before 0.7.0 only observes without one",
+                $"the extension {FilterExtension.Name} 0.7.0 or later, or xdp.stake with 'rpc' or 'file'",
+                $"to upgrade the filter, {FilterProtection.SuggestUpgrade(spec, outdated[0])}; or set xdp.stake. Then repeat this command"
             );
         }
     }

@@ -75,6 +75,9 @@ public sealed record ClusterStatus
     /// <summary>The modes of policies and filter on each node; empty until <see cref="WithProtectionAsync"/>.</summary>
     public IReadOnlyList<NodeProtection> Protection { get; init; } = [];
 
+    /// <summary>The protection of all validator nodes. <see cref="Protection"/> omits those without a filter and a host policy.</summary>
+    internal IReadOnlyList<NodeProtection> ValidatorProtection { get; init; } = [];
+
     /// <summary>Null until <see cref="WithDaemonAsync"/>, and where no daemon has repaired or was paused.</summary>
     public DaemonStatus? Daemon { get; init; }
 
@@ -160,8 +163,20 @@ public sealed record ClusterStatus
         Bootstrapped ? this with { Validators = await ValidatorSurvey.AskAsync(run, run.Wanted.ActiveNodes, cancellationToken) } : this;
 
     /// <param name="run">The context that gathered this status.</param>
-    public async Task<ClusterStatus> WithProtectionAsync(RunContext run, CancellationToken cancellationToken) =>
-        Bootstrapped ? this with { Protection = await NodeProtection.AskAsync(run, cancellationToken) } : this;
+    public async Task<ClusterStatus> WithProtectionAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        if (!Bootstrapped)
+        {
+            return this;
+        }
+
+        var nodes = await NodeProtection.AskAsync(run, cancellationToken);
+        return this with
+        {
+            Protection = [.. nodes.Where(node => node.Policies is not null || node.Filter is not null)],
+            ValidatorProtection = [.. nodes.Where(node => node.FilterProtection is not null)],
+        };
+    }
 
     /// <summary>True if everything was observed, no change is pending, and a run would succeed.</summary>
     public bool Converged => Pending.IsAsWanted && ApiReady && Nodes.All(node => node.Ready);

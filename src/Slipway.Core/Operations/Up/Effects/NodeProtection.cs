@@ -10,7 +10,7 @@ namespace Slipway.Core.Observing.Effects;
 
 /// <summary>The modes of the network policies and the packet filter on a node, as its agents report them.</summary>
 /// <param name="Policies"><c>enforce</c>, <c>audit</c>, <c>off</c> or <c>unknown</c>; null for a node without a host policy.</param>
-/// <param name="Filter">The filter's mode, <c>missing</c>, <c>stopped</c> or <c>unknown</c>; null where the spec wants none.</param>
+/// <param name="Filter">The filter's mode, <c>stopped</c> or <c>unknown</c>; null where the spec wants none.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeProtection(string Node, string? Policies, string? Filter)
 {
@@ -26,6 +26,7 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
     /// <summary>True if the spec wants a filter, and the node's image has none.</summary>
     internal bool IsFilterMissing => Filter is not null && FilterProtection?.State == FilterState.Missing;
 
+    /// <summary>Queries each node that has a host policy or is a validator node.</summary>
     internal static async Task<IReadOnlyList<NodeProtection>> AskAsync(RunContext run, CancellationToken cancellationToken)
     {
         var spec = run.Wanted.Spec;
@@ -75,26 +76,27 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
         {
             { Mode: not NodeMode.Configured } => new(protection, Unknown, IsUnwell: false),
             { IsFilterStopped: true } => new(protection, "stopped", IsUnwell: true),
-            _ when protection.State == FilterState.Missing => new(protection, "missing", IsUnwell: false),
+            _ when protection.State == FilterState.Missing => new(protection, Unknown, IsUnwell: false),
             _ => await AskAgentAsync(run.Ports.Fleet.Node(node), cancellationToken),
         };
     }
 
-    /// <summary>Reads the status again, because the observation does not say whether it is current.</summary>
+    /// <summary>Reads the status again, because the observation lacks the agent's problems and the node's exact time.</summary>
     private static async Task<FilterAnswer> AskAgentAsync(ITalosNode node, CancellationToken cancellationToken)
     {
         try
         {
             var nodeTime = (await node.DetailAsync(cancellationToken)).Clock?.Local;
             var (file, now) = await TimedStatus.ReadAsync(node, nodeTime, cancellationToken);
-            if (FilterJudge.DescribeProblem(file, now, out var status) is { } problem)
+            var problem = FilterJudge.DescribeProblem(file, now, out var status);
+            var protection = status?.DecideProtection(now) ?? FilterProtection.Unknown(problem);
+            if (protection.State == FilterState.Unknown)
             {
-                return new(FilterProtection.Unknown(problem), Unknown, IsUnwell: true);
+                return new(protection, Unknown, IsUnwell: true);
             }
 
-            var protection = status!.DecideProtection();
-            var mode = protection.State == FilterState.Off ? FilterMode.Off : status.Mode;
-            var isUnwell = status.Problems?.Any(found => !FilterStatus.IsFallback(found)) == true;
+            var mode = protection.State == FilterState.Off ? FilterMode.Off : status!.Mode;
+            var isUnwell = status!.Problems?.Any(found => !FilterStatus.IsFallback(found)) == true;
             return new(protection, mode.ToString().ToLowerInvariant(), isUnwell);
         }
         catch (SlipwayException error)

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Installers;
 
 namespace Slipway.Core.Filter;
 
@@ -14,12 +13,13 @@ internal static class BlindFilter
     /// <summary>The counters are those of all links together, so one blind link among several makes only a part of them.</summary>
     public const double MinShare = 0.05;
 
-    public const string Fix =
-        $"upgrade the filter: run '{InstallerTag.Command}', then 'slipway up'. Without a reboot, or if the filter is up to date, "
-        + "write 'xdpSlot: tcx' in the node's profile and run 'slipway up'";
-
     /// <summary>A short burst right after the agent's start is no rate yet.</summary>
     private const double MinSeconds = 5;
+
+    /// <param name="upgrade">The result of <see cref="FilterProtection.SuggestUpgrade"/> for the node.</param>
+    public static string SuggestFix(NextStep upgrade) =>
+        $"to upgrade the filter, {upgrade}. Without a reboot, or if the filter is up to date, "
+        + "write 'xdpSlot: tcx' in the node's profile and run 'slipway up'";
 
     /// <summary>Judges the time since the agent took its configuration: the counters themselves outlive a remedy.</summary>
     /// <returns>Null when the filter is not seen to be blind.</returns>

@@ -90,11 +90,14 @@ public sealed record FilterStatus
     /// </summary>
     internal static bool IsFallback(string? problem) => problem?.StartsWith("mode is observe, not", StringComparison.Ordinal) == true;
 
-    internal FilterProtection DecideProtection() => FilterProtection.Decide(Summarize());
+    /// <inheritdoc cref="Summarize"/>
+    internal FilterProtection DecideProtection(DateTimeOffset? now = null) => FilterProtection.Decide(Summarize(now));
 
-    internal FilterAgentObservation Summarize() =>
+    /// <param name="now">The node's time. Null if it is unknown, or if the caller has seen that the status is current.</param>
+    internal FilterAgentObservation Summarize(DateTimeOffset? now = null) =>
         new(Config?.LoadedAt ?? default, Config?.HasFile == true, Mode)
         {
+            Silence = now is { } time ? FilterJudge.Silence(WrittenAt, EverySeconds, time) : null,
             IsAttached = Guarded.Any(link => link.Attach != "none"),
             Fault = HeartbeatStale ? "the filter lost contact with its agent" : BlindFilter.Find(this),
             LimitsWithoutStake = LimitsWithoutStake,

@@ -53,7 +53,9 @@ internal static class FilterWarnings
         var needsStakeTable = FilterProtection.NeedsStakeTable(nextVersion);
         if (mode == FilterMode.Observe)
         {
-            var upgrade = needsStakeTable && spec.Xdp.Stake is null ? $"{FilterProtection.SuggestUpgrade(spec, node)} and" : "run";
+            // 'slipway xdp mode' goes by the extension that the node runs now.
+            var isOld = needsStakeTable || FilterProtection.NeedsStakeTable(seen?.FilterVersion);
+            var upgrade = isOld && spec.Xdp.Stake is null ? $"{FilterProtection.SuggestUpgrade(spec, node)} and" : "run";
             return $"only observes, and drops nothing; to drop floods, {upgrade} '{AdvisedCommand.GuardFilter}'";
         }
 
@@ -63,7 +65,7 @@ internal static class FilterWarnings
                 + $"none, {FilterProtection.SuggestUpgrade(spec, node)}";
         }
 
-        if (seen?.Config is not { } live || FilterSettings.ReadMode(live) is FilterMode.Guard or FilterMode.Enforce)
+        if (seen?.Config is not { } live || FilterSettings.ReadMode(live)?.MayDrop() == true)
         {
             return null;
         }

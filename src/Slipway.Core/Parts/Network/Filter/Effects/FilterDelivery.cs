@@ -1,5 +1,3 @@
-using Slipway.Core.Installers;
-
 namespace Slipway.Core.Filter.Effects;
 
 /// <summary>
@@ -7,14 +5,14 @@ namespace Slipway.Core.Filter.Effects;
 /// restarts it for a changed document but not for a new one (Talos: controllers/runtime/extension_service.go). So an agent that runs
 /// without a file is restarted here, and its filter stays attached meanwhile. One that somebody has stopped is started.
 /// </summary>
-internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, RunClock clock)
+internal sealed class FilterDelivery(ITalosFleet fleet, ClusterSpec spec, EffectRecorder effects, RunClock clock)
 {
     /// <summary>A restart may come before Talos has prepared the files.</summary>
     private const int MaxRestarts = 3;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
-    public static FilterDelivery For(RunContext run) => new(run.Ports.Fleet, run.Effects, run.Clock);
+    public static FilterDelivery For(RunContext run) => new(run.Ports.Fleet, run.Wanted.Spec, run.Effects, run.Clock);
 
     /// <param name="before">The node before it got <paramref name="sent"/>.</param>
     /// <exception cref="SlipwayException">The agent rejects the settings, or does not report them in time.</exception>
@@ -39,7 +37,7 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
         // The mode does not reveal a new limit or port, and a stopped agent's status stays in place. Only a new load time proves a reload.
         var mustReload = before.IsFilterStopped || FilterSettings.AreChangedBy(ConfigDiff.Between(live.Reveal(), sent.Reveal()));
         var outdatedLoad = mustReload ? before.FilterAgent?.LoadedAt : null;
-        var poll = new AgentPoll(fleet, effects, node, mode, outdatedLoad, wasStopped: before.IsFilterStopped);
+        var poll = new AgentPoll(fleet, effects, spec, node, mode, outdatedLoad, wasStopped: before.IsFilterStopped);
         await clock.WaitUntilAsync(poll.Expected, s_timeout, poll.AttemptAsync, poll.CreateTimeout, cancellationToken);
     }
 
@@ -47,6 +45,7 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
     private sealed class AgentPoll(
         ITalosFleet fleet,
         EffectRecorder effects,
+        ClusterSpec spec,
         NodeSpec node,
         FilterMode mode,
         DateTimeOffset? outdatedLoad,
@@ -115,7 +114,8 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
                 Node = node.Name,
                 Expected = Expected,
                 Found = found,
-                Hint = $"correct the settings, or upgrade an older agent with '{InstallerTag.Command}'; then run 'slipway up'",
+                Hint =
+                    $"correct the settings and run 'slipway up'; to upgrade an older agent, {FilterProtection.SuggestUpgrade(spec, node)}",
             };
     }
 }

@@ -8,15 +8,27 @@ internal sealed record TimedStatus(FileContent File, DateTimeOffset? Now)
 {
     /// <summary>Reads the clock before the file, so that a slow read cannot make a fresh status look old.</summary>
     /// <param name="known">The node's exact time, if the caller has just read it. Without it, the time may lag by 30 seconds.</param>
-    public static async Task<TimedStatus> ReadAsync(ITalosNode node, DateTimeOffset? known, CancellationToken cancellationToken)
+    public static Task<TimedStatus> ReadAsync(ITalosNode node, DateTimeOffset? known, CancellationToken cancellationToken) =>
+        ReadAsync(
+            () => node.ClockAsync(cancellationToken),
+            async () => (await node.ReadFilesAsync([FilterExtension.StatusFile], cancellationToken))[FilterExtension.StatusFile],
+            known
+        );
+
+    /// <summary>Reads the status with the given functions, for an adapter that already has a connection to the node.</summary>
+    public static async Task<TimedStatus> ReadAsync(
+        Func<Task<ClockReading?>> readClock,
+        Func<Task<FileContent>> readFile,
+        DateTimeOffset? known
+    )
     {
-        var now = known ?? (await node.ClockAsync(cancellationToken))?.Earliest;
-        var file = (await node.ReadFilesAsync([FilterExtension.StatusFile], cancellationToken))[FilterExtension.StatusFile];
+        var now = known ?? (await readClock())?.Earliest;
+        var file = await readFile();
         // A status that seems dated ahead may have been written during a slow read.
         if (
             FilterJudge.DescribeProblem(file, now, out var status) is not null
             && status?.WrittenAt > now
-            && await node.ClockAsync(cancellationToken) is { Latest: var after }
+            && await readClock() is { Latest: var after }
         )
         {
             now = after < status.WrittenAt ? after : status.WrittenAt;
@@ -24,4 +36,7 @@ internal sealed record TimedStatus(FileContent File, DateTimeOffset? Now)
 
         return new(file, now);
     }
+
+    /// <summary>Summarizes the status, including whether it is stale; null if the file is missing or invalid.</summary>
+    public FilterAgentObservation? Summarize() => File.Text is { } text ? FilterStatus.Read(text)?.Summarize(Now) : null;
 }
