@@ -25,6 +25,13 @@ internal sealed record Imager(string Program)
     /// <summary>SELinux keeps a container from the user's folders. ':z' would relabel them for good, the Secure Boot keys too.</summary>
     private static readonly string[] s_run = ["run", "--rm", "-i", "--security-opt", "label=disable"];
 
+    private static readonly string[] s_engineDownMessages =
+    [
+        "Cannot connect to the Docker daemon",
+        "failed to connect to the docker API",
+        "Cannot connect to Podman",
+    ];
+
     public bool IsEngine => s_engines.Contains(Path.GetFileName(Program));
 
     /// <param name="given">Value of --imager, a path or a name; null to use <see cref="Variable"/> or search the PATH.</param>
@@ -141,11 +148,16 @@ internal sealed record Imager(string Program)
         }
     }
 
+    /// <summary>True for the message of a Docker or Podman client that cannot reach its engine.</summary>
+    private static bool SaysEngineIsDown(string line) =>
+        s_engineDownMessages.Any(message => line.Contains(message, StringComparison.Ordinal));
+
     private static string Advise(string lastLine) =>
         lastLine.Contains("permission denied", StringComparison.OrdinalIgnoreCase)
             ? "check that your user may run the imager, and that it may read the extensions and write to the output directory; 'ausearch "
                 + "-m avc' shows denials of SELinux"
-            : "the imager's output is above; it must reach the registries of the base installer and the extensions";
+            : "the imager's output is above; it needs free disk space, and must reach the registries of the base installer and the "
+                + "extensions";
 
     /// <param name="profile">Standard input of the imager.</param>
     /// <param name="line">Called for each line that the imager prints.</param>
@@ -153,7 +165,8 @@ internal sealed record Imager(string Program)
     private async Task RunAsync(IReadOnlyList<string> arguments, string profile, Action<string> line, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var output = new ProgramOutput(line, stop.Cancel);
+        var isEngineDown = false;
+        var output = new ProgramOutput(OnLine, stop.Cancel);
         try
         {
             var result = await CliWrap
@@ -166,11 +179,14 @@ internal sealed record Imager(string Program)
                 .ExecuteAsync(stop.Token);
             if (result.ExitCode != 0)
             {
+                var advice = isEngineDown
+                    ? $"start the engine; '{Path.GetFileName(Program)} info' shows whether it runs"
+                    : Advise($"{output.Last}");
                 throw new SlipwayException(FailureReason.Rejected, $"{Program} failed with exit code {result.ExitCode}: {output.Last}")
                 {
                     Expected = "exit code 0",
                     Found = $"exit code {result.ExitCode}",
-                    Hint = $"{Advise($"{output.Last}")}; the spec was not changed",
+                    Hint = $"{advice}; the spec was not changed",
                 };
             }
         }
@@ -184,6 +200,12 @@ internal sealed record Imager(string Program)
             {
                 Hint = $"name a working imager, docker or podman in {Variable}",
             };
+        }
+
+        void OnLine(string text)
+        {
+            isEngineDown |= IsEngine && SaysEngineIsDown(text);
+            line(text);
         }
     }
 }

@@ -105,6 +105,7 @@ public sealed class FilterWayTests
         Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
         await ArriveAsync("Enforce", "rollback");
         await ArriveAsync("Off", "up");
+        Assert.Contains("off: it was switched off", (await lab.DoctorAsync("-o", "json")).Out, StringComparison.Ordinal);
 
         // Earlier releases removed the document for mode off, and the agent went on with its last one.
         await ApplyAsync(enforcing, FilterSettings.Remove(enforcing));

@@ -185,6 +185,20 @@ public sealed class ExtensionInstallerTests : IDisposable
     }
 
     [Fact]
+    public async Task An_engine_that_does_not_run_is_not_blamed_on_the_registries()
+    {
+        await BuildAsync();
+        var docker = Executables.Write(
+            _folder["docker"],
+            "#!/bin/sh\ncat >/dev/null; echo 'docker: Cannot connect to the Docker daemon'; echo \"Run 'docker run --help'\"; exit 125\n"
+        );
+
+        var run = await RunAsync(docker);
+
+        Assert.Contains("start the engine; 'docker info' shows", run.Error.ReplaceLineEndings(" "), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_extension_that_is_not_there_or_not_sound_is_bad_input()
     {
         Assert.Equal(ExitCodes.BadInput, (await RunAsync(Imager())).ExitCode);

@@ -25,7 +25,7 @@ public sealed class FilterProtectionTests
     private const string Stale = """{"ageSeconds": 900, "hasNode": true, "stale": "the source is unreachable"}""";
 
     [Theory]
-    [InlineData("off", "null", Current, "off: its mode is off")]
+    [InlineData("off", "null", Current, "off: it was switched off")]
     [InlineData("observe", Listed, Current, "observing: mode observe drops nothing")]
     [InlineData("guard", "null", Current, "protecting, without priority for stake (xdp.stake is not set)")]
     [InlineData("guard", Unlisted, Current, "protecting, without priority for stake until a validator runs")]
@@ -60,6 +60,7 @@ public sealed class FilterProtectionTests
 
     [Theory]
     [InlineData("mode: observe", "0.7.0", "only observes, and drops nothing; to drop floods, run 'slipway xdp mode guard'")]
+    [InlineData("mode: off", "0.7.0", "is off, and drops nothing; to drop floods, run 'slipway xdp mode guard'")]
     [InlineData("mode: guard", "0.7.0", "flooded (mode: guard); staked senders get no priority, because")]
     [InlineData("mode: guard, stake: {rpc: 'https://rpc.example'}", "0.7.0", "get no priority until a validator runs")]
     [InlineData("mode: guard, stake: {rpc: 'https://rpc.example'}", "0.6.0", "but not until a validator runs")]

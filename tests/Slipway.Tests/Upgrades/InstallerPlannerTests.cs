@@ -84,6 +84,40 @@ public sealed class InstallerPlannerTests
         Assert.Equal([Image.Name, "w1", "w2"], Plan().Select(action => action.Target));
     }
 
+    [Theory]
+    [InlineData("sha256:0a", false)]
+    [InlineData("sha256:0b", true)]
+    public void Naming_the_archive_that_up_built_reboots_the_node_only_if_the_file_has_changed(string digest, bool reboots)
+    {
+        var archive = Image.Archive!;
+        var seen = Observe().Nodes["w1"];
+        var built = new LocalObservation
+        {
+            Archives = new Dictionary<string, ArchiveObservation> { [archive] = new("sha256:0a", 1, null) },
+        };
+        var mark = WayBack.CreateMark(
+            UpgradeStage.BeforeConfig,
+            Spec,
+            Spec.Nodes[1],
+            seen with
+            {
+                Boot = new(),
+                BootId = "earlier",
+            },
+            built
+        );
+        var local = new LocalObservation
+        {
+            Archives = new Dictionary<string, ArchiveObservation> { [archive] = new(digest, 1, null) },
+            Upgraded = new Dictionary<string, UpgradeRecord> { ["w1"] = new(mark.Image, WrittenIn: null) { Mark = mark } },
+        };
+        Spec = Spec with { InstallerArchive = archive };
+
+        var upgrade = UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, Spec, Spec.Nodes[1], seen, local);
+
+        Assert.Equal(reboots, upgrade is not null);
+    }
+
     [Fact]
     public void A_newer_Slipway_shows_the_upgrade_of_the_filter_unless_the_spec_pins_its_version()
     {

@@ -1,5 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Fit;
+using Slipway.Core.Installers;
 
 namespace Slipway.Core.Refusals;
 
@@ -61,6 +62,8 @@ internal static class PodNetworkRefusals
         var commands = others
             .Select(id => $"'kubectl --kubeconfig admin.kubeconfig -n {id.Namespace} delete daemonset {id.Name}'")
             .Prepend("'slipway kubeconfig admin.kubeconfig'");
+        var buildsInstaller = desired.Spec.Nodes.Any(node => NodeImage.Select(desired.Spec, node).IsBuiltByUp);
+        var prepare = buildsInstaller ? "first check that Docker or Podman runs, because 'up' builds an installer. Then " : "";
         yield return new ChangeRefusal(
             [],
             $"Cilium cannot be installed alongside {found}: both would handle the same packets",
@@ -70,8 +73,8 @@ internal static class PodNetworkRefusals
                 ? "to leave a Cilium in kube-system as it is, set cilium.owner: other. To let Slipway manage it, make it the release "
                     + "cilium in kube-system ('helm upgrade --install --take-ownership' with its values), remove it from Talos' "
                     + "manifests, and run 'slipway import' again"
-                : $"to switch to Cilium, run {string.Join(", then ", commands)}, then 'slipway up'. Pods have no working network "
-                    + "until you also reboot the nodes with 'slipway reboot --all'"
+                : $"to switch to Cilium, {prepare}run {string.Join(", then ", commands)}, then 'slipway up'. Pods have no working "
+                    + "network until you also reboot the nodes with 'slipway reboot --all'"
         );
     }
 }

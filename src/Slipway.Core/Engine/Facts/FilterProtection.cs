@@ -73,7 +73,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         var isHindered = needsUpgrade && agent is not { Mode: FilterMode.Enforce, IsInStakeTable: true };
         FilterProtection protection = agent switch
         {
-            { Mode: FilterMode.Off } => new(FilterState.Off, "its mode is off"),
+            { Mode: FilterMode.Off } => new(FilterState.Off, "it was switched off"),
             { IsAttached: false } => new(FilterState.Off, "it is not attached to any interface") { IsFaulty = true },
             { Fault: { } fault } => new(FilterState.Observing, fault) { IsFaulty = true },
             _ when isHindered => new(
@@ -101,7 +101,7 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         }
 
         var unpin = spec.Xdp.Version is null ? "" : "remove xdp.version, ";
-        return image.IsBuiltByUp && image.Talos.IsAtLeast(1, 13)
+        return image.CanUpBuild
             ? new($"{unpin}then run", AdvisedCommand.Up)
             : new($"{unpin}run '{FormatBuildCommand(spec, node)}', then", AdvisedCommand.Up);
     }
@@ -119,12 +119,12 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
         };
 
     private static string FormatBuildCommand(ClusterSpec spec, NodeSpec node) =>
-        spec.TalosOf(node).IsAtLeast(1, 13) ? InstallerTag.Command : InstallerTag.PushCommand;
+        NodeImage.AcceptsArchive(spec.TalosOf(node)) ? InstallerTag.Command : InstallerTag.PushCommand;
 
     /// <summary>'up' builds the installer only if the spec names none, and can send it to a node only from Talos 1.13 on.</summary>
     private static NextStep SuggestEnabling(ClusterSpec spec, NodeSpec node)
     {
-        var isBuiltByUp = NodeImage.Select(spec, node) is { IsOwn: false, Archive: null } && spec.TalosOf(node).IsAtLeast(1, 13);
+        var isBuiltByUp = NodeImage.Select(spec, node) is { IsOwn: false, Archive: null } && NodeImage.AcceptsArchive(spec.TalosOf(node));
         var build = isBuiltByUp ? "" : $"run '{FormatBuildCommand(spec, node)}', ";
         return new($"set xdp.mode: guard in the spec, {build}then run", AdvisedCommand.Up);
     }

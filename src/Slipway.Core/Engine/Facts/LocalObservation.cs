@@ -62,6 +62,10 @@ public sealed record LocalObservation
             _ => null,
         };
 
+    /// <summary>True if the record is about the archive with this digest, whether the spec named that archive or 'up' built it.</summary>
+    internal bool IsRecordOf(string digest, UpgradeRecord record, NodeObservation seen) =>
+        record.Image == digest || FindMarks(seen).Any(mark => mark.Image == record.Image && mark.Digest == digest);
+
     /// <summary>The mark on the node's Node, and the state folder's copy.</summary>
     internal IEnumerable<UpgradeMark> FindMarks(NodeObservation seen) =>
         new[]

@@ -21,6 +21,9 @@ internal sealed record UpgradeMark
     /// <inheritdoc cref="UpgradeRecord.Image"/>
     public required string Image { get; init; }
 
+    /// <summary>The digest of the archive that 'up' built and sent. It identifies that file if the spec later names it.</summary>
+    public string? Digest { get; init; }
+
     /// <summary>Checksum of the kernel arguments that the installer takes from the config; null where it takes none.</summary>
     public string? Arguments { get; init; }
 

@@ -13,7 +13,7 @@ internal static class FilterChecks
 
     public static IReadOnlyList<Check> All { get; } =
     [
-        new(Id, "the extension is part of the installed image; without it no packets are filtered", JudgeExtension, files: subject =>
+        new(Id, "only a running XDP filter protects the node against floods", JudgeExtension, files: subject =>
             subject.WantsFilter || subject.Seen.HasFilterExtension ? [FilterExtension.StatusFile] : []
         ),
     ];
@@ -24,9 +24,16 @@ internal static class FilterChecks
         if (!subject.WantsFilter)
         {
             // A patch may give the agent settings of its own.
-            yield return subject.Seen.HasFilterExtension && !subject.Intent.ExtensionServices.Contains(FilterExtension.Name)
-                ? JudgeOff(subject)
-                : NotApplicable("the filter is not enabled for this node");
+            var isOff = subject.Seen.HasFilterExtension && !subject.Intent.ExtensionServices.Contains(FilterExtension.Name);
+            yield return isOff ? JudgeOff(subject) : NotApplicable("the filter is not enabled for this node");
+
+            var isValidator = subject.Spec is not null && ValidatorNodes.Contains(subject.Node);
+            var protection = FilterProtection.Decide(subject.Seen);
+            if (isValidator && subject.Stage != CheckStages.AfterRun && protection.State == FilterState.Off)
+            {
+                yield return JudgeProtection(subject, protection);
+            }
+
             yield break;
         }
 
@@ -63,7 +70,7 @@ internal static class FilterChecks
                 : service.State,
             service switch
             {
-                null => "the service is part of the extension",
+                null => subject.SuggestWantedImage() ?? SuggestRebuild(subject),
                 { State: "Finished" } => $"run '{subject.SuggestServiceCommand(FilterExtension.Service, "start")}'",
                 _ => $"check 'talosctl -n {subject.Node.Address} logs {FilterExtension.Service}'",
             },

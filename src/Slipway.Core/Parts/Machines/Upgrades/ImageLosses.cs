@@ -69,7 +69,7 @@ internal static class ImageLosses
         var extensions = FindExtensions(spec, node, image, boot);
         var filterHint =
             spec.Xdp.Mode == FilterMode.Off && extensions.Contains(FilterExtension.Name)
-                ? $"to keep {FilterExtension.Name}, set xdp.mode to observe; "
+                ? $"to keep {FilterExtension.Name}, set xdp.mode to observe. Otherwise, "
                 : "";
         (string Kind, List<string> Items, string Hint)[] all =
         [

@@ -304,7 +304,7 @@ public static class UpgradePlanner
             return null;
         }
 
-        var runsArchive = record.Image == digest && HasBooted(record, seen);
+        var runsArchive = local.IsRecordOf(digest, record, seen) && HasBooted(record, seen);
         return runsArchive ? null : record.Image;
     }
 

@@ -23,6 +23,7 @@ internal static class WayBack
         {
             Machine = seen.Uuid,
             Image = local.IdentifyArchive(image) ?? image.Reference,
+            Digest = image.IsBuiltByUp ? local.Archives.GetValueOrDefault(image.Archive!)?.Digest : null,
             Arguments = hasArgumentsInConfig ? BootedSystem.Hash(image.KernelArguments.Select(KernelArgumentText.Mask)) : null,
             Talos = image.Talos.ToString(),
             Extensions = UpgradeResult.FindLostExtensions(spec, node, image, seen, seen with { Boot = new() }),

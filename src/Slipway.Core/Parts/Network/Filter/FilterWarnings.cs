@@ -42,21 +42,23 @@ internal static class FilterWarnings
 
     private static string? Describe(ClusterSpec spec, NodeSpec node, Sensitive wanted, NodeObservation? seen)
     {
-        var mode = FilterSettings.ReadMode(wanted);
+        var mode = FilterSettings.ReadMode(wanted) ?? FilterMode.Off;
+        var hasFilter = seen is { HasFilterExtension: true };
         // Without the extension, the plan's upgrade comes first, and 'slipway xdp mode' would be refused.
-        if (mode is null or FilterMode.Off || (mode == FilterMode.Observe && seen is not { HasFilterExtension: true }))
+        if (!mode.MayDrop() && (!hasFilter || spec.DropExtensions.Contains(FilterExtension.Name)))
         {
             return null;
         }
 
         var nextVersion = NodeImage.Select(spec, node).FilterVersion?.ToString() ?? seen?.FilterVersion;
         var needsStakeTable = FilterProtection.NeedsStakeTable(nextVersion);
-        if (mode == FilterMode.Observe)
+        if (!mode.MayDrop())
         {
             // 'slipway xdp mode' goes by the extension that the node runs now.
             var isOld = needsStakeTable || FilterProtection.NeedsStakeTable(seen?.FilterVersion);
             var upgrade = isOld && spec.Xdp.Stake is null ? $"{FilterProtection.SuggestUpgrade(spec, node)} and" : "run";
-            return $"only observes, and drops nothing; to drop floods, {upgrade} '{AdvisedCommand.GuardFilter}'";
+            var state = mode == FilterMode.Off ? "is off" : "only observes";
+            return $"{state}, and drops nothing; to drop floods, {upgrade} '{AdvisedCommand.GuardFilter}'";
         }
 
         if (needsStakeTable && DescribeMissingTable(spec, seen) is { } missing)
@@ -71,7 +73,8 @@ internal static class FilterWarnings
         }
 
         var start = mode == FilterMode.Guard ? "whenever the node is flooded (mode: guard)" : "(mode: enforce)";
-        return $"begins to drop packets {start}{DescribePriority(spec, seen, needsStakeTable)}";
+        var condition = hasFilter ? "" : ", once the node has booted an image with the filter";
+        return $"begins to drop packets {start}{condition}{DescribePriority(spec, seen, needsStakeTable)}";
     }
 
     /// <summary>Returns why an old agent will have no usable stake table; null if it may have one.</summary>
