@@ -35,7 +35,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
     public ImageFactoryClient? Factory { get; init; }
 
     /// <inheritdoc cref="RunPorts.Installers"/>
-    internal IInstallerBuilder? Installers { get; init; }
+    internal IInstallerBuilder? Installers { get; set; }
 
     public required TimeProvider Time { get; init; }
 
@@ -64,7 +64,8 @@ public sealed partial record ClusterSession : IAsyncDisposable
         var session = context.Environment.Sessions(input);
         session.PrepareOutput(context);
         SimulationWatch.ShareSpec(input.FullPath);
-        return session with { Installers = session.Installers ?? new LocalInstallerBuilder(context, input.Folder) };
+        session.Installers ??= new LocalInstallerBuilder(context, input.Folder);
+        return session;
     }
 
     private void PrepareOutput(CommandContext context)
