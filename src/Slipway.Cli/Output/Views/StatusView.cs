@@ -12,6 +12,7 @@ internal static class StatusView
     public static void Write(IAnsiConsole console, ClusterStatus status)
     {
         var verdict = status.Judge();
+        var matchesSpec = status.Converged || verdict.Findings.Count == 0;
         console.Line($"[bold]{status.Cluster}[/]");
         foreach (var part in ClusterPart.List(status, verdict))
         {
@@ -59,7 +60,7 @@ internal static class StatusView
 
         var told = status.Pending.ConditionWarnings.Where(verdict.Explains).Select(warning => warning.Text);
         FindingsView.WriteWarnings(console, [.. status.Pending.Warnings.Except(told)]);
-        if (status.Converged || verdict.Findings.Count == 0)
+        if (matchesSpec)
         {
             console.WriteLine(verdict.Findings.Count == 0 ? "The cluster matches the spec." : "The cluster matches the spec, but:");
         }
@@ -99,7 +100,9 @@ internal static class StatusView
                 // The verdict explains a wanted filter that is missing or unknown, with a fix that fits the rest of the cluster.
                 if (protection.State != FilterState.Unknown && !(protection.State == FilterState.Missing && mode is not null))
                 {
-                    Row("", protection.Fix is { } fix ? $"{protection}; {fix}" : $"{protection}", protection.DropsFloods);
+                    // The filter's step can fail until the verdict's findings are fixed, for example while a node is down.
+                    var fix = matchesSpec ? protection.Fix : null;
+                    Row("", fix is null ? $"{protection}" : $"{protection}; {fix}", protection.DropsFloods);
                 }
             }
         }
