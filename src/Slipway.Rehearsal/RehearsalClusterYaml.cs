@@ -63,10 +63,10 @@ internal static class RehearsalClusterYaml
         var cpus = options.HasCpuLayout && layoutFits ? $", cpus: {CpuLayout}" : "";
         // No validator runs here to name the stakes, and a real agent must not ask any other host.
         var stake = options.Agent is null ? "https://rpc.example" : "http://127.0.0.1:8899";
+        var settings = options.GuardsFloods ? "mode: guard" : $"mode: observe, stake: {{rpc: \"{stake}\"}}";
         text.Append(
             CultureInfo.InvariantCulture,
-            $"xdp: {{mode: observe, stake: {{rpc: \"{stake}\"}}}}\nprofiles:\n  agave: {{installer: "
-                + $"\"{FilterInstaller}:{options.Talos}\"{cpus}}}\n"
+            $"xdp: {{{settings}}}\nprofiles:\n  agave: {{installer: " + $"\"{FilterInstaller}:{options.Talos}\"{cpus}}}\n"
         );
     }
 

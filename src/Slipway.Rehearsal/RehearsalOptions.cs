@@ -75,6 +75,9 @@ public sealed record RehearsalOptions
     /// </summary>
     public bool Filter { get; init; }
 
+    /// <summary>Whether the filter is in mode guard without a stake source, as 'init' writes it; only with <see cref="Filter"/>.</summary>
+    internal bool GuardsFloods { get; init; }
+
     /// <summary>The spec of <see cref="RehearsalHost.ClusterYaml"/> has a key 'policies' that opens as many ports as Agave needs.</summary>
     internal bool OpensGossip { get; init; }
 

@@ -149,6 +149,8 @@ internal sealed class RehearseOptions
             Faults = Faults(context),
             Kinds = [.. (context.Get(_kinds) ?? []).SelectMany(value => value.Split(',')).Select(ReadKind)],
             Filter = true,
+            // A spec that is kept starts in mode observe, because scripts edit it.
+            GuardsFloods = context.Get(Folder) is null && !context.Get(Keep) && !context.Get(Blank),
             // For blank machines 'init' writes the ports, and scripts that use the ready-made spec append a key 'policies' of their own.
             OpensGossip = !context.Get(Blank),
             // A layout needs kernel arguments in the installer, which is in the way of whoever edits the spec or tries other images.

@@ -21,7 +21,7 @@ public sealed class AcceptanceTests : IDisposable
 
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
         Assert.Equal(["init", "installer", "up", "verify", "policies", "drift", "wipe", "plan"], ListSteps(run, "ok"));
-        Assert.Matches(@"\nworker1 +observe +enp0s2 +driver", Read("up.log"));
+        Assert.Matches(@"\nworker1 +guard +enp0s2 +driver", Read("up.log"));
     }
 
     [Fact]
