@@ -66,7 +66,7 @@ internal static class RehearsalClusterYaml
         var settings = options.GuardsFloods ? "mode: guard" : $"mode: observe, stake: {{rpc: \"{stake}\"}}";
         text.Append(
             CultureInfo.InvariantCulture,
-            $"xdp: {{{settings}}}\nprofiles:\n  agave: {{installer: " + $"\"{FilterInstaller}:{options.Talos}\"{cpus}}}\n"
+            $"xdp: {{{settings}}}\nprofiles:\n  agave: {{installer: \"{FilterInstaller}:{options.Talos}\"{cpus}}}\n"
         );
     }
 

@@ -70,10 +70,11 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
                 report = report with { Tables = AgentFiles.Tables(text) };
             }
 
-            report = Evaluate(report, read, began);
+            var judged = read.File.Text is null ? null : FilterStatus.Read(read.File.Text);
+            report = Evaluate(report, read, judged, began);
             var isMissing = report.HasStatusFile == false && await LacksExtensionAsync(port, cancellationToken);
             var stopped = isMissing ? null : (await port.ServicesAsync(cancellationToken)).FirstOrDefault(FilterJudge.NeedsStart);
-            var agent = (read with { Now = read.Now ?? began }).Summarize();
+            var agent = judged?.Summarize(read.Now ?? began);
             var protection = FilterProtection.Decide(hasExtension: !isMissing, isStopped: stopped is not null, agent);
             return report with
             {
@@ -97,10 +98,11 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
         return $"the agent is {state}; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it";
     }
 
+    /// <summary>Only a full observation lists the extensions, so this is asked only of a node without a status file.</summary>
     private static async Task<bool> LacksExtensionAsync(ITalosNode node, CancellationToken cancellationToken) =>
         FilterProtection.Decide(await node.ObserveAsync(ObservationDepth.Full, cancellationToken)).State == FilterState.Missing;
 
-    private static NodeFilterReport Evaluate(NodeFilterReport report, TimedStatus read, DateTimeOffset byOurClock)
+    private static NodeFilterReport Evaluate(NodeFilterReport report, TimedStatus read, FilterStatus? judged, DateTimeOffset byOurClock)
     {
         var file = read.File;
         var now = read.Now ?? byOurClock;
@@ -125,8 +127,7 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
 
         var age = TimeSpan.FromTicks(Math.Max((now - status.WrittenAt).Ticks, 0));
         var problems = new List<string>();
-        var silence = FilterJudge.Silence(status.WrittenAt, status.EverySeconds, now);
-        if (silence is not null)
+        if (FilterJudge.Silence(status.WrittenAt, status.EverySeconds, now) is { } silence)
         {
             problems.Add(read.Now is null ? $"{silence} (by this machine's clock; the node's clock is unknown)" : silence);
         }
@@ -136,7 +137,6 @@ internal sealed class FilterReader(ITalosFleet fleet, ClusterSpec spec, TimeProv
             problems.Add($"the agent rejected its configuration: {status.Config.Findings[0]}");
         }
 
-        var judged = FilterStatus.Read(text);
         if (judged is not null && BlindFilter.Find(judged) is { } blind)
         {
             problems.Add($"{blind}; {BlindFilter.SuggestFix(report.Upgrade)}");

@@ -1,6 +1,5 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Installers;
-using Slipway.Core.Installers.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;

@@ -76,7 +76,7 @@ internal static class UpgradeWarnings
     private static IEnumerable<string> FindNewDrops(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope
         let spec = desired.Spec
-        where spec.Xdp.Mode is FilterMode.Guard or FilterMode.Enforce && ValidatorNodes.Contains(node)
+        where spec.Xdp.Mode.MayDrop() && ValidatorNodes.Contains(node)
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
         where FilterProtection.NeedsStakeTable(seen?.FilterVersion)
         let next = NodeImage.Select(spec, node).FilterVersion

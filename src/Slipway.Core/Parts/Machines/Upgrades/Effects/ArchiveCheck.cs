@@ -1,6 +1,6 @@
-using Slipway.Core.Upgrades;
+using Slipway.Core.Installers;
 
-namespace Slipway.Core.Installers.Effects;
+namespace Slipway.Core.Upgrades.Effects;
 
 /// <summary>
 /// Refuses installers that are outdated, unusable or cannot be built here: nodes get them half-way through the run. A pod or a colleague's
