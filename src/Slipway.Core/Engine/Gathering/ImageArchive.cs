@@ -38,7 +38,7 @@ public static class ImageArchive
 
     /// <summary>
     /// Reads the image's names from Docker's manifest.json (<c>RepoTags</c>). Empty for an OCI layout and for an
-    /// image without a name; null if the file is not an image.
+    /// image without a name; null if the file is not an image, or is truncated.
     /// </summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static IReadOnlyList<string>? Names(string path)
@@ -50,18 +50,25 @@ public static class ImageArchive
             using var reader = new TarReader(file);
             while (reader.GetNextEntry() is { } entry)
             {
+                if (entry.DataOffset + entry.Length > file.Length)
+                {
+                    return null;
+                }
+
                 var name = entry.Name.TrimStart('.', '/');
                 if (name == Manifest && entry is { Length: < MaxManifestBytes, DataStream: { } content })
                 {
                     var images = JsonSerializer.Deserialize(content, DockerJson.Default.ListDockerImage) ?? [];
-                    return images.Exists(image => image is null)
-                        ? null
-                        : [.. images.SelectMany(image => image.RepoTags ?? []).OfType<string>()];
-                }
+                    if (images.Exists(image => image is null))
+                    {
+                        return null;
+                    }
 
-                if (name is Manifest or Index)
+                    names = [.. images.SelectMany(image => image.RepoTags ?? []).OfType<string>()];
+                }
+                else if (name is Manifest or Index)
                 {
-                    names = [];
+                    names ??= [];
                 }
             }
         }
