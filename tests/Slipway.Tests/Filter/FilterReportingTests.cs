@@ -1,4 +1,5 @@
 using Slipway.Cli.Filter;
+using Slipway.Cli.Output.Views;
 using Slipway.Cli.Serving;
 using Slipway.Core.Daemon;
 using Slipway.Core.Filter;
@@ -11,13 +12,14 @@ using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Tests.Running;
+using Spectre.Console;
 
 namespace Slipway.Tests.Filter;
 
 /// <summary>What 'status', the status page and 'xdp mode' report for a node whose filter is missing or old.</summary>
 public sealed class FilterReportingTests : IDisposable
 {
-    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 1);
+    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 2);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -51,31 +53,78 @@ public sealed class FilterReportingTests : IDisposable
     [InlineData(FilterMode.Enforce)]
     public async Task A_mode_that_an_old_agent_would_ignore_is_refused(FilterMode mode)
     {
-        Configure(mode, new() { Extensions = [new(FilterExtension.Name, "0.6.0")] });
-        var source = new SpecSource("cluster.yaml", "cluster.yaml", "xdp: {mode: observe}\n", _ => throw new NotSupportedException());
+        Configure(mode, WithFilter("0.6.0"));
 
-        var error = await Assert.ThrowsAsync<BadInputException>(() =>
-            FilterModeOperation.Create(source, mode)(_world.Context(new ReadOnlyJournal("")), Cancel)
-        );
+        var error = await Assert.ThrowsAsync<BadInputException>(() => ProposeAsync(mode));
 
         Assert.Contains("w1", error.Message, StringComparison.Ordinal);
         Assert.Matches("'slipway up'.*xdp.stake", Assert.Single(error.Diagnostics).Hint);
     }
 
+    [Fact]
+    public async Task An_old_agent_does_not_keep_the_guard_from_a_node_with_a_current_agent()
+    {
+        Configure(FilterMode.Guard, WithFilter("0.6.0"), WithFilter(FilterExtension.Version));
+
+        var proposal = await ProposeAsync(FilterMode.Guard);
+
+        Assert.Null(proposal.Refusal);
+    }
+
+    [Fact]
+    public async Task An_old_agent_refuses_the_guard_if_no_other_node_has_a_filter()
+    {
+        Configure(FilterMode.Guard, WithFilter("0.6.0"), new BootObservation());
+
+        await Assert.ThrowsAsync<BadInputException>(() => ProposeAsync(FilterMode.Guard));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_status_names_the_filters_step_only_if_nothing_else_must_be_fixed_first(bool matchesSpec)
+    {
+        var gathered = await GatherWithoutExtensionAsync(FilterMode.Off);
+        var status = matchesSpec ? gathered with { Pending = new Plan([], []) } : gathered;
+        using var text = new StringWriter();
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(text) });
+        console.Profile.Width = 1000;
+
+        StatusView.Write(console, status);
+
+        Assert.Contains("missing: the node booted an image without", $"{text}", StringComparison.Ordinal);
+        Assert.Equal(matchesSpec, $"{text}".Contains("set xdp.mode: guard", StringComparison.Ordinal));
+    }
+
     public void Dispose() => _world.Dispose();
 
-    private void Configure(FilterMode mode, BootObservation boot)
+    private static BootObservation WithFilter(string version) => new() { Extensions = [new(FilterExtension.Name, version)] };
+
+    private Task<Proposal> ProposeAsync(FilterMode mode)
     {
-        var worker = _world.Nodes["w1"];
-        worker.Spec = worker.Spec with { Profile = "agave" };
-        worker.Config = _world.Desired.Configs["w1"];
-        worker.Boot = boot;
+        var source = new SpecSource("cluster.yaml", "cluster.yaml", "xdp: {mode: observe}\n", _ => throw new NotSupportedException());
+        return FilterModeOperation.Create(source, mode)(_world.Context(new ReadOnlyJournal("")), Cancel);
+    }
+
+    /// <summary>Gives the spec one validator node for each booted image.</summary>
+    private void Configure(FilterMode mode, params BootObservation[] boots)
+    {
+        var workers = new List<NodeSpec>();
+        foreach (var (index, boot) in boots.Index())
+        {
+            var worker = _world.Nodes[$"w{index + 1}"];
+            worker.Spec = worker.Spec with { Profile = "agave" };
+            worker.Config = _world.Desired.Configs[worker.Spec.Name];
+            worker.Boot = boot;
+            workers.Add(worker.Spec);
+        }
+
         var spec = _world.Desired.Spec;
         _world.Desired = _world.Desired with
         {
             Spec = spec with
             {
-                Nodes = [spec.Nodes[0], worker.Spec],
+                Nodes = [spec.Nodes[0], .. workers],
                 Xdp = new() { Mode = mode },
             },
         };
@@ -83,7 +132,7 @@ public sealed class FilterReportingTests : IDisposable
 
     private async Task<ClusterStatus> GatherWithoutExtensionAsync(FilterMode mode)
     {
-        Configure(mode, new());
+        Configure(mode, new BootObservation());
         var run = _world.Context(new ReadOnlyJournal(""));
         run.Facts.Nodes["w1"] = await _world.Nodes["w1"].ObserveAsync(ObservationDepth.Full, Cancel);
         var status = new ClusterStatus

@@ -104,12 +104,13 @@ public static class FilterModeOperation
         }
     }
 
-    /// <summary>Refuses a mode that would not take effect, because an old agent has no stake source and would keep observing.</summary>
+    /// <summary>Refuses a mode that would take effect on no node, because old agents without a stake source keep observing.</summary>
     private static void ThrowIfIgnored(string file, ClusterSpec spec, FilterMode mode, List<NodeSpec> nodes, ObservedState observed)
     {
         var wanted = spec.Xdp with { Mode = mode };
-        var outdated = nodes.FindAll(node => FilterJudge.ExpectMode(wanted, observed.Nodes[node.Name].FilterVersion) != mode);
-        if (outdated.Count > 0)
+        var filtered = nodes.FindAll(node => observed.Nodes[node.Name].HasFilterExtension);
+        var outdated = filtered.FindAll(node => FilterJudge.ExpectMode(wanted, observed.Nodes[node.Name].FilterVersion) != mode);
+        if (outdated.Count > 0 && outdated.Count == filtered.Count)
         {
             throw OperationInput.Invalid(
                 file,
