@@ -192,6 +192,20 @@ public sealed class FilterProtectionTests
         Assert.Equal(outcome, success.Outcome);
     }
 
+    [Fact]
+    public void Verify_names_the_same_step_as_doctor_for_a_filter_that_is_switched_off()
+    {
+        var spec = Desired("mode: off").Spec;
+        var agent = Status("off", "null", Current).Summarize();
+        var seen = Observe(FilterExtension.Version, "mode: off").Nodes["v1"] with { FilterAgent = agent };
+        var lines = (Subjects.Worker() with { Spec = spec, Node = spec.Nodes[^1], Seen = seen }).Lines("xdp.extension");
+        var answers = WithLastNode(FilterMode.Off, node => node with { Checks = [.. lines] });
+
+        var proof = Assert.Single(CriteriaList.Evaluate(answers).Single(line => line.Id == "xdp.protection").Proofs);
+
+        Assert.Equal(("off: it was switched off", "run 'slipway xdp mode guard'"), (proof.Value, proof.Fix));
+    }
+
     [Theory]
     [InlineData("null")]
     [InlineData(Unlisted)]

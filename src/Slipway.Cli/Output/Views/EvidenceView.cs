@@ -104,7 +104,7 @@ internal static class EvidenceView
             SuccessOutcome.Proven => ("✓", "green", Passed(report)),
             SuccessOutcome.NotMeasured => ("?", "yellow", "not measured"),
             SuccessOutcome.NotSetUp when report.IsAudit && line.Id == "policies" => ("-", "grey", "audit mode: nothing is dropped"),
-            SuccessOutcome.NotSetUp when line.Id == "xdp" && report.FilterProofs.Any() => ("-", "grey", "observing: no flood is dropped"),
+            SuccessOutcome.NotSetUp when line.Id == "xdp" && report.FilterProofs.Any() => ("-", "grey", DescribeIdleFilter(report)),
             SuccessOutcome.NotSetUp => ("-", "grey", "not set up in this cluster"),
             _ => ("✗", "red", $"failed: {line.DecidedBy[0]}"),
         };
@@ -135,6 +135,8 @@ internal static class EvidenceView
             .. proofs.Select(proof => proof.Fix).OfType<string>().Distinct().Select(fix => $"fix: {fix}"),
         ];
     }
+
+    private static string DescribeIdleFilter(EvidenceReport report) => $"{(report.IsFilterOff ? "off" : "observing")}: no flood is dropped";
 
     /// <summary>Says how the XDP filter protects. The row of its success criterion reports a filter that does not.</summary>
     private static IEnumerable<string> DescribeFilters(EvidenceReport report) =>

@@ -54,6 +54,9 @@ public sealed record EvidenceReport
     /// <summary>True when there are policies, and they only report.</summary>
     internal bool IsAudit { get; init; }
 
+    /// <summary>True if the spec wants no XDP filter.</summary>
+    internal bool IsFilterOff { get; init; }
+
     /// <summary>What the XDP filter does against a flood, for each group of nodes that answered alike.</summary>
     internal IEnumerable<Proof> FilterProofs =>
         Lines.Where(line => line.Id == FilterCriteria.Protection).SelectMany(line => line.Proofs).Where(proof => proof.Nodes.Count > 0);

@@ -21,9 +21,7 @@ internal static class FilterCriteria
         new("xdp.counters", "Its packet counters move", answers =>
             Judge(answers, (node, samples) => JudgeCounters(answers.Desired.Spec, node, samples))
         ),
-        new(Protection, "The filter drops floods", answers =>
-            JudgeInstalled(answers, (node, samples) => JudgeProtection(answers.Desired.Spec, node, samples[^1]))
-        ),
+        new(Protection, "The filter drops floods", JudgeProtection),
         new("xdp.priorities", "Validators with stake have priority", JudgePriorities),
         new("xdp.limits", "Packets over a sender's rate limit are dropped", JudgeLimits),
     ];
@@ -67,6 +65,28 @@ internal static class FilterCriteria
 
         static CheckLine? FindMissingExtension(NodeAnswers node) =>
             node.Checks.FirstOrDefault(line => line is { Check: FilterChecks.Id, Subject: null, Outcome: CheckOutcome.Fail });
+    }
+
+    private static IEnumerable<Proof> JudgeProtection(ClusterAnswers answers)
+    {
+        var spec = answers.Desired.Spec;
+        if (spec.Xdp.Mode == FilterMode.Off && ListSwitchedOff(answers) is [_, ..] switchedOff)
+        {
+            return switchedOff;
+        }
+
+        return JudgeInstalled(answers, (node, samples) => JudgeProtection(spec, node, samples[^1]));
+    }
+
+    /// <summary>No status is sampled while the spec wants no filter, so the nodes' checks tell where a filter is installed.</summary>
+    private static List<Proof> ListSwitchedOff(ClusterAnswers answers)
+    {
+        var verdicts =
+            from node in answers.Nodes
+            from line in node.Checks
+            where line is { Check: FilterChecks.Id, Subject: FilterChecks.ProtectionSubject }
+            select (node.Node, (string?)"slipway xdp status", Verdict.NotApplicable(line.Got!) with { Step = line.Step });
+        return [.. Proof.Group(verdicts)];
     }
 
     /// <summary>An old agent that has its mode and only waits for a stake table is as the spec asks, so it does not fail.</summary>

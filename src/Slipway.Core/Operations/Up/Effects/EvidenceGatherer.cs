@@ -103,6 +103,7 @@ public static class EvidenceGatherer
             Lines = CriteriaList.Evaluate(answers),
             Obstacle = status.ApiReady ? null : ExplainUnavailableApi(run.Wanted, run.Facts.Snapshot()),
             IsAudit = status is { PoliciesPresent: > 0, AuditsPolicies: true },
+            IsFilterOff = run.Desired.Spec.Xdp.Mode == FilterMode.Off,
         };
         return report with { NextSteps = SuccessHints.Create(answers, report) };
     }
