@@ -69,6 +69,44 @@ public sealed class FirstBootTests
     }
 
     [Theory]
+    [InlineData("nosmt", true)]
+    [InlineData("nosmt=force", true)]
+    [InlineData("mitigations=auto,nosmt", true)]
+    [InlineData("l1tf=full,force", true)]
+    [InlineData("mds=full", false)]
+    [InlineData("mitigations=off", false)]
+    public void A_kubelet_that_may_pin_CPUs_starts_with_its_final_CPUs(string argument, bool isInFirstInstaller)
+    {
+        var spec = ReadSpec($"installerArchive: a.tar, kernelArgs: ['{argument}']");
+        var node = spec.Nodes[0];
+        var cpus = new CpuLayoutSpec { Housekeeping = new CpuSet([0, 1]), Workload = new CpuSet([2, 3]) };
+        ClusterSpec[] pinning =
+        [
+            spec with
+            {
+                Nodes =
+                [
+                    node with
+                    {
+                        Layout = new() { Name = "p", Cpus = cpus },
+                    },
+                ],
+            },
+            spec with
+            {
+                Patches = [new("kubelet.yaml", Inline: null, Line: 1)],
+            },
+            spec with
+            {
+                Configs = new() { ControlPlane = "controlplane.yaml" },
+            },
+        ];
+
+        Assert.Equal(Stock, NodeImage.Select(spec, node).Reference);
+        Assert.All(pinning, other => Assert.Equal(isInFirstInstaller, NodeImage.Select(other, other.Nodes[0]).Reference != Stock));
+    }
+
+    [Theory]
     [InlineData]
     [InlineData("net.ifnames=0", "nosmt")]
     public void Another_change_keeps_the_first_installer_of_a_previous_release(params string[] previousArguments)

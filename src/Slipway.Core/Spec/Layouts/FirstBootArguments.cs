@@ -125,15 +125,20 @@ internal static class FirstBootArguments
 
     /// <summary>Lists the kernelArgs of the node and its profile that an image factory may see.</summary>
     public static IReadOnlyList<string> ListPublic(NodeSpec node) =>
-        [.. ListAll(node).Where(argument => IsPublic(argument, node) || IsPublic(Normalize(argument), node))];
+        [.. ListAll(node).Where(argument => IsPublic(argument, node) || IsPublic(Normalize(argument), node) || DisablesSmt(argument))];
 
     /// <summary>Like <see cref="ListPublic"/>, but recognizes a name only as it is spelled, as an earlier release did.</summary>
     public static IReadOnlyList<string> ListPublicAsSpelled(NodeSpec node) =>
         [.. ListAll(node).Where(argument => IsPublic(argument, node))];
 
-    /// <summary>True if the argument is known to affect neither the boot nor the network.</summary>
-    public static bool CanWaitForArchive(string argument)
+    /// <summary>True if the argument is known to affect neither the boot, nor the network, nor the kubelet's checkpoints.</summary>
+    public static bool CanWaitForArchive(string argument, ClusterSpec spec, NodeSpec node)
     {
+        if (DisablesSmt(argument) && MayPinCpus(spec, node))
+        {
+            return false;
+        }
+
         var parts = Normalize(argument).Split('=', 2);
         var name = parts[0];
         if (s_iommuNames.Contains(name))
@@ -143,6 +148,17 @@ internal static class FirstBootArguments
 
         return s_deferrableNames.Contains(name) || s_deferrablePrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
     }
+
+    /// <summary>True if the argument takes the second thread of each core offline (Linux: admin-guide/kernel-parameters.txt).</summary>
+    private static bool DisablesSmt(string argument) =>
+        argument is "nosmt" or "nosmt=force" or "l1tf=full" or "l1tf=full,force" || argument.EndsWith(",nosmt", StringComparison.Ordinal);
+
+    /// <summary>
+    /// With a static policy, the kubelet records the CPUs at its first start, and exits if it later finds others (Kubernetes:
+    /// cpumanager/policy_static.go). A CPU layout sets that policy, and so may any config patch or base config.
+    /// </summary>
+    private static bool MayPinCpus(ClusterSpec spec, NodeSpec node) =>
+        node.Layout?.Cpus is not null || spec.AllPatches.Any() || (spec.Configs.ControlPlane ?? spec.Configs.Worker) is not null;
 
     private static IEnumerable<string> ListAll(NodeSpec node) => (node.Layout?.KernelArgs ?? []).Union(node.KernelArgs);
 

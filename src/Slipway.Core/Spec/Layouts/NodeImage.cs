@@ -164,7 +164,7 @@ public sealed partial record NodeImage
     {
         var schematic = new Schematic { Extensions = [.. image.ListedExtensions.Where(IsOfficial)] };
         var arguments = FirstBootArguments.ListPublic(node);
-        var first = Choose(arguments.Where(argument => !FirstBootArguments.CanWaitForArchive(argument)));
+        var first = Choose(arguments.Where(argument => !FirstBootArguments.CanWaitForArchive(argument, spec, node)));
         return image with
         {
             Reference = first.Reference,
