@@ -146,7 +146,7 @@ tests:
       - {series: 'slipway_xdp_guard_armed{node="w1"}', values: "1x120"}
       - {series: 'slipway_xdp_guard_ready{node="w2"}', values: "0x120"}
       - {series: 'slipway_xdp_stake_priority{node="w1"}', values: "0x120"}
-      - {series: 'slipway_xdp_mode{node="w1",mode="guard"}', values: "1x120"}
+      - {series: 'slipway_xdp_mode{node="w1",mode="enforce"}', values: "1x120"}
       - {series: 'slipway_xdp_interface_receive_errors_total{node="w1",interface="eth0"}', values: "0+6000x120"}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})

@@ -306,7 +306,7 @@ groups:
             Floods would reach the validator. An extension before 0.7.0 needs a fresh stake table that includes this node. Run:
             slipway xdp status --node {{ $labels.node }}
       - alert: XdpNoStakePriority
-        expr: min by (node) (slipway_xdp_stake_priority) == 0 and on (node) slipway_xdp_mode{mode="guard"} == 1
+        expr: min by (node) (slipway_xdp_stake_priority) == 0 and on (node) slipway_xdp_mode{mode=~"guard|enforce"} == 1
         for: 30m
         labels: {severity: warning}
         annotations:
