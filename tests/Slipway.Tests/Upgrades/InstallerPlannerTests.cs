@@ -114,8 +114,10 @@ public sealed class InstallerPlannerTests
         Spec = Spec with { InstallerArchive = archive };
 
         var upgrade = UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, Spec, Spec.Nodes[1], seen, local);
+        var wiped = seen with { Mode = NodeMode.Maintenance };
 
         Assert.Equal(reboots, upgrade is not null);
+        Assert.Equal(!reboots, ImageDifferences.BootsArchive(Spec, Spec.Nodes[1], wiped, local));
     }
 
     [Fact]

@@ -45,10 +45,13 @@ internal static class ImageDifferences
             return false;
         }
 
-        var installed = local.FindUpgrade(node.Name, seen)?.Image ?? archive;
-        if (installed != archive && !(image.IsBuiltByUp && MayHaveSameInputs(image, installed)))
+        if (local.FindUpgrade(node.Name, seen) is { } record)
         {
-            return false;
+            var isSameImage = image.IsBuiltByUp ? MayHaveSameInputs(image, record.Image) : local.IsRecordOf(archive, record, seen);
+            if (!isSameImage)
+            {
+                return false;
+            }
         }
 
         // Without a recorded upgrade, only an extension distinguishes the archive from a stock image of the same version.
