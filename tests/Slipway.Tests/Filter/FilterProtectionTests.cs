@@ -166,6 +166,25 @@ public sealed class FilterProtectionTests
     }
 
     [Fact]
+    public void A_run_that_upgrades_nothing_promises_no_drops_of_an_old_agent()
+    {
+        var warnings = FilterWarnings.FindWithoutUpgrade(Desired("mode: guard, version: 0.7.0"), Observe("0.6.0", "mode: observe"));
+
+        Assert.Matches("only observes: .* run 'slipway up'$", Assert.Single(warnings));
+    }
+
+    [Fact]
+    public void The_plan_promises_drops_on_a_node_without_the_filter_only_after_its_upgrade()
+    {
+        var observed = Observe("0.7.0", "mode: observe");
+        var nodes = new Dictionary<string, NodeObservation> { ["v1"] = observed.Nodes["v1"] with { Boot = new() } };
+
+        var warnings = FilterWarnings.Find(Desired("mode: guard"), observed with { Nodes = nodes });
+
+        Assert.Contains("once the node has booted an image with the filter", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_old_agent_needs_the_upgrade_first_if_the_spec_has_lost_its_stake_source()
     {
         var spec = Desired("mode: observe").Spec;

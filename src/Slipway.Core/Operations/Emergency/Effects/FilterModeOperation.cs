@@ -53,7 +53,7 @@ public static class FilterModeOperation
             {
                 Warnings =
                 [
-                    .. FilterWarnings.Find(readOnly.Desired, observed),
+                    .. FilterWarnings.FindWithoutUpgrade(readOnly.Desired, observed),
                     .. sent
                         .Actions.Where(action => MovesFilter(action, observed.Nodes[action.Target]))
                         .Select(action => DescribeMove(action.Target)),

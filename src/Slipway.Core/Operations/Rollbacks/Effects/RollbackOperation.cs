@@ -31,7 +31,7 @@ public static class RollbackOperation
     {
         var run = Rollback.FindTarget(chosen);
         var rollback = await Rollback.PrepareAsync(readOnly, run, cancellationToken);
-        var filterWarnings = FilterWarnings.Find(rollback.Desired, readOnly.Facts.Snapshot());
+        var filterWarnings = FilterWarnings.FindWithoutUpgrade(rollback.Desired, readOnly.Facts.Snapshot());
         var changed = JournalReader
             .Effects(run)
             .Where(effect => effect.Phase == PhaseIds.ValidatorSettings)

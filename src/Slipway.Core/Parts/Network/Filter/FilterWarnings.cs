@@ -7,13 +7,11 @@ internal static class FilterWarnings
 {
     private const int MaxNames = 4;
 
-    public static IEnumerable<string> Find(DesiredState desired, ObservedState observed) =>
-        from node in desired.NodesInScope
-        where ValidatorNodes.Contains(node)
-        let text = Describe(desired.Spec, node, desired.Configs[node.Name], observed.Nodes.GetValueOrDefault(node.Name))
-        where text is not null
-        group node.Name by text into nodes
-        select $"the filter on {ShortList.Names([.. nodes], MaxNames)} {nodes.Key}";
+    public static IEnumerable<string> Find(DesiredState desired, ObservedState observed) => Find(desired, observed, upgrades: true);
+
+    /// <summary>Finds the warnings of a run that sends only the filter's settings, so each node keeps its extension.</summary>
+    public static IEnumerable<string> FindWithoutUpgrade(DesiredState desired, ObservedState observed) =>
+        Find(desired, observed, upgrades: false);
 
     /// <summary>Lists what a filter in this mode drops from version 0.7.0 of the extension on, and did not drop before.</summary>
     public static string DescribeNewDrops(ClusterSpec spec)
@@ -40,7 +38,18 @@ internal static class FilterWarnings
         return string.Join("; ", drops);
     }
 
-    private static string? Describe(ClusterSpec spec, NodeSpec node, Sensitive wanted, NodeObservation? seen)
+    private static IEnumerable<string> Find(DesiredState desired, ObservedState observed, bool upgrades) =>
+        from node in desired.NodesInScope
+        where ValidatorNodes.Contains(node)
+        let seen = observed.Nodes.GetValueOrDefault(node.Name)
+        let upgrade = upgrades ? NodeImage.Select(desired.Spec, node).FilterVersion?.ToString() : null
+        let text = Describe(desired.Spec, node, desired.Configs[node.Name], seen, upgrade ?? seen?.FilterVersion)
+        where text is not null
+        group node.Name by text into nodes
+        select $"the filter on {ShortList.Names([.. nodes], MaxNames)} {nodes.Key}";
+
+    /// <param name="nextVersion">The version of the node's extension after the run.</param>
+    private static string? Describe(ClusterSpec spec, NodeSpec node, Sensitive wanted, NodeObservation? seen, string? nextVersion)
     {
         var mode = FilterSettings.ReadMode(wanted) ?? FilterMode.Off;
         var hasFilter = seen is { HasFilterExtension: true };
@@ -50,7 +59,6 @@ internal static class FilterWarnings
             return null;
         }
 
-        var nextVersion = NodeImage.Select(spec, node).FilterVersion?.ToString() ?? seen?.FilterVersion;
         var needsStakeTable = FilterProtection.NeedsStakeTable(nextVersion);
         if (!mode.MayDrop())
         {
