@@ -1,4 +1,5 @@
 using Slipway.Core.Configs.Generation;
+using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Rules;
@@ -20,10 +21,14 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
         init;
     }
 
+    /// <summary>True if the node runs the XDP filter. Without a named installer, 'up' then builds one from what the spec lists.</summary>
+    private bool HasFilter { get; init; }
+
     public static ImportedImage OfRunning(string? installer, BootObservation? boot) =>
         new(installer, boot is null ? null : boot.Schematic ?? new() { KernelArguments = [.. ImageLosses.FindAddedArguments(boot)] })
         {
             SecureBoot = boot?.SecureBoot == true,
+            HasFilter = boot?.Extensions.Any(extension => extension.Name == FilterExtension.Name) == true,
         };
 
     /// <summary>Moves an installer that all nodes have to the cluster's 'talos', so that an upgrade is an edit in one place.</summary>
@@ -86,7 +91,7 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
     public YamlMappingNode? Write(string? ownVersion, bool allSecureBoot = false)
     {
         // Without a named installer the lists would ask for another image. What the spec cannot say is refused when it would be lost.
-        var content = (Installer is null ? null : Content) ?? Schematic.Empty;
+        var content = (Installer is null && !HasFilter ? null : Content) ?? Schematic.Empty;
         var arguments = content.KernelArguments.Where(word =>
             LayoutFormats.KernelArgument.IsValid(word) && !ProfileRules.IsMandatory(word)
         );
