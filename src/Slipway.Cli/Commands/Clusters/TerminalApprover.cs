@@ -7,6 +7,9 @@ namespace Slipway.Cli.Commands.Clusters;
 /// <summary>Shows the plan, and asks at the terminal unless the plan is empty or <c>--yes</c> is given.</summary>
 internal sealed class TerminalApprover(CommandContext context) : IApprover
 {
+    /// <summary>A run asks again if it finds changes that the approved plan lacks. It may have made the others by then.</summary>
+    private bool _hasApproved;
+
     public bool IsPerson => !context.Settings.Yes;
 
     public async Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
@@ -46,10 +49,13 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
         var answer = await Task.Run(context.Environment.In.ReadLine, CancellationToken.None).WaitAsync(cancellationToken);
         if (answer?.Trim() != "yes")
         {
-            throw new SlipwayException(FailureReason.Unsafe, "nothing was changed: the plan was not approved")
+            var outcome = _hasApproved ? "nothing more was changed" : "nothing was changed";
+            throw new SlipwayException(FailureReason.Unsafe, $"{outcome}: the plan was not approved")
             {
                 Hint = "run the command again and answer yes, or add --yes",
             };
         }
+
+        _hasApproved = true;
     }
 }

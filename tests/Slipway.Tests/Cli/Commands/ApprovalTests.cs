@@ -101,6 +101,18 @@ public sealed class ApprovalTests
         Assert.Equal(FailureReason.Unsafe, (failure as SlipwayException)?.Reason);
     }
 
+    [Fact]
+    public async Task Declining_a_second_plan_does_not_deny_the_changes_of_the_first()
+    {
+        using var input = new StringReader("yes\nno\n");
+
+        var failure = await Assert.ThrowsAsync<SlipwayException>(() =>
+            RequireAsync(TextWriter.Null, input, canAsk: true, yes: false, TestContext.Current.CancellationToken, plans: 2)
+        );
+
+        Assert.StartsWith("nothing more was changed", failure.Message, StringComparison.Ordinal);
+    }
+
     private static async Task RequireAsync(
         TextWriter error,
         TextReader input,
@@ -108,7 +120,8 @@ public sealed class ApprovalTests
         bool yes,
         CancellationToken cancellationToken,
         SlipwayException? refusal = null,
-        Action? discard = null
+        Action? discard = null,
+        int plans = 1
     )
     {
         var environment = new CliEnvironment
@@ -124,10 +137,11 @@ public sealed class ApprovalTests
         };
         var settings = new GlobalSettings { Yes = yes };
         using var output = new CliOutput(environment, settings, new Redactor());
-        await new TerminalApprover(new CommandContext(CommandTree.Build().Parse([]), settings, output, environment)).ApproveAsync(
-            new Proposal(s_plan, UpOperation.Phases) { Refusal = refusal },
-            cancellationToken
-        );
+        var approver = new TerminalApprover(new CommandContext(CommandTree.Build().Parse([]), settings, output, environment));
+        for (var plan = 0; plan < plans; plan++)
+        {
+            await approver.ApproveAsync(new Proposal(s_plan, UpOperation.Phases) { Refusal = refusal }, cancellationToken);
+        }
     }
 
     /// <summary>A terminal at which nobody types.</summary>
