@@ -91,7 +91,7 @@ public static class ConfigPlanner
     /// <summary>Returns the config that a run sends: the rendered config, with the settings that the node keeps.</summary>
     internal static Sensitive Wanted(DesiredState desired, NodeSpec node, NodeObservation seen)
     {
-        var config = FilterSettings.Complete(desired.Configs[node.Name], node, seen);
+        var config = FilterSettings.Complete(desired.Configs[node.Name], node, seen, NodeImage.Select(desired.Spec, node).FilterVersion);
         return InstallImages.KeepFirstInstaller(desired.Spec, node, seen, config);
     }
 

@@ -100,7 +100,8 @@ public static partial class FilterSettings
     /// to 0.3.1 go on with their last ones. For the same reason an agent that drops without any settings gets those of mode off.
     /// An observing agent that could not act on the wanted mode keeps its settings until the node has a newer extension.
     /// </summary>
-    internal static Sensitive Complete(Sensitive wanted, NodeSpec node, NodeObservation seen)
+    /// <param name="upgrade">The version of the extension that the same run installs; null if it installs none, or an unknown one.</param>
+    internal static Sensitive Complete(Sensitive wanted, NodeSpec node, NodeObservation seen, ReleaseVersion? upgrade = null)
     {
         if (seen.Config is not { } live)
         {
@@ -112,8 +113,8 @@ public static partial class FilterSettings
             return AreIn(live) || seen.FilterAgent is { MayDrop: true } ? SwitchOff(wanted, node) : wanted;
         }
 
-        var keepsObserving =
-            FilterProtection.NeedsStakeTable(seen.FilterVersion) && DropsWithoutStake(wanted) && ReadMode(live) == FilterMode.Observe;
+        var staysOld = FilterProtection.NeedsStakeTable(upgrade?.ToString() ?? seen.FilterVersion);
+        var keepsObserving = staysOld && DropsWithoutStake(wanted) && ReadMode(live) == FilterMode.Observe;
         return keepsObserving ? Observing(wanted)! : wanted;
     }
 
