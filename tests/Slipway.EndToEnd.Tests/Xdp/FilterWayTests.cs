@@ -59,7 +59,7 @@ public sealed class FilterWayTests
         await lab.ChangeSpecAsync(spec => Regex.Replace(spec, ", stake: {.*?}", ""), cancellationToken);
         var fallback = await lab.UpAsync();
         Assert.True(fallback.ExitCode == 0, fallback.Error);
-        Assert.Matches(@"drops no flood yet: remove xdp.version", fallback.Out);
+        Assert.Matches(@"on w1 drops no flood yet: remove\s+xdp.version", fallback.Out);
         Assert.Equal(0, (await lab.SlipwayAsync("xdp", "status")).ExitCode);
         Assert.Equal(3, (await lab.SlipwayAsync("xdp", "mode", "guard", "--yes")).ExitCode);
         Assert.Equal(0, (await lab.PlanAsync()).ExitCode);

@@ -23,7 +23,7 @@ public sealed class XdpCommandsTests
         await AddFilterAsync(lab);
         var up = await lab.UpAsync();
         Assert.True(up.ExitCode == 0, up.Error);
-        Assert.Matches(@"next [\s\S]*drops no flood yet: run\s+'slipway xdp mode guard", up.Out);
+        Assert.Matches(@"next [\s\S]*on w1 drops no flood yet: run\s+'slipway\s+xdp\s+mode\s+guard", up.Out);
 
         var status = await XdpAsync(lab, "status", "-o", "json");
         Assert.True(status.ExitCode == 0, status.Out + status.Error);

@@ -1,3 +1,4 @@
+using Slipway.Core.Configs;
 using Slipway.Core.Doctor;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Answers;
@@ -97,6 +98,8 @@ public sealed class FilterProtectionTests
 
     [Theory]
     [InlineData("mode: guard", "0.6.0", false)]
+    [InlineData("mode: guard, version: 0.6.0", "0.6.0", false)]
+    [InlineData("mode: guard, version: 0.7.0", "0.6.0", true)]
     [InlineData("mode: guard", "0.7.0", true)]
     [InlineData("mode: guard, stake: {rpc: 'https://rpc.example'}", "0.6.0", true)]
     public void An_old_agent_that_cannot_act_on_a_mode_keeps_its_settings(string xdp, string version, bool changes)
@@ -104,7 +107,7 @@ public sealed class FilterProtectionTests
         var desired = Desired(xdp);
         var seen = Observe(version, "mode: observe").Nodes["v1"];
 
-        var config = FilterSettings.Complete(desired.Configs["v1"], desired.Spec.Nodes[^1], seen);
+        var config = ConfigPlanner.Wanted(desired, desired.Spec.Nodes[^1], seen);
 
         Assert.Equal(changes, ConfigDiff.Between(seen.Config!.Reveal(), config.Reveal()).Count > 0);
     }
@@ -211,18 +214,19 @@ public sealed class FilterProtectionTests
         Assert.Equal(outcome, success.Outcome);
     }
 
-    [Fact]
-    public void Verify_names_the_same_step_as_doctor_for_a_filter_that_is_switched_off()
+    [Theory]
+    [InlineData(FilterMode.Off, false, EvidenceOutcome.NotApplicable, "off: it was switched off", "run 'slipway xdp mode guard'")]
+    [InlineData(FilterMode.Guard, true, EvidenceOutcome.Failed, "off: its agent is stopped", "run 'slipway up'")]
+    public void Verify_reports_a_filter_that_is_off(FilterMode mode, bool isStopped, EvidenceOutcome outcome, string state, string fix)
     {
-        var spec = Desired("mode: off").Spec;
-        var agent = Status("off", "null", Current).Summarize();
-        var seen = Observe(FilterExtension.Version, "mode: off").Nodes["v1"] with { FilterAgent = agent };
-        var lines = (Subjects.Worker() with { Spec = spec, Node = spec.Nodes[^1], Seen = seen }).Lines("xdp.extension");
-        var answers = WithLastNode(FilterMode.Off, node => node with { Checks = [.. lines] });
+        var spec = Desired($"mode: {mode}".ToLowerInvariant()).Spec;
+        var protection = FilterProtection.Decide(hasExtension: true, isStopped, Status("off", "null", Current).Summarize());
+        var answers = WithLastNode(mode, node => node with { Protection = protection.WithStep(spec, spec.Nodes[^1]) });
 
-        var proof = Assert.Single(CriteriaList.Evaluate(answers).Single(line => line.Id == "xdp.protection").Proofs);
+        var proofs = CriteriaList.Evaluate(answers).Single(line => line.Id == "xdp.protection").Proofs;
 
-        Assert.Equal(("off: it was switched off", "run 'slipway xdp mode guard'"), (proof.Value, proof.Fix));
+        var proof = Assert.Single(proofs, proof => proof.Nodes.Contains(answers.Nodes[^1].Node));
+        Assert.Equal((outcome, state, fix), (proof.Outcome, proof.Value, proof.Fix));
     }
 
     [Theory]

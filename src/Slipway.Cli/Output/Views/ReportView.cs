@@ -95,10 +95,10 @@ public static class ReportView
 
     private static void WriteFilterSteps(IAnsiConsole console, RunReport report)
     {
-        var unprotected = report.Filters.Where(filter => filter is { Step: not null, State: not FilterState.Unknown });
-        foreach (var step in unprotected.Select(filter => filter.Step!).Distinct())
+        var unprotected = report.Filters.Where(filter => filter.Value is { Step: not null, State: not FilterState.Unknown });
+        foreach (var nodes in unprotected.GroupBy(filter => filter.Value.Fix, filter => filter.Key))
         {
-            console.Paragraph("               ", $"the XDP filter drops no flood yet: {step}");
+            console.Paragraph("               ", $"the XDP filter on {ShortList.Names([.. nodes], 3)} drops no flood yet: {nodes.Key}");
         }
     }
 }

@@ -95,7 +95,8 @@ internal static class StatusView
                 var (mode, protection) = nodes.Key;
                 var names = ShortList.Names([.. nodes], 5);
                 var isActive = protection.DropsFloods || protection.State == FilterState.Observing;
-                var unwanted = isActive ? $"off in the spec, but active on {names}" : "off";
+                var off = groups.Count == 1 ? "off" : $"off on {names}";
+                var unwanted = isActive ? $"off in the spec, but active on {names}" : off;
                 Row(index == 0 ? "filter" : "", mode is null ? unwanted : $"{mode} on {names}", mode is not null && protection.DropsFloods);
                 // The verdict explains a wanted filter that is missing or unknown, with a fix that fits the rest of the cluster.
                 if (protection.State != FilterState.Unknown && !(protection.State == FilterState.Missing && mode is not null))

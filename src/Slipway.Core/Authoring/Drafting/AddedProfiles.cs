@@ -75,7 +75,8 @@ internal sealed class AddedProfiles
             return null;
         }
 
-        var state = chosen is null ? $"{name} gets no profile" : $"{name} gets the profile {chosen}, which reserves no CPUs";
+        var filter = _spec.Xdp.Mode == FilterMode.Off ? "" : ", and therefore no XDP filter";
+        var state = chosen is null ? $"{name} gets no profile{filter}" : $"{name} gets the profile {chosen}, which reserves no CPUs";
         return $"{state}. To tune the node for {fitting.Client.Text()}, set 'profile: {fitting.Name}' in its entry; that profile fits "
             + "the hardware";
     }

@@ -29,6 +29,9 @@ public sealed record NodeAnswers
     /// <summary>As Talos reports them.</summary>
     internal IReadOnlyList<LinkObservation> Links { get; init; } = [];
 
+    /// <summary>What the filter did when the node was observed; null for a node that is not a validator node.</summary>
+    internal FilterProtection? Protection { get; init; }
+
     /// <summary>The newest flows that a policy refused, or would have refused.</summary>
     public Answer<FlowLog> Refused { get; init; } = Answer.NotAsked<FlowLog>();
 

@@ -53,6 +53,16 @@ internal sealed record FilterProtection(FilterState State, string? Cause)
             ? Decide(seen.HasFilterExtension, seen.IsFilterStopped, seen.FilterAgent)
             : Unknown("the node was not seen running");
 
+    /// <summary>Returns the answer for each validator node among these, with its next step, by the node's name.</summary>
+    public static Dictionary<string, FilterProtection> DecideAll(
+        ClusterSpec spec,
+        IEnumerable<NodeSpec> nodes,
+        IReadOnlyDictionary<string, NodeObservation> seen
+    ) =>
+        nodes
+            .Where(ValidatorNodes.Contains)
+            .ToDictionary(node => node.Name, node => Decide(seen.GetValueOrDefault(node.Name)).WithStep(spec, node));
+
     /// <summary>Decides for a running node. A stopped agent comes before its last status, which looks current for a while.</summary>
     /// <param name="agent">Null if the node has no readable status.</param>
     public static FilterProtection Decide(bool hasExtension, bool isStopped, FilterAgentObservation? agent) =>

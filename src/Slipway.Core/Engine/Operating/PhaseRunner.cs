@@ -273,11 +273,8 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             JournalFolder = run.Journal.Folder,
             Simulated = SimulationWatch.IsSimulated,
             Warnings = ListWarnings(remaining),
-            Filters = [.. run.Wanted.NodesInScope.Where(ValidatorNodes.Contains).Select(DecideFilter)],
+            Filters = FilterProtection.DecideAll(run.Wanted.Spec, run.Wanted.NodesInScope, run.Facts.Nodes),
         };
-
-        FilterProtection DecideFilter(NodeSpec node) =>
-            FilterProtection.Decide(run.Facts.Nodes.GetValueOrDefault(node.Name)).WithStep(run.Wanted.Spec, node);
     }
 
     private static List<string> ListWarnings(Plan plan) =>

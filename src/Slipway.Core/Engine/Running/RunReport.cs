@@ -32,7 +32,7 @@ public sealed record RunReport
     public required IReadOnlyList<string> Warnings { get; init; }
 
     /// <summary>What the XDP filter did on each validator node, when the run last observed it.</summary>
-    internal IReadOnlyList<FilterProtection> Filters { get; init; } = [];
+    internal IReadOnlyDictionary<string, FilterProtection> Filters { get; init; } = new Dictionary<string, FilterProtection>();
 
     /// <summary>True when simulated machines answered; left out of JSON otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -8,9 +8,6 @@ internal static class FilterChecks
 {
     public const string Id = "xdp.extension";
 
-    /// <summary>The subject of the line that shows the node's <see cref="FilterProtection"/>.</summary>
-    public const string ProtectionSubject = "protection";
-
     private const string UpgradeImage = $"upgrade the node to an image with the current extension {FilterExtension.Name}";
     private const string AgentSettings = $"the file {FilterExtension.ConfigFile} of the ExtensionServiceConfig {FilterExtension.Name}";
 
@@ -159,7 +156,7 @@ internal static class FilterChecks
     {
         var withoutSpec = protection.NeedsUpgrade ? UpgradeImage : $"set the mode guard in {AgentSettings}";
         var fix = subject.Spec is { } spec ? protection.WithStep(spec, subject.Node).Fix : withoutSpec;
-        return PassIf(protection.DropsFloods, "protecting", $"{protection}", fix, ProtectionSubject, Outcome.Warning);
+        return PassIf(protection.DropsFloods, "protecting", $"{protection}", fix, "protection", Outcome.Warning);
     }
 
     /// <summary>Checks that a configured stake source gives the agent a usable table.</summary>

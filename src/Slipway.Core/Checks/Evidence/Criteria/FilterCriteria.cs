@@ -67,27 +67,30 @@ internal static class FilterCriteria
             node.Checks.FirstOrDefault(line => line is { Check: FilterChecks.Id, Subject: null, Outcome: CheckOutcome.Fail });
     }
 
+    /// <summary>An agent that is stopped or unwanted yields no samples, so its state is taken from the node's observation.</summary>
     private static IEnumerable<Proof> JudgeProtection(ClusterAnswers answers)
     {
         var spec = answers.Desired.Spec;
-        if (spec.Xdp.Mode == FilterMode.Off && ListSwitchedOff(answers) is [_, ..] switchedOff)
+        var off = answers.Nodes.Where(node => node.Protection is { State: FilterState.Off }).ToList();
+        if (spec.Xdp.Mode == FilterMode.Off && off.Count > 0)
         {
-            return switchedOff;
+            return Describe(answers.Nodes.Where(node => node.Protection is { State: FilterState.Off or FilterState.Missing }));
         }
 
-        return JudgeInstalled(answers, (node, samples) => JudgeProtection(spec, node, samples[^1]));
+        var others = answers with { Nodes = [.. answers.Nodes.Except(off)] };
+        return [.. Describe(off), .. JudgeInstalled(others, (node, samples) => JudgeProtection(spec, node, samples[^1]))];
+
+        IEnumerable<Proof> Describe(IEnumerable<NodeAnswers> nodes) =>
+            Proof.Group(nodes.Select(node => (node.Node, (string?)"slipway xdp status", JudgeIdle(spec, node.Protection!))));
     }
 
-    /// <summary>No status is sampled while the spec wants no filter, so the nodes' checks tell where a filter is installed.</summary>
-    private static List<Proof> ListSwitchedOff(ClusterAnswers answers)
-    {
-        var verdicts =
-            from node in answers.Nodes
-            from line in node.Checks
-            where line is { Check: FilterChecks.Id, Subject: FilterChecks.ProtectionSubject }
-            select (node.Node, (string?)"slipway xdp status", Verdict.NotApplicable(line.Got!) with { Step = line.Step });
-        return [.. Proof.Group(verdicts)];
-    }
+    private static Verdict JudgeIdle(ClusterSpec spec, FilterProtection protection) =>
+        spec.Xdp.Mode.MayDrop()
+            ? Verdict.Fail($"{protection}", protection.Fix!)
+            : Verdict.NotApplicable($"{protection}") with
+            {
+                Step = protection.Step,
+            };
 
     /// <summary>An old agent that has its mode and only waits for a stake table is as the spec asks, so it does not fail.</summary>
     private static Verdict JudgeProtection(ClusterSpec spec, NodeSpec node, FilterStatus status)

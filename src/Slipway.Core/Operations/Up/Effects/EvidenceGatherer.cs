@@ -6,6 +6,7 @@ using Slipway.Core.Benchmarks.Effects;
 using Slipway.Core.Cilium;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
 using Slipway.Core.Secrets;
 using Slipway.Core.Timing;
@@ -65,6 +66,7 @@ public static class EvidenceGatherer
         var trial = provoked is null || program is null ? null : await provoker.RunAsync(provoked, program, cancellationToken);
         var bench = BenchRelevance.Choose(run.Desired.Spec, new BenchHistory(run.Folder).Read(SimulationWatch.IsSimulated));
 
+        var protections = FilterProtection.DecideAll(run.Wanted.Spec, run.Wanted.ActiveNodes, run.Facts.Nodes);
         var nodes = answers.Nodes.Zip(checkup.Nodes, (node, examined) =>
             node with
             {
@@ -72,6 +74,7 @@ public static class EvidenceGatherer
                 Trial = node.Node == provoked?.Name ? trial : null,
                 IsValidatorAbsent = idleNodes.Contains(node.Node),
                 Checks = examined.Checks,
+                Protection = protections.GetValueOrDefault(node.Node),
                 ValidatorCpus = cpus[node.Node],
             }
         );
