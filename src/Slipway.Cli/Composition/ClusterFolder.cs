@@ -103,7 +103,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
                     // The reader of the cluster's files names what SOPS left plain.
                     GitState.Untracked when file.HasSecret && (file.Use == FileUse.None || !file.IsEncrypted) => WarnOfAdding(
                         file,
-                        (file.Use == FileUse.PartOfSpec ? "" : "list it in .gitignore, or ") + AdviseEncryption(file)
+                        (file.IsPartOfSpec ? "" : "list it in .gitignore, or ") + AdviseEncryption(file)
                     ),
                     GitState.Ignored when isSpecInGit => JudgeIgnored(file),
                     _ => null,
@@ -129,7 +129,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         [
             .. from file in files
             where forms.Exists(file.Text.Contains)
-            let hint = file.Use == FileUse.PartOfSpec ? AdviseEncryption(file) : "delete it once 'slipway status' works"
+            let hint = file.IsPartOfSpec ? AdviseEncryption(file) : "delete it once 'slipway status' works"
             select Warn(file.Path, Message, hint),
             .. from path in SealedConfig.ListPlain(session.Folder)
             select Warn(path, Message, "'slipway up' encrypts it if it has the current CA; otherwise delete it"),
@@ -158,12 +158,12 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         var add = $"git add -f {ShellText.Quote(file.Path)}";
         return file switch
         {
-            { HasSecret: true, Use: FileUse.PartOfSpec } => Warn(
+            { HasSecret: true, IsPartOfSpec: true } => Warn(
                 file.Path,
                 Message,
                 $"it has {file.Secret}, so {AdviseEncryption(file)} && {add}"
             ),
-            { HasSecret: false, Use: FileUse.Secrets or FileUse.PartOfSpec } => Warn(
+            { HasSecret: false, Use: FileUse.Secrets or FileUse.BaseConfig or FileUse.PartOfSpec } => Warn(
                 file.Path,
                 Message,
                 $"if no secret can be read in it, run: {add}"
@@ -174,7 +174,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
 
     /// <summary>True for a file that exists to hold keys. For any other file, a secret is only a guess from its content.</summary>
     private bool IsKnownKeyFile(FolderFile file) =>
-        file.Use is FileUse.Secrets or FileUse.Key || file.Path == Path.Combine(Folder, IdentitySecrets.FileName);
+        file.Use is FileUse.Secrets or FileUse.BaseConfig or FileUse.Key || file.Path == Path.Combine(Folder, IdentitySecrets.FileName);
 
     private IEnumerable<Diagnostic> FindInlineSecrets() =>
         from patch in spec?.AllPatches ?? []

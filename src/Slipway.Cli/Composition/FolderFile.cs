@@ -11,6 +11,9 @@ internal enum FileUse
 {
     Secrets,
 
+    /// <summary>A base config, which holds the same keys as the secrets file.</summary>
+    BaseConfig,
+
     /// <summary>Another file that the spec names.</summary>
     PartOfSpec,
 
@@ -42,6 +45,9 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     /// <summary>Names the first secret, for a message.</summary>
     public string Secret => PlainSecrets.Find(Text) is [{ Length: > 0 } first, ..] ? $"a secret ({first})" : "a secret";
 
+    /// <summary>True if a clone needs this file, and no backup of the secrets file would replace it.</summary>
+    public bool IsPartOfSpec => Use is FileUse.BaseConfig or FileUse.PartOfSpec;
+
     public bool IsEncrypted => SopsFile.IsEncrypted(Text);
 
     public string Folder => PrivateFiles.FolderOf(Path);
@@ -55,12 +61,11 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     )
     {
         var folder = PrivateFiles.FolderOf(specFile);
-        IEnumerable<string?> parts = spec is null
-            ? []
-            : [spec.Configs.ControlPlane, spec.Configs.Worker, spec.Xdp.Stake?.File, .. spec.AllPatches.Select(patch => patch.Path)];
+        IEnumerable<string?> parts = spec is null ? [] : [spec.Xdp.Stake?.File, .. spec.AllPatches.Select(patch => patch.Path)];
         List<FolderFile> used =
         [
             .. ReadAll([spec?.SecretsFile], FileUse.Secrets),
+            .. ReadAll([spec?.Configs.ControlPlane, spec?.Configs.Worker], FileUse.BaseConfig),
             .. ReadAll(parts, FileUse.PartOfSpec),
             .. ReadAll(keys, FileUse.Key),
         ];

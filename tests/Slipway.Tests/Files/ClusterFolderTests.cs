@@ -49,6 +49,21 @@ public sealed class ClusterFolderTests : IDisposable
         Assert.Equal(".gitignore\n", await GitAsync("ls-files *.gitignore"));
     }
 
+    [Theory]
+    [InlineData("controlPlane", "controlplane.yaml")]
+    [InlineData("worker", "base/worker.yaml")]
+    public async Task Up_keeps_the_keys_in_a_base_config_out_of_git(string role, string file)
+    {
+        Write("cluster.yaml", $"{CommandFolder.Spec}\nconfigs: {{{role}: {file}}}\n");
+        Write(file, $"version: v1alpha1\nmachine:\n  ca:\n    key: {SecretsYaml.Encode(TestSecrets.Bundle.Os.Key!.Reveal())}\n");
+        await GitAsync("init");
+
+        await _folder.Run("up", "--node", "nobody");
+        await GitAsync("add .");
+
+        Assert.DoesNotContain(file, await GitAsync("ls-files"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_patch_with_a_password_is_reported_outside_a_repository_and_when_git_ignores_it()
     {
