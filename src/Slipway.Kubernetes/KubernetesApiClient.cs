@@ -85,7 +85,7 @@ internal sealed class KubernetesApiClient : IDisposable
             SslOptions = Tls(access.Ca, _client),
         };
         _sockets = new HttpMessageInvoker(new UpgradeRefusals(handler), disposeHandler: false);
-        _http = new HttpClient(SimulationWatch.Wrap(handler))
+        _http = new HttpClient(SimulationWatch.Wrap(new RetryAfterHandler(handler, time)))
         {
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = 64 * 1024 * 1024,
