@@ -35,7 +35,7 @@ public sealed class RunState
 
     public LocalObservation Local { get; set; } = new();
 
-    /// <summary>When this run first saw a node boot without a CNI: Talos' boot limit counts from about here.</summary>
+    /// <summary>Has no effect. It remains for programs that use it.</summary>
     public DateTimeOffset? FirstBoot { get; set; }
 
     /// <summary>Machines that were blank when the run began: what they could not tell is asked after their install.</summary>

@@ -15,9 +15,6 @@ internal interface IFacts
     /// <summary>Machines that were blank when the run began: what they could not tell is asked after their install.</summary>
     IReadOnlySet<string> Blank { get; }
 
-    /// <summary>When this run first saw a node boot without a CNI: Talos' boot limit counts from about here.</summary>
-    DateTimeOffset? FirstBoot { get; }
-
     ObservedState Snapshot();
 
     /// <summary>True for a machine that this run installs, or whose install it continues after an earlier run's wipe.</summary>
@@ -41,8 +38,6 @@ internal sealed class FactStore : IFacts
     public IReadOnlyDictionary<string, UpgradeMark>? UpgradeMarks { get; set; }
 
     public HashSet<string> Blank { get; } = [];
-
-    public DateTimeOffset? FirstBoot { get; set; }
 
     IReadOnlyDictionary<string, NodeObservation> IFacts.Nodes => Nodes;
 

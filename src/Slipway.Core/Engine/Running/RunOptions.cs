@@ -84,8 +84,6 @@ public sealed record RunOptions
     /// </summary>
     public TimeSpan FollowAtMost { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// Talos reboots a node whose boot is not complete after 70 minutes (Talos: BootTimeout), and boot waits for the CNI.
-    /// </summary>
+    /// <summary>Has no effect, because Talos' boot does not wait for a CNI. It remains for programs that set it.</summary>
     public TimeSpan BootLimit { get; init; } = TimeSpan.FromMinutes(70);
 }

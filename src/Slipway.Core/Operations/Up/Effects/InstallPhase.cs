@@ -134,10 +134,6 @@ internal sealed class InstallPhase(
         }
 
         NodeConnector.Identify(node, seen);
-        if (!seen.Ready)
-        {
-            latest.FirstBoot ??= clock.Time.GetUtcNow();
-        }
     }
 
     private async Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken)

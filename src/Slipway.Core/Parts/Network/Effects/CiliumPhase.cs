@@ -48,7 +48,6 @@ internal sealed class CiliumPhase(
             return;
         }
 
-        installer.WarnAboutBootTimeout();
         FormerFiles.KeepRelease(effects, latest.Cluster.Release);
         var values = CiliumPlanner.GetHelmValues(desired, latest.Cluster);
         effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(values)));

@@ -103,26 +103,4 @@ internal sealed class CiliumInstaller(
             log.Remark($"helm: {line}");
         }
     }
-
-    public void WarnAboutBootTimeout()
-    {
-        if (latest.FirstBoot is not { } booted)
-        {
-            return;
-        }
-
-        var left = booted + clock.Options.BootLimit - clock.Time.GetUtcNow();
-        var text =
-            left > TimeSpan.Zero
-                ? $"Cilium must start within {DurationText.Format(left)}, or Talos reboots the nodes that still have no CNI"
-                : "Talos' boot timeout has passed: nodes may reboot once before Cilium runs; waiting for them";
-        if (left < TimeSpan.FromMinutes(10))
-        {
-            log.Notice(text, warning: true);
-        }
-        else
-        {
-            log.Remark(text);
-        }
-    }
 }
