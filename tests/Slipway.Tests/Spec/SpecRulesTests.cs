@@ -481,4 +481,24 @@ public sealed class SpecRulesTests
         Assert.Contains(result.Findings, finding => finding.ToString().Contains(expected, StringComparison.Ordinal));
         Assert.Equal(result.HasErrors, result.Spec is null);
     }
+
+    [Fact]
+    public void A_node_whose_profile_names_the_installer_is_not_compared_with_the_installer_of_the_cluster()
+    {
+        const string Spec = """
+            name: lab
+            endpoint: https://10.20.0.11:6443
+            talos: {version: v1.13.9, installer: example.org/plain:v1.13.9}
+            kubernetes: {version: v1.34.1}
+            profiles:
+              next: {client: none, installer: example.org/own:v1.14.0}
+            nodes:
+            - {name: cp1, address: 10.20.0.11, role: controlplane, install: {serial: A}}
+            - {name: w1, address: 10.20.0.21, role: worker, install: {serial: B}, profile: next, talos: {version: v1.14.0}}
+            """;
+
+        var result = SpecReader.Read("cluster.yaml", Spec);
+
+        Assert.False(result.HasErrors, string.Join('\n', result.Findings));
+    }
 }

@@ -77,7 +77,7 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
     }
 
     /// <summary>Prints lines as they come, until Ctrl-C. A node that goes away is followed again when it is back.</summary>
-    /// <param name="read">Gets false when the node is read again, and its past was printed already.</param>
+    /// <param name="read">Gets true until a line of the node was printed, so that a failed connection loses no past lines.</param>
     public async Task FollowAsync(
         IReadOnlyList<NodeSpec> nodes,
         Func<NodeSpec, bool, CancellationToken, IAsyncEnumerable<T>> read,
@@ -90,13 +90,15 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
         async Task FollowAsync(NodeSpec node)
         {
             string? told = null;
-            for (var first = true; ; first = false)
+            var wantsPast = true;
+            while (true)
             {
                 string? problem = null;
                 try
                 {
-                    await foreach (var line in read(node, first, cancellationToken))
+                    await foreach (var line in read(node, wantsPast, cancellationToken))
                     {
+                        wantsPast = false;
                         told = null;
                         Print(node, line, flush: true);
                     }

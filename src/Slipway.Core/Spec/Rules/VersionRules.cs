@@ -146,7 +146,7 @@ internal static class VersionRules
                     "the same version in both places"
                 );
             }
-            else if (own is null && image is not null && Mismatch(image, version) is { } other)
+            else if (image is not null && FindInstallerChoice(root, node) == root.Find("talos") && Mismatch(image, version) is { } other)
             {
                 findings.Error(
                     version!,

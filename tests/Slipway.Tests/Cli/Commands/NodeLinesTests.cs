@@ -17,16 +17,7 @@ public sealed class NodeLinesTests
     {
         using var world = new FakeCluster(1, 2);
         using var text = new StringWriter();
-        var environment = new CliEnvironment
-        {
-            In = TextReader.Null,
-            Out = text,
-            Error = TextWriter.Null,
-            CanAsk = false,
-            Variable = _ => null,
-            WorkingFolder = "/",
-            Time = TimeProvider.System,
-        };
+        var environment = CreateEnvironment(text, TimeProvider.System);
         using var output = new CliOutput(environment, new GlobalSettings(), new Redactor());
         var context = new CommandContext(CommandTree.Build().Parse([]), new GlobalSettings(), output, environment);
         var (printed, printedAtEnd) = (0, 0);
@@ -64,4 +55,48 @@ public sealed class NodeLinesTests
             printedAtEnd = node.Name == "cp1" ? printed : printedAtEnd;
         }
     }
+
+    [Fact]
+    public async Task Following_asks_for_past_lines_until_it_has_printed_some()
+    {
+        using var world = new FakeCluster(1, 0);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        var environment = CreateEnvironment(TextWriter.Null, world.Time);
+        using var output = new CliOutput(environment, new GlobalSettings(), new Redactor());
+        var context = new CommandContext(CommandTree.Build().Parse([]), new GlobalSettings(), output, environment);
+        var asked = new List<bool>();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            new NodeLines<string>(context, "LogLine", line => line).FollowAsync(
+                world.Desired.Spec.Nodes,
+                (_, wantsPast, _) => ReadAsync(wantsPast),
+                stop.Token
+            )
+        );
+
+        Assert.Equal([true, true, false], asked);
+
+        async IAsyncEnumerable<string> ReadAsync(bool wantsPast)
+        {
+            asked.Add(wantsPast);
+            if (asked.Count == 3)
+            {
+                await stop.CancelAsync();
+            }
+
+            yield return asked.Count == 1 ? throw new SlipwayException(FailureReason.Unreachable, "not yet") : "line";
+        }
+    }
+
+    private static CliEnvironment CreateEnvironment(TextWriter output, TimeProvider time) =>
+        new()
+        {
+            In = TextReader.Null,
+            Out = output,
+            Error = TextWriter.Null,
+            CanAsk = false,
+            Variable = _ => null,
+            WorkingFolder = "/",
+            Time = time,
+        };
 }

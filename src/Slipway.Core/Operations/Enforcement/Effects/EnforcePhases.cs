@@ -66,6 +66,10 @@ internal static class EnforcePhases
         return [.. modes.Where(mode => mode.IsAudit).Select(mode => mode.Node)];
     }
 
+    /// <summary>
+    /// Tests the cluster's current policies before anything is written, so that a failure leaves nothing to undo.
+    /// <see cref="PolicyModeChange"/> tests again, because by then the run has enabled Talos' firewall and updated the policies.
+    /// </summary>
     private static PhaseDefinition CreateTrial(List<NodeSpec> nodes)
     {
         var action = PlannedAction.Execute(CiliumPlanner.Target, $"test enforced policies on {ListNames(nodes)}") with
