@@ -1,8 +1,11 @@
+using System.Reflection;
 using Slipway.Agent.Commands;
 using Slipway.Cli;
 using Slipway.Cli.Commands;
 using Slipway.Cli.Output;
+using Slipway.Core;
 using Slipway.Core.Failures;
+using Slipway.Core.Planning;
 using Slipway.Core.Spec;
 using Slipway.Rehearsal.Commands;
 
@@ -35,6 +38,21 @@ public sealed class ScriptSurfaceTests
                 .. Enum.GetValues<FailureReason>().Select(reason => $"reason {reason}: {ExitCodes.For(reason)}"),
             ]
         );
+
+    /// <summary>Scripts match these in the field <c>phase</c> of actions and errors.</summary>
+    [Fact]
+    public void Phase_IDs_are_the_recorded_ones()
+    {
+        var constants = typeof(PhaseIds).GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic);
+
+        Snapshot.AssertHolds(
+            "phases.txt",
+            [
+                .. constants.Select(constant => $"phase: {constant.GetRawConstantValue()}"),
+                .. DayZero.Phases.Select(phase => $"phase of up: {phase.Id}"),
+            ]
+        );
+    }
 
     [Fact]
     public void Keys_of_the_spec_are_the_recorded_ones() => Snapshot.AssertHolds("spec-keys.txt", SpecSurface.Lines(SpecSchema.Json()));
