@@ -23,6 +23,8 @@ public sealed class ApplyCostTests
     [InlineData("1.13.9", "RegistryAuthConfig/ghcr.io", "password", ActionCost.Reboot)]
     [InlineData("1.13.9", "LinkConfig/enp1s0", "mtu", ActionCost.Live)]
     [InlineData("1.14.0", "RegistryAuthConfig/ghcr.io", "password", ActionCost.Live)]
+    [InlineData("1.13.9", "TrustedRootsConfig/example", "certificates", ActionCost.Reboot)]
+    [InlineData("1.14.0", "TrustedRootsConfig/example", "certificates", ActionCost.Reboot)]
     [InlineData("1.14.0", "SecurityProfileConfig", "workloadIsolation", ActionCost.Reboot)]
     [InlineData("1.14.0", "v1alpha1", "machine.files[0].path", ActionCost.Reboot)]
     [InlineData("1.14.0", "v1alpha1", "machine.udev.rules[0]", ActionCost.Live)]
@@ -84,6 +86,20 @@ public sealed class ApplyCostTests
                 new ReleaseVersion(1, 13, 9)
             )
         );
+
+    [Theory]
+    [InlineData("{apiVersion: v1alpha1, kind: VolumeConfig, name: EPHEMERAL, provisioning: {maxSize: SIZE}}", "slipway reprovision w1")]
+    [InlineData("{cluster: {inlineManifests: [{name: a, contents: 'data: SIZE'}]}}", "only creates the objects")]
+    public void The_plan_names_a_change_that_no_reboot_applies(string patch, string expected)
+    {
+        var running = Sample.Converged(Render("100GB"));
+
+        var action = Assert.Single(Planner.Plan(Render("200GB"), running).Actions);
+
+        Assert.Contains(action.Consequences, text => text.Contains(expected, StringComparison.Ordinal));
+
+        DesiredState Render(string size) => SingleWorker.Render($"patches: [{patch.Replace("SIZE", size, StringComparison.Ordinal)}]");
+    }
 
     [Fact]
     public void Every_part_is_spelled_as_in_Talos_schema() => Assert.All(ApplyCost.LivePaths.Concat(ApplyCost.BootPaths), path =>

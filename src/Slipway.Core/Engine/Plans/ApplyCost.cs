@@ -50,9 +50,29 @@ public static class ApplyCost
 
     /// <summary>
     /// The same for documents. Without the reboot, SecurityProfileConfig would stop the container runtime at its next restart: it then
-    /// waits for sandboxd, which only a boot starts (services/cri.go).
+    /// waits for sandboxd, which only a boot starts (services/cri.go). containerd reads the trusted roots only when it starts, and Talos
+    /// does not restart it for them (controllers/cri/service.go).
     /// </summary>
-    private static readonly string[] s_bootDocuments = ["EnvironmentConfig", "KernelModuleConfig", "SecurityProfileConfig"];
+    private static readonly string[] s_bootDocuments =
+    [
+        "EnvironmentConfig",
+        "KernelModuleConfig",
+        "SecurityProfileConfig",
+        "TrustedRootsConfig",
+    ];
+
+    /// <summary>
+    /// Settings that no reboot applies, by their <see cref="PlannedChange.Path"/>. Talos sizes a volume only when it creates the partition
+    /// (siderolabs/talos#9261), and never updates or deletes an object of a manifest (controllers/k8s/manifest_apply.go).
+    /// </summary>
+    private static readonly (string Path, LateEffect Effect)[] s_lateSettings =
+    [
+        ("VolumeConfig.provisioning", LateEffect.AfterWipe),
+        ("cluster.inlineManifests", LateEffect.ForNewObjects),
+        ("cluster.extraManifests", LateEffect.ForNewObjects),
+        ("KubeInlineManifestConfig", LateEffect.ForNewObjects),
+        ("KubeExternalManifestConfig", LateEffect.ForNewObjects),
+    ];
 
     public static ActionCost Estimate(IEnumerable<ConfigChange> changes, ReleaseVersion? talos) =>
         changes.Any(change => NeedsReboot(change, talos)) ? ActionCost.Reboot : ActionCost.Live;
@@ -61,6 +81,20 @@ public static class ApplyCost
     {
         var reboots = talos is null || !talos.IsAtLeast(1, 14);
         return reboots && (IsRefusedLive(change) || IsRegistryAuth(change)) || IsReadAtBoot(change);
+    }
+
+    /// <summary>Says which changes Talos accepts without applying them to what already exists on a running node.</summary>
+    internal static IEnumerable<string> DescribeLateEffects(string node, IEnumerable<PlannedChange> changes)
+    {
+        var effects =
+            from change in changes
+            from setting in s_lateSettings
+            where ConfigPaths.IsBelow(change.Path, setting.Path)
+            where setting.Effect == LateEffect.AfterWipe || change.Before is not null
+            select setting.Effect == LateEffect.AfterWipe
+                ? $"{change.Shown.DocumentName} keeps its size and its disk until a wipe, such as by 'slipway reprovision {node}'"
+                : "Talos only creates the objects of a manifest; change or delete existing objects with kubectl";
+        return effects.Distinct();
     }
 
     /// <summary>Up to Talos 1.13. Documents other than v1alpha1 are always accepted.</summary>
@@ -92,6 +126,12 @@ public static class ApplyCost
                 ? change.Path.Length == 0
                 : ConfigPaths.IsBelow(change.Path, "machine.kernel")
         );
+
+    private enum LateEffect
+    {
+        AfterWipe,
+        ForNewObjects,
+    }
 }
 
 /// <summary>Dotted paths inside a document, as <see cref="MachineConfig.ConfigChange.Path"/> has them.</summary>

@@ -27,7 +27,10 @@ internal sealed record ConfigVolume(string Label, string? Type, decimal MinSize,
             (_, var path) => new DataDiskSpec { Disk = path },
         };
 
-    public bool MaySelect(DiskObservation disk) => Disk is not { } mark || InstallDisk.Find(mark, [disk]) is not null;
+    public bool IsOnSystemDisk => DiskExpression.RequiresSystemDisk(Selector);
+
+    public bool MaySelect(DiskObservation disk) =>
+        IsOnSystemDisk ? disk.IsSystemDisk : Disk is not { } mark || InstallDisk.Find(mark, [disk]) is not null;
 
     public static ConfigVolume CreateUserVolume(string name) => new($"u-{name}", Type: null, MinSize: 0, IsLockedToState: false);
 

@@ -13,6 +13,18 @@ internal static partial class DiskExpression
         return (field is "serial" or "wwid" ? field : "disk", match.Success ? match.Groups["value"].Value : null);
     }
 
+    /// <summary>Lists the conditions that a disk must all meet. Empty if the expression has alternatives or negated groups.</summary>
+    public static string[] ListConditions(string? expression) =>
+        expression is null || expression.Contains("||", StringComparison.Ordinal) || expression.Contains("!(", StringComparison.Ordinal)
+            ? []
+            : expression.Split("&&");
+
+    /// <summary>True if the expression requires <c>system_disk</c>, so that it matches no other disk.</summary>
+    public static bool RequiresSystemDisk(string? expression) => ListConditions(expression).Any(SystemDisk().IsMatch);
+
+    [GeneratedRegex(@"^[\s(]*system_disk(\s*==\s*true)?[\s)]*$", RegexOptions.ExplicitCapture)]
+    private static partial Regex SystemDisk();
+
     [GeneratedRegex(
         """
             ^[\s(]*

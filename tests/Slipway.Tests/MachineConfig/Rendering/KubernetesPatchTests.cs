@@ -36,6 +36,14 @@ public sealed class KubernetesPatchTests
         AssertOne(Severity.Warning, expected, Request(talos, NodeRole.ControlPlane, patch));
 
     [Fact]
+    public void A_kubelet_without_an_image_is_a_warning()
+    {
+        var findings = NodeRenderer.Check(Request("1.14.0", NodeRole.Worker, Document + "KubeletConfig, $patch: delete}"));
+
+        Assert.Contains(findings, finding => finding.Message.StartsWith("the kubelet has no image", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void The_kubelet_of_a_worker_is_compared_with_the_spec() =>
         AssertOne(
             Severity.Warning,

@@ -26,4 +26,17 @@ public sealed class NodeIpRuleTests
             Assert.Equal(isReported, findings.Exists(finding => finding.Message.Contains("lowest address", StringComparison.Ordinal)));
         }
     }
+
+    [Theory]
+    [InlineData("10.20.0.5", "", true)]
+    [InlineData("10.20.0.5", "network: {privateCIDRs: [10.20.0.0/24]}", true)]
+    [InlineData("10.20.0.50", "", false)]
+    public void A_lower_address_in_the_same_network_is_reported(string second, string clusterKeys, bool isReported)
+    {
+        var link = $"interface: {{name: eth0, addresses: [10.20.0.21/24, {second}/24], gateway: 10.20.0.1}}";
+
+        var findings = Validated.Findings(SingleWorker.Write(link, clusterKeys));
+
+        Assert.Equal(isReported, findings.Exists(finding => finding.Message.Contains($"which is {second}", StringComparison.Ordinal)));
+    }
 }

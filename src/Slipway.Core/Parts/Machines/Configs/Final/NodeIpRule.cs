@@ -24,6 +24,7 @@ internal static class NodeIpRule
             services.Add("etcd");
         }
 
+        CheckSecondAddress(config, request, network);
         if (services.Count == 0 || FindCompetingLink(network, request) is not { } link)
         {
             return;
@@ -35,6 +36,31 @@ internal static class NodeIpRule
             $"Talos gives {string.Join(" and ", services)} the node's lowest address, so the cluster's traffic {link}",
             null,
             "list the networks for the cluster's own traffic in network.privateCIDRs; on a running cluster, this reboots the control planes"
+        );
+        config.Add(warning with { IsAdvice = true });
+    }
+
+    /// <summary>A subnet cannot choose between two addresses of one network, so the lower one wins with or without privateCIDRs.</summary>
+    private static void CheckSecondAddress(ValidationContext config, RenderRequest request, NodeNetwork network)
+    {
+        if (!IpText.TryParse(request.Node.Address, out var own))
+        {
+            return;
+        }
+
+        var ownNetwork = network.LinkWith(own)?.Addresses.First(cidr => cidr.Address.Equals(own));
+        var taken = network.KubeletAddresses.FirstOrDefault(address => !address.Equals(own) && ownNetwork?.Contains(address) == true);
+        if (taken is null)
+        {
+            return;
+        }
+
+        var warning = request.AtSpecKey(
+            Severity.Warning,
+            "network.privateCIDRs",
+            $"Talos gives the cluster's traffic on {request.Node.Name} the node's lowest address, which is {taken} and not {own}",
+            null,
+            $"remove {taken} from the interface, or make it the node's address"
         );
         config.Add(warning with { IsAdvice = true });
     }

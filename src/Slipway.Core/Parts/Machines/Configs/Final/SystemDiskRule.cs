@@ -1,11 +1,11 @@
-using System.Text.RegularExpressions;
 using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Importing;
 using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;
 
 /// <summary>Talos creates EPHEMERAL first. Without a maxSize it takes the rest of its disk (siderolabs/talos#8367).</summary>
-internal static partial class SystemDiskRule
+internal static class SystemDiskRule
 {
     private static readonly string[] s_kinds = ["UserVolumeConfig", "RawVolumeConfig", "SwapVolumeConfig"];
 
@@ -38,23 +38,8 @@ internal static partial class SystemDiskRule
     /// <summary>True if the selector can match only the system disk. Alternatives and negated groups are not evaluated.</summary>
     private static bool NeedsSystemDisk(string expression, InstallSpec install)
     {
-        if (expression.Contains("||", StringComparison.Ordinal) || expression.Contains("!(", StringComparison.Ordinal))
-        {
-            return false;
-        }
-
         var installDisk = install.Serial ?? install.Wwid ?? install.Disk;
-        return expression
-            .Split("&&")
-            .Select(condition => Condition().Match(condition))
-            .Where(match => match.Success)
-            .Select(match => match.Groups["mark"])
-            .Any(namedDisk => !namedDisk.Success || namedDisk.Value == installDisk);
+        var namedDisks = DiskExpression.ListConditions(expression).Select(condition => DiskExpression.Read(condition).Value);
+        return DiskExpression.RequiresSystemDisk(expression) || namedDisks.OfType<string>().Contains(installDisk);
     }
-
-    [GeneratedRegex(
-        """^[\s(]*(system_disk(\s*==\s*true)?|disk\.\w+\s*==\s*["'](?<mark>.*)["']|["'](?<mark>.*)["']\s+in\s+disk\.symlinks)[\s)]*$""",
-        RegexOptions.ExplicitCapture
-    )]
-    private static partial Regex Condition();
 }
