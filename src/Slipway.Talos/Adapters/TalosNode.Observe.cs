@@ -280,6 +280,7 @@ internal sealed partial class TalosNode
         {
             IsPhysical = link.IsPhysical,
             PermanentMac = link.PermanentMac,
+            AltNames = link.AltNames,
             BusPath = link.BusPath,
             Kind = link.Kind,
             Index = link.Index,

@@ -44,12 +44,16 @@ public sealed record LinkStatusView
     /// <summary>Null unless the link is a bond.</summary>
     public BondObservation? Bond { get; init; }
 
+    /// <inheritdoc cref="LinkObservation.AltNames"/>
+    internal IReadOnlyList<string> AltNames { get; init; } = [];
+
     public static LinkStatusView Parse(CosiResource resource) =>
         new()
         {
             Name = resource.Id,
             Mac = resource.Text("hardwareAddr")?.ToLowerInvariant() ?? "",
             PermanentMac = resource.Text("permanentAddr")?.ToLowerInvariant(),
+            AltNames = resource.Texts("altNames"),
             BusPath = resource.Text("busPath"),
             IsPhysical = resource.Text("type") == "ether" && resource.Text("kind") is null,
             Mtu = (int)(resource.Number("mtu") ?? 0),

@@ -17,6 +17,7 @@ public sealed class MtuRefusalsTests
     [InlineData("interface: {name: eth0, mtu: 1500}", "cilium: {values: {MTU: 9000}}", Refused + ".*cilium.values")]
     [InlineData("patches: [{machine: {network: {interfaces: [{deviceSelector: {physical: true}, dhcp: true, mtu: 9000}]}}}]", "", "^$")]
     [InlineData("interface: {name: eth0}", "", "^$")]
+    [InlineData("interface: {name: enx020000000021}", "", "^$")]
     [InlineData("interface: {name: bond0, bond: {members: [{name: eth0}, {name: eth1}]}}", "", "^$")]
     [InlineData("", "network: {mtu: 1500}", "^$")]
     [InlineData("", "cilium: {values: {MTU: 0}}", "^$")]
@@ -67,7 +68,8 @@ public sealed class MtuRefusalsTests
 
     private static string Plan(DesiredState desired, ObservedState observed)
     {
-        observed = observed.WithWorker(worker => worker with { Links = [Subjects.Nic("eth0", "10.20.0.21", 1500)] });
+        var nic = Subjects.Nic("eth0", "10.20.0.21", 1500) with { AltNames = ["enx020000000021"] };
+        observed = observed.WithWorker(worker => worker with { Links = [nic] });
         return string.Concat(SingleWorker.FindWarnings(desired, observed, "Cilium's MTU"));
     }
 }

@@ -12,17 +12,20 @@ internal static class LiveNetwork
     public static NodeNetwork Read(NodeObservation seen, NodeDetail detail, NetworkSettings settings, string address) =>
         new([.. seen.Links.Select(link => Read(link, seen, detail))], settings with { HasDefaultDhcp = false }, address);
 
-    /// <summary>A wanted network, with the addresses that its DHCP links have now in place of the unknown leases.</summary>
+    /// <summary>A wanted network, with its links' current names, and with their current addresses in place of unknown leases.</summary>
     public static NodeNetwork WithLeases(NodeNetwork wanted, NodeObservation seen, string address)
     {
+        var named = wanted.Links.Select(link => link with { Name = Resolve(link.Name), Lower = [.. link.Lower.Select(Resolve)] }).ToList();
         var live = seen.Links.Where(link => link.Up).Select(link => Read(link, seen, NodeDetail.Nothing)).ToList();
         // A link selector may match any NIC that is not configured by name.
         var unnamed =
             wanted.Settings.HasDefaultDhcp && !wanted.Links.Any(link => link.IsSelected)
-                ? live.Where(link => link.Kind == LinkKind.Nic && wanted.Links.All(other => other.Name != link.Name))
+                ? live.Where(link => link.Kind == LinkKind.Nic && named.TrueForAll(other => other.Name != link.Name))
                 : [];
-        var links = wanted.Links.Concat(unnamed.Select(link => new NetworkLink(link.Name, link.Kind) { Dhcp4 = true }));
+        var links = named.Concat(unnamed.Select(link => new NetworkLink(link.Name, link.Kind) { Dhcp4 = true }));
         return new NodeNetwork([.. links.Select(Lease)], wanted.Settings, address);
+
+        string Resolve(string name) => seen.Links.FirstOrDefault(link => link.AltNames.Contains(name))?.Name ?? name;
 
         NetworkLink Lease(NetworkLink link)
         {

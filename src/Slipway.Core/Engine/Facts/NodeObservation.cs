@@ -232,6 +232,9 @@ public sealed record LinkObservation(
     /// <summary>Ethernet that no software made.</summary>
     public bool IsPhysical { get; init; }
 
+    /// <summary>Other names by which a machine config may refer to the link, such as <c>enx</c> and its MAC address.</summary>
+    internal IReadOnlyList<string> AltNames { get; init; } = [];
+
     /// <summary>The address that the NIC was made with; the present one changes inside a bond. Null when the link has none.</summary>
     public string? PermanentMac { get; init; }
 
