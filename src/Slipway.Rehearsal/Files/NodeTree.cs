@@ -33,6 +33,7 @@ internal static class NodeTree
 
         FilterFiles.Add(node, files);
         AddAgentLog(node, files);
+        AddControlPlaneLogs(node, files);
         foreach (var fault in node.Simulation.Faults.Where(fault => fault.Strikes(FaultKind.File, node.Info.Name)))
         {
             if (fault.Content is { } content)
@@ -108,6 +109,16 @@ internal static class NodeTree
         foreach (var profile in config.Main.ItemsAt("machine", "seccompProfiles"))
         {
             files[$"/var/lib/kubelet/seccomp/profiles/{profile.TextAt("name")}"] = "{}\n";
+        }
+    }
+
+    /// <summary>A component that refuses its settings says why only in its log. kubelet reports just the exit code.</summary>
+    private static void AddControlPlaneLogs(RehearsedNode node, Dictionary<string, string> files)
+    {
+        foreach (var pod in node.StaticPods.Where(pod => pod.Problem is not null))
+        {
+            var path = $"/var/log/pods/kube-system_{pod.Name}-{node.Info.Name}_{pod.Revision}/{pod.Name}/0.log";
+            files[path] = $"{pod.Defined.UtcDateTime:O} stderr F \"command failed\" err=\"{pod.Problem}\"\n";
         }
     }
 

@@ -66,7 +66,8 @@ internal sealed partial class RehearsedNode
 
         if (IsControlPlane && !StaticPodsUp)
         {
-            unmet.Add(("staticPods", "kube-system/kube-apiserver not ready"));
+            var waiting = StaticPods.Where(pod => pod.Started is null).Select(pod => pod.Name).DefaultIfEmpty("kube-apiserver");
+            unmet.Add(("staticPods", string.Join(", ", waiting.Select(pod => $"kube-system/{pod} not ready"))));
         }
 
         if (!KubernetesReady)

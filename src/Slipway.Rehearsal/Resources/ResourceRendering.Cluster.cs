@@ -128,7 +128,7 @@ internal static partial class ResourceRendering
     private static string ContainerState(StaticPod pod) =>
         pod.Started is { } started
             ? string.Create(CultureInfo.InvariantCulture, $"running: {{startedAt: \"{started.UtcDateTime:yyyy-MM-ddTHH:mm:ssZ}\"}}")
-        : pod.Problem is { } problem ? $"waiting: {{reason: CrashLoopBackOff, message: {Quote(problem)}}}"
+        : pod.Problem is not null ? $"waiting: {{reason: CrashLoopBackOff, message: back-off restarting failed container={pod.Name}}}"
         : "waiting: {reason: ContainerCreating}";
 
     private static IEnumerable<ResourceBody> EtcdMembers(RehearsedNode node) =>

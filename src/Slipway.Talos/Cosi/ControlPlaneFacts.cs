@@ -42,7 +42,7 @@ public sealed class ControlPlaneFacts(ResourceState state)
             definition.Id,
             definition.Version,
             definition.Updated,
-            DateTimeOffset.TryParse(started, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null,
+            ParseTime(started),
             status
                 ?.Items("conditions")
                 .Any(condition => condition.GetValueOrDefault("type") == "Ready" && condition.GetValueOrDefault("status") == "True")
@@ -50,6 +50,12 @@ public sealed class ControlPlaneFacts(ResourceState state)
             reason is null ? null
                 : message is null ? reason
                 : $"{reason}: {message}"
-        );
+        )
+        {
+            Exited = ParseTime(status?.Text("containerStatuses", "0", "lastState", "terminated", "finishedAt")),
+        };
     }
+
+    private static DateTimeOffset? ParseTime(string? text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
 }

@@ -39,6 +39,29 @@ public sealed class ControlPlanePodsTests : IDisposable
     }
 
     [Fact]
+    public async Task The_error_quotes_the_last_message_of_the_newest_pod()
+    {
+        await StandAsync();
+        Want("sysctls: {a.b: bad}");
+        _refusing.Add("cp1");
+        var cp1 = _world.Nodes["cp1"];
+        cp1.Folders["/var/log/pods"] = ["kube-system_kube-apiserver-cp1_new", "kube-system_kube-apiserver-cp1_old"];
+        AddLog("new", "2027-01-04T10:05:00Z stderr F starting\n2027-01-04T10:05:01Z stderr F \"command failed\" err=\"no such flag\"\n");
+        AddLog("old", "2027-01-04T10:00:00Z stderr F shutting down\n");
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.EndsWith("its log ends with: \"command failed\" err=\"no such flag\"", error.Found, StringComparison.Ordinal);
+
+        void AddLog(string uid, string text)
+        {
+            var folder = $"/var/log/pods/kube-system_kube-apiserver-cp1_{uid}/kube-apiserver";
+            cp1.Folders[folder] = ["3.log"];
+            cp1.Files[$"{folder}/3.log"] = text;
+        }
+    }
+
+    [Fact]
     public async Task The_one_that_does_not_serve_is_changed_first()
     {
         await StandAsync();
@@ -89,6 +112,32 @@ public sealed class ControlPlanePodsTests : IDisposable
 
         Assert.Equal((FailureReason.TimedOut, "cp1"), (error.Reason, error.Node));
         Assert.Equal([2, 1, 1], Applies());
+    }
+
+    [Theory]
+    [InlineData(-10, true)]
+    [InlineData(90, false)]
+    public async Task A_back_off_that_began_while_the_API_server_was_away_is_waited_out(int exitedAfter, bool succeeds)
+    {
+        await StandAsync();
+        Want("sysctls: {a.b: c}");
+        DateTimeOffset changed = default;
+        _world.OnApply = node => changed = node.Spec.Name == "cp1" ? _world.Time.GetUtcNow() : changed;
+        var cp1 = _world.Nodes["cp1"];
+        var serves = cp1.Pods;
+        cp1.Pods = () =>
+        {
+            var server = new ControlPlanePod("kube-apiserver", "2", changed, changed, true, null);
+            var manager = new ControlPlanePod("kube-controller-manager", "1", default, null, false, "CrashLoopBackOff");
+            var isBackingOff = cp1.Applies > 1 && _world.Time.GetUtcNow() - changed < TimeSpan.FromSeconds(160);
+            return isBackingOff ? [server, manager with { Exited = changed.AddSeconds(exitedAfter) }]
+                : cp1.Applies > 1 ? [server]
+                : serves();
+        };
+
+        var error = await Record.ExceptionAsync(UpAsync);
+
+        Assert.Equal(succeeds, error is null);
     }
 
     private async Task StandAsync()

@@ -16,6 +16,9 @@ public sealed record ControlPlanePod(
     string? Waiting
 )
 {
+    /// <summary>When the previous container exited, by the node's clock; null if kubelet does not report that.</summary>
+    internal DateTimeOffset? Exited { get; init; }
+
     /// <summary>True if the container has exited or cannot be created; false while it is starting.</summary>
     public bool Fails =>
         Started is null

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
 
@@ -12,8 +11,6 @@ namespace Slipway.Core.Troubles.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class AgentLogs
 {
-    private const string Pods = "/var/log/pods";
-
     private const string Started = "Daemon initialization completed";
 
     /// <summary>Known failures on a node; one line that passes when there are none. A log that cannot be read is a line too.</summary>
@@ -38,8 +35,8 @@ public static partial class AgentLogs
     /// <summary>For each pod of an agent the logs of its last two starts, the newest first.</summary>
     public static async Task<IReadOnlyList<IReadOnlyList<string>>> FindAsync(ITalosNode node, CancellationToken cancellationToken)
     {
-        var pods = (await node.ListFoldersAsync([Pods], cancellationToken)).GetValueOrDefault(Pods) ?? [];
-        var agents = pods.Where(name => AgentPod().IsMatch(name)).Select(name => $"{Pods}/{name}").ToList();
+        var pods = (await node.ListFoldersAsync([PodLogs.Folder], cancellationToken)).GetValueOrDefault(PodLogs.Folder) ?? [];
+        var agents = pods.Where(name => AgentPod().IsMatch(name)).Select(name => $"{PodLogs.Folder}/{name}").ToList();
         // The first container asks Kubernetes for the agent's settings. If it cannot, the agent never starts.
         var folders = await node.ListFoldersAsync(
             [.. agents.Select(pod => $"{pod}/cilium-agent"), .. agents.Select(pod => $"{pod}/config")],
@@ -49,12 +46,9 @@ public static partial class AgentLogs
         [
             .. agents
                 .Select(pod => folders.ContainsKey($"{pod}/cilium-agent") ? $"{pod}/cilium-agent" : $"{pod}/config")
-                .Select(folder => LastStarts(folder, folders.GetValueOrDefault(folder) ?? [])),
+                .Select(folder => PodLogs.SelectLastStarts(folder, folders.GetValueOrDefault(folder) ?? [])),
         ];
     }
-
-    private static List<string> LastStarts(string folder, IReadOnlyList<string> names) =>
-        [.. names.Where(name => NumberOf(name) >= 0).OrderByDescending(NumberOf).Take(2).Select(name => $"{folder}/{name}")];
 
     /// <summary>The newest file is the last start. While that goes on, the one before shows why there was another.</summary>
     private static async Task<IReadOnlyList<CheckLine>> ExamineAsync(
@@ -101,13 +95,6 @@ public static partial class AgentLogs
             return [Unknown(error.Message) with { Fix = error.Hint }];
         }
     }
-
-    /// <summary>Kubelet numbers the files by start; -1 for rotated ones.</summary>
-    private static int NumberOf(string name) =>
-        name.EndsWith(".log", StringComparison.Ordinal)
-        && int.TryParse(name.AsSpan(0, name.Length - ".log".Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : -1;
 
     private static CheckLine Healthy() =>
         CheckLine.From("cilium.log", Why, Verdict.Pass("no known failure", "no known failure in the agent's log"));

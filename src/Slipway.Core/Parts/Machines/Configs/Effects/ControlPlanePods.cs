@@ -1,5 +1,8 @@
+using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Reporting;
 using Slipway.Core.Timing;
+using Slipway.MachineConfig.Comparing;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.ControlPlane.Effects;
 
@@ -9,8 +12,13 @@ namespace Slipway.Core.ControlPlane.Effects;
 /// </summary>
 internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
+    private const int MaxLogLength = 400;
+
     /// <summary>Settings that are older than this have long reached kubelet, whatever the clocks say.</summary>
     private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(5);
+
+    /// <summary>The time that an API server may need until it serves.</summary>
+    private static readonly TimeSpan s_serverStartup = TimeSpan.FromMinutes(1);
 
     public static ControlPlanePods For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
 
@@ -58,9 +66,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                     Node = other.Name,
                     Expected = "running API server, controller manager and scheduler on every other control plane",
                     Found = reason,
-                    Hint =
-                        $"correct or revert the settings of {other.Name}, then run the same command again; logs: "
-                        + $"talosctl -n {other.Address} logs -k",
+                    Hint = $"correct or revert the settings of {other.Name}, then run the same command again; {SuggestLogs(other)}",
                 },
                 cancellationToken
             );
@@ -107,11 +113,15 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                 Found = reason,
                 Hint =
                     $"no other control plane was changed; correct or revert the settings, then run the same command again; "
-                    + $"logs: talosctl -n {node.Address} logs -k",
+                    + SuggestLogs(node),
             },
             cancellationToken
         );
     }
+
+    private static string SuggestLogs(NodeSpec node) =>
+        $"to see why, find the container's ID with 'talosctl -n {node.Address} containers -k', and run "
+        + $"'talosctl -n {node.Address} logs -k ID'";
 
     private Task UntilServesAsync(
         NodeSpec node,
@@ -139,11 +149,19 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                 }
 
                 // Between two attempts a container runs for a moment: that alone does not clear it.
-                return fails && failing.HasHeld(asked) ? throw giveUp(reason) : reason;
+                return fails && failing.HasHeld(asked) ? throw giveUp(await QuoteLogAsync(node, reason, token)) : reason;
             },
             giveUp,
             cancellationToken
         );
+    }
+
+    /// <summary>Adds the last message of the failing pod. kubelet reports only an exit code.</summary>
+    /// <param name="reason">Starts with the pod's name.</param>
+    private async Task<string> QuoteLogAsync(NodeSpec node, string reason, CancellationToken cancellationToken)
+    {
+        var message = await PodLogs.ReadLastMessageAsync(fleet.Node(node), reason.Split(' ')[0], cancellationToken);
+        return message is null ? reason : $"{reason}; its log ends with: {Excerpt.Clean(SecretText.Mask(message), MaxLogLength)}";
     }
 
     private async Task<(string Reason, bool Fails)?> CheckPodsAsync(
@@ -178,9 +196,24 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
 
     /// <summary>The first pod that does not serve; one that fails before one that is only late.</summary>
     private static (string Reason, bool Fails)? FindProblem(IReadOnlyList<ControlPlanePod> pods, Func<ControlPlanePod, bool> isRedefined) =>
-        pods.OrderByDescending(pod => pod.Fails)
-            .Select(pod => pod.Problem(isRedefined(pod)) is { } reason ? (reason, pod.Fails) : ((string, bool)?)null)
+        pods.OrderByDescending(pod => FailsByItself(pod, pods))
+            .Select(pod => pod.Problem(isRedefined(pod)) is { } reason ? (reason, FailsByItself(pod, pods)) : ((string, bool)?)null)
             .FirstOrDefault(problem => problem is not null);
+
+    /// <summary>
+    /// The controller manager and the scheduler exit while the API server is away, and kubelet delays their restart by up to five minutes.
+    /// Only an exit after the API server's startup says something about their settings.
+    /// </summary>
+    private static bool FailsByItself(ControlPlanePod pod, IReadOnlyList<ControlPlanePod> pods)
+    {
+        var server = pods.FirstOrDefault(other => other.Name == KubernetesPart.ApiServer.Name);
+        if (!pod.Fails || server is null || server == pod)
+        {
+            return pod.Fails;
+        }
+
+        return server.Started is { } started && (pod.Exited is null || pod.Exited > started + s_serverStartup);
+    }
 
     private static bool IsAmong(IReadOnlyList<ControlPlanePod> before, ControlPlanePod pod) =>
         before.Any(old => (old.Name, old.Revision) == (pod.Name, pod.Revision));
