@@ -39,8 +39,8 @@ internal sealed partial class CommandPrinter
     /// <summary>Null until a command has read a spec.</summary>
     public string? Kubeconfig { get; set; }
 
-    /// <summary>Null unless the command line names another spec than cluster.yaml.</summary>
-    public string? SpecFile { get; init; }
+    /// <summary>Null unless the command works on another spec than cluster.yaml.</summary>
+    public string? SpecFile { get; set; }
 
     /// <summary>Null unless the command line names one.</summary>
     public string? StateFolder { get; init; }

@@ -81,6 +81,12 @@ internal sealed class RehearseCommand : SlipwayCommand
             // The options make the clock. Made in this flow, it stands still while the run computes.
             await using var session = await StartAsync(context, _options.Rehearsal(context, folder), folder, cancellationToken);
             context.Output.Redactor.Register(session.Cluster.Secrets);
+            if (context.Settings.File is not null)
+            {
+                // The operator's own spec has the addresses of real machines, so no suggested command may name it.
+                context.Output.Commands.SpecFile = SpecOf(session);
+            }
+
             return context.Get(_options.Blank) ? await StandAsync(context, session, cancellationToken)
                 : context.Get(_options.Keep) ? await RunAndStandAsync(context, session, cancellationToken)
                 : await RunAsync(context, session, cancellationToken);

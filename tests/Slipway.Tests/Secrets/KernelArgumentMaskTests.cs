@@ -62,7 +62,7 @@ public sealed class KernelArgumentMaskTests
         var seen = Observe(Boot(Running));
 
         var error = Assert.Throws<SlipwayException>(() =>
-            UpgradeResult.ThrowIfNotUpgraded(UpgradeStage.BeforeConfig, Spec, Spec.Nodes[0], seen, seen, new())
+            UpgradeResult.ThrowIfNotUpgraded(UpgradeStage.BeforeConfig, Spec, Spec.Nodes[0], seen, seen, new(), [])
         );
 
         AssertMasked(error.Expected);

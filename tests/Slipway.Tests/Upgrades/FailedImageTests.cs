@@ -41,6 +41,17 @@ public sealed class FailedImageTests : FourWorkers
         Assert.Equal(new ManualStep.EditSpec("w1", "talos.version", "v1.13.9"), error.Step?.Options[0].Manual);
     }
 
+    [Fact]
+    public async Task The_way_back_keeps_the_nodes_that_are_upgraded_already()
+    {
+        World.Desired = World.Desired with { Spec = World.Desired.Spec with { Talos = Next } };
+        W1.FallsBack = true;
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Contains("nodes[].talos of the upgraded nodes (cp1", error.Hint, StringComparison.Ordinal);
+    }
+
     private Task<SlipwayException> FailUpgradeAsync()
     {
         W1.Disks = [new("/dev/sda", "Sw1", null, null, 500_000_000_000, false, false) { IsSystemDisk = true }];

@@ -50,7 +50,7 @@ public sealed class SecretKernelArgumentTests
         var before = s_seen with { Talos = new(1, 12, 0), Boot = new() };
 
         var error = Assert.Throws<SlipwayException>(() =>
-            UpgradeResult.ThrowIfNotUpgraded(UpgradeStage.BeforeConfig, s_spec, s_node, before, s_seen, new())
+            UpgradeResult.ThrowIfNotUpgraded(UpgradeStage.BeforeConfig, s_spec, s_node, before, s_seen, new(), [])
         );
 
         AssertMasked(error.Expected);

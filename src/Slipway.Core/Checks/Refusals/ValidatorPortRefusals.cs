@@ -10,8 +10,9 @@ namespace Slipway.Core.Refusals;
 internal static class ValidatorPortRefusals
 {
     private const string RpcHint =
-        "set policies.hostFirewall: true and run 'slipway up', so that Talos' firewall protects the RPC; for a validator that is not in "
-        + "the spec, you can instead set policies.audit: true, print and apply its manifest, and run 'slipway validator restart'";
+        "set policies.hostFirewall: true and policies.audit: true, and run 'slipway up', so that Talos' firewall protects the RPC; "
+        + "for a validator that is not in the spec, you can instead set policies.audit: true alone, print and apply its manifest, and "
+        + "run 'slipway validator restart'";
 
     /// <summary>A pod and its StatefulSet mostly give the same reason.</summary>
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>

@@ -182,7 +182,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
             Note($"journal: {journal.Folder}");
             if (ShouldSuggestRollback(error, journal.Folder))
             {
-                Note($"to undo this run: slipway rollback {Path.GetFileName(journal.Folder)}");
+                Note(proposal.WayBack ?? $"to undo this run: slipway rollback {Path.GetFileName(journal.Folder)}");
             }
 
             throw;

@@ -40,6 +40,9 @@ public sealed record Proposal(Plan Plan, RunPhases Phases)
     /// <summary>The desired state of this run; null to use the spec's.</summary>
     internal DesiredState? Desired { get; init; }
 
+    /// <summary>What a failed run suggests instead of a rollback; null if a rollback undoes it.</summary>
+    internal string? WayBack { get; init; }
+
     /// <summary>Called after approval and before the run, to write files on this machine.</summary>
     internal Action? Begin { get; init; }
 }

@@ -35,9 +35,19 @@ internal static class ImageFixes
             .Append($"; after that: {step}");
 
     /// <summary>For a node that runs its previous system again.</summary>
-    public static NextStep KeepRunning(NodeSpec node, ReleaseVersion? running, ReleaseVersion wanted)
+    /// <param name="nodes">All observed nodes. Those with a newer minor version cannot go back.</param>
+    public static NextStep KeepRunning(NodeSpec node, ReleaseVersion? running, ReleaseVersion wanted, IEnumerable<NodeObservation> nodes)
     {
         var edit = running is null || running == wanted ? SetInstaller(node.Name) : SetVersion(node, running);
-        return NextStep.Do(edit, "to stay on the old image, restore it in the spec, then run", AdvisedCommand.Up);
+        var upgraded = nodes
+            .Where(other => other.Talos?.Minor > running?.Minor)
+            .Select(other => other.Name)
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        var keepUpgraded =
+            node.Talos is null && upgraded.Count > 0
+                ? $" and move the new talos settings to nodes[].talos of the upgraded nodes ({string.Join(", ", upgraded)})"
+                : "";
+        return NextStep.Do(edit, $"to stay on the old image, restore it in the spec{keepUpgraded}, then run", AdvisedCommand.Up);
     }
 }

@@ -263,8 +263,11 @@ internal static class HardwareChecks
 
         if (subject.Node.Client == ValidatorClient.Firedancer || (subject.Node.Client == ValidatorClient.AgaveXdp && size == "2M"))
         {
-            const string Fix = "add hugepagesz= and hugepages= to the image's kernel arguments";
-            return PassIf(pages > 0, "some", $"{pages}", Fix, size, Outcome.Warning);
+            var fix = subject.ChooseFix(
+                $"set the number of pages as hugepages.{size}i in the profile {subject.Node.Profile}, then run 'slipway up'",
+                "add hugepagesz= and hugepages= to the image's kernel arguments"
+            );
+            return PassIf(pages > 0, "some", $"{pages}", fix, size, Outcome.Warning);
         }
 
         return Pass(expected, $"{pages}", size);

@@ -68,6 +68,9 @@ internal static class EnforceOperation
             return up with
             {
                 Desired = run.Desired,
+
+                // A rollback would lift enforcement while a restarted validator's RPC listens on all addresses, so it is refused.
+                WayBack = run.Desired.Spec.Validators.Count > 0 ? "to stop enforcement: slipway policy audit" : null,
                 Plan = up.Plan with { Actions = [.. added.SelectMany(phase => phase.Plan(run.Desired, observed)), .. up.Plan.Actions] },
                 Phases = new RunPhases([.. checks, .. added, .. up.Phases.All.Skip(checks.Count)])
                 {
@@ -87,22 +90,30 @@ internal static class EnforceOperation
             .Plan(audited, observed)
             .Actions.Where(action => action.Phase != PhaseIds.Access)
             .Where(action => plan.Actions.Any(planned => planned.Phase == action.Phase && planned.TargetKey == action.TargetKey))
-            .Select(action => $"{action.Target}: {action.Summary}")
             .ToList();
         if (unrelated.Count == 0)
         {
             return;
         }
 
-        // 'up' refuses a spec that enforces policies while 'policy audit' is in effect.
-        var needsAuditSpec = !spec.Policies.Audit && observed.Cluster.SwitchedToAudit.Count > 0;
-        var firstStep = needsAuditSpec ? "set policies.audit: true, " : "";
+        var isSwitchedToAudit = !spec.Policies.Audit && observed.Cluster.SwitchedToAudit.Count > 0;
+        var apply = isSwitchedToAudit ? SuggestApplyDuringAudit(spec, unrelated) : "apply the changes with 'slipway up'";
         throw new SlipwayException(FailureReason.Unsafe, "policies were not enforced, because other changes are pending")
         {
             Expected = "a cluster that matches its spec, apart from policies.audit",
-            Found = ShortList.Sentences(unrelated, MaxListedChanges),
-            Hint = $"{firstStep}apply the changes with 'slipway up', and then run 'slipway policy enforce' again",
+            Found = ShortList.Sentences([.. unrelated.Select(action => $"{action.Target}: {action.Summary}")], MaxListedChanges),
+            Hint = $"{apply}, and then run 'slipway policy enforce' again",
         };
+    }
+
+    /// <summary>While 'policy audit' is in effect, 'up' accepts a spec that enforces policies only for a run on some nodes.</summary>
+    private static string SuggestApplyDuringAudit(ClusterSpec spec, List<PlannedAction> changes)
+    {
+        var targets = changes.Select(action => action.Target).Distinct().ToList();
+        var areNodes = targets.TrueForAll(target => spec.Nodes.Any(node => node.Name == target));
+        return areNodes
+            ? $"apply the changes with '{AdvisedCommand.UpNode(string.Join(',', targets))}'"
+            : "set policies.audit: true, apply the changes with 'slipway up'";
     }
 
     private static BadInputException CreateSpecError(SpecSource source, string message, string hint) =>

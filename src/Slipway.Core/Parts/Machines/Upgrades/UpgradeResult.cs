@@ -8,6 +8,8 @@ namespace Slipway.Core.Upgrades;
 /// <summary>Checks that an upgrade had the intended result.</summary>
 internal static class UpgradeResult
 {
+    private const string Stopped = "the upgrade has stopped at this node";
+
     /// <summary>
     /// A node that cannot boot a new image boots the former one again by itself. Version, extensions and kernel arguments count
     /// before the boot entry, which Talos guesses after a kexec (controllers/runtime/booted_entry.go).
@@ -37,7 +39,8 @@ internal static class UpgradeResult
         NodeSpec node,
         NodeObservation before,
         NodeObservation seen,
-        LocalObservation local
+        LocalObservation local,
+        IEnumerable<NodeObservation> allNodes
     )
     {
         var image = NodeImage.Select(spec, node);
@@ -53,7 +56,8 @@ internal static class UpgradeResult
         if (hasFallenBack || remainingUpgrade is not null)
         {
             var argumentsFound = stage == UpgradeStage.AfterConfig && image.Archive is null ? missingArguments : null;
-            throw CreateOldImageFailure(node, image, before, seen, argumentsFound ?? Describe(remainingUpgrade, seen, hasFallenBack));
+            var found = argumentsFound ?? Describe(remainingUpgrade, seen, hasFallenBack);
+            throw CreateOldImageFailure(node, image, before, found, ImageFixes.KeepRunning(node, seen.Talos, image.Talos, allNodes));
         }
 
         if (LacksArguments(stage, spec, node, seen, local))
@@ -66,7 +70,7 @@ internal static class UpgradeResult
                 Node = node.Name,
                 Expected = string.Join(' ', image.KernelArguments.Select(KernelArgumentText.Mask)),
                 Found = missingArguments,
-                Step = ImageFixes.CorrectOrRollBack(node.Name).After("no other node was upgraded"),
+                Step = ImageFixes.CorrectOrRollBack(node.Name).After(Stopped),
             };
         }
     }
@@ -153,7 +157,7 @@ internal static class UpgradeResult
             Step = ImageFixes
                 .Correct(node.Name, $"use an installer that contains them{orDrop}")
                 .Or(ImageFixes.RollBack(node.Name))
-                .After("no other node was upgraded"),
+                .After(Stopped),
         };
     }
 
@@ -161,13 +165,13 @@ internal static class UpgradeResult
         NodeSpec node,
         NodeImage image,
         NodeObservation before,
-        NodeObservation seen,
-        string found
+        string found,
+        NextStep keepRunning
     )
     {
         var powerCutNote = before.Talos?.IsAtLeast(1, 13) == false ? "A power cut during the upgrade looks the same. " : "";
         var explanation =
-            "when a new Talos fails to start, it reverts to the old one; no other node was upgraded. "
+            $"when a new Talos fails to start, it reverts to the old one; {Stopped}. "
             + powerCutNote
             + $"Watch the console during the next attempt, and check 'talosctl -n {node.Address} dmesg'";
         return new(FailureReason.Rejected, $"{node.Name} ({node.Address}): rebooted, but still runs the old image")
@@ -175,7 +179,7 @@ internal static class UpgradeResult
             Node = node.Name,
             Expected = image.Name,
             Found = found,
-            Step = ImageFixes.KeepRunning(node, seen.Talos, image.Talos).After(explanation),
+            Step = keepRunning.After(explanation),
         };
     }
 

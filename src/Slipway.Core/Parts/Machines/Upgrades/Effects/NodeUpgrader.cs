@@ -223,7 +223,7 @@ internal sealed partial class NodeUpgrader(
         marks.Note(mark, seen);
         try
         {
-            UpgradeResult.ThrowIfNotUpgraded(stage, desired.Spec, node, before, seen, latest.Local);
+            UpgradeResult.ThrowIfNotUpgraded(stage, desired.Spec, node, before, seen, latest.Local, latest.Nodes.Values);
             mark = mark with { New = running };
             upgrade.Booted = (mark, seen);
         }
@@ -275,7 +275,7 @@ internal sealed partial class NodeUpgrader(
         }
         catch (SlipwayException error) when (error.Reason is FailureReason.NotFound or FailureReason.Rejected)
         {
-            var step = ImageFixes.KeepRunning(node, latest.Nodes[node.Name].Talos, image.Talos);
+            var step = ImageFixes.KeepRunning(node, latest.Nodes[node.Name].Talos, image.Talos, latest.Nodes.Values);
             throw new SlipwayException(error.Reason, error.Message, error)
             {
                 Node = node.Name,
