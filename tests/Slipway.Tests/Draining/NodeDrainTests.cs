@@ -34,6 +34,20 @@ public sealed class NodeDrainTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_only_node_of_a_cluster_is_not_drained()
+    {
+        using var single = new FakeCluster(controlPlanes: 1, workers: 0);
+        await single.UpAsync(TestContext.Current.CancellationToken);
+        single.Nodes["cp1"].Boot = new BootObservation { Cmdline = "pti=on slab_nomerge", Uki = true };
+        single.Desired = single.Desired with { Spec = single.Desired.Spec with { Talos = new ReleaseVersion(1, 14, 0) } };
+        single.Work.Put("cp1", "web");
+
+        await single.UpAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(["cp1 reboots"], single.Work.Log.Where(entry => entry is "cp1 reboots" or "web evicted" or "cp1 cordoned"));
+    }
+
+    [Fact]
     public async Task A_node_is_cordoned_and_emptied_before_its_reboot_and_uncordoned_after()
     {
         Work.Put("w1", "web");

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
@@ -137,6 +138,27 @@ public sealed class FirewallPlanTests
         }
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(""", "ingressDeny": [{"fromEntities": ["world"], "toPorts": [{"ports": [{"port": "8899", "protocol": "TCP"}]}]}]""", false)]
+    public void A_policy_that_opens_the_RPC_to_everybody_is_named(string deny, bool isOpen)
+    {
+        var policy = JsonNode.Parse(
+            $$$"""
+            {"apiVersion": "cilium.io/v2", "kind": "CiliumClusterwideNetworkPolicy", "metadata": {"name": "block-list"}, "spec": {
+              "nodeSelector": {}, "ingress": [{"fromEntities": ["cluster", "world"]}]{{{deny}}} }}
+            """
+        )!;
+        var desired = Desired(Spec(policies => policies));
+        var seen = Sample.Converged(desired);
+        seen = seen with { Cluster = seen.Cluster with { OtherPolicies = [Manifest.Read((JsonObject)policy)] } };
+
+        var warning = Assert.Single(Planner.Plan(desired, seen).Warnings, text => text.Contains("block-list", StringComparison.Ordinal));
+
+        Assert.Equal(isOpen, warning.Contains("opens the validator's RPC (port 8899)", StringComparison.Ordinal));
+        Assert.Equal(!isOpen, warning.Contains("add a NetworkRuleConfig", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_run_for_new_nodes_opens_the_firewalls_of_all_others_to_them_and_changes_nothing_else()
     {
@@ -204,6 +226,43 @@ public sealed class FirewallPlanTests
     }
 
     [Theory]
+    [InlineData(true, "the spec lacks cp2: use the current spec")]
+    [InlineData(false, null)]
+    public void An_older_spec_closes_no_firewall_to_a_node_that_has_joined_since(bool isReady, string? hint)
+    {
+        var older = Spec(policies => policies with { HostFirewall = true });
+        var joined = Sample.Desired(controlPlanes: 2, workers: 0).Spec.Nodes[1];
+        var seen = Register(Desired(older with { Nodes = [.. older.Nodes, joined] }), notReady: isReady ? null : joined.Name);
+
+        var refusals = FirewallRefusals.Find(Desired(older), seen).ToList();
+
+        Assert.Equal(hint is null ? [] : ["cp1", "w1", "w2", "plain"], refusals.SelectMany(refusal => refusal.Nodes));
+        Assert.All(refusals, refusal => Assert.StartsWith(hint, refusal.Hint, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_typo_in_an_address_closes_no_firewall_whether_or_not_the_run_skips_that_node(bool isSkipped)
+    {
+        var spec = Spec(policies => policies with { HostFirewall = true });
+        var seen = Register(Desired(spec), notReady: null);
+        var silent = new NodeObservation
+        {
+            Name = "w1",
+            Mode = NodeMode.Unreachable,
+            Failure = new(FailureReason.Unreachable, "no route to host"),
+        };
+        seen = seen with { Nodes = new Dictionary<string, NodeObservation>(seen.Nodes) { ["w1"] = silent } };
+        var mistyped = spec.Nodes[1] with { Address = "10.0.0.201" };
+        var desired = Desired(spec with { Nodes = [.. spec.Nodes.Select(node => node.Name == "w1" ? mistyped : node)] });
+
+        var refusal = FirewallRefusals.Find(isSkipped ? desired.Without([mistyped]) : desired, seen).First();
+
+        Assert.StartsWith("correct the address of w1 in the spec to 10.0.0.101", refusal.Hint, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("9.0.0.7/24", null, true)]
     [InlineData("9.0.0.7/24", "eth0", false)]
     [InlineData("192.168.0.7/24", null, false)]
@@ -260,6 +319,20 @@ public sealed class FirewallPlanTests
 
     private const string PrometheusPorts =
         """[{"port": "10250", "protocol": "TCP"}, {"port": "9962", "protocol": "TCP"}, {"port": "8899", "protocol": "TCP"}]""";
+
+    /// <summary>A converged cluster whose Nodes have the addresses of the spec.</summary>
+    private static ObservedState Register(DesiredState desired, string? notReady)
+    {
+        var seen = Sample.Converged(desired);
+        var nodes = desired.Spec.Nodes.Select(node => new KubernetesNode(
+            node.Name,
+            node.Name != notReady,
+            null,
+            "v1.34.1",
+            [node.Address]
+        ));
+        return seen with { Cluster = seen.Cluster with { Nodes = [.. nodes] } };
+    }
 
     private static ClusterSpec Spec(Func<PolicySpec, PolicySpec> change)
     {

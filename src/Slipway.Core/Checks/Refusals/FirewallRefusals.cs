@@ -1,11 +1,12 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Final;
+using Slipway.Core.Guard;
 
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Talos' firewall knows nodes by the addresses in their configs. Where kubelet or etcd use others, such as private ones by DHCP, their
-/// ports would be closed to them.
+/// Keeps Talos' firewall open to the live cluster. Its rules list the addresses in the spec, which may lack a node, have a typo, or miss
+/// an address that kubelet or etcd got by DHCP.
 /// </summary>
 internal static class FirewallRefusals
 {
@@ -21,7 +22,7 @@ internal static class FirewallRefusals
                 $"Talos' firewall would be closed to {closed.Peer.Description}",
                 "the address in the spec, or a rule for it",
                 closed.Peer.Address,
-                closed.Peer.Hint
+                closed.Peer.Step
             ));
 
     /// <summary>A new cluster may have its firewall before anybody knows these addresses.</summary>
@@ -31,23 +32,27 @@ internal static class FirewallRefusals
             .GroupBy(closed => closed.Peer, closed => closed.Node)
             .Select(group =>
                 $"{group.First()}{(group.Skip(1).Any() ? $" and {group.Count() - 1} more nodes" : "")}: Talos' firewall is closed to "
-                + $"{group.Key.Description}; {group.Key.Hint}"
+                + $"{group.Key.Description}; {group.Key.Step}"
             );
 
     private static IEnumerable<(string Node, Peer Peer, bool IsClosedNow)> FindClosed(DesiredState desired, ObservedState observed)
     {
         var known = NodeAddresses.Collect(desired.Spec.Nodes).ToHashSet(StringComparer.Ordinal);
         var peers = desired
-            .ActiveNodes.SelectMany(node => Peers(desired, observed, node))
+            .Spec.Nodes.SelectMany(node => Peers(desired, observed, node))
+            .Concat(ListUnlisted(desired.Spec, observed.Cluster))
             .Where(peer => Cidrs.Single(peer.Address) is { } range && !known.Contains(range))
             .ToList();
         foreach (var node in peers.Count > 0 ? desired.ActiveNodes : [])
         {
             var wanted = FirewallAccess.Read(desired, node);
             var others = peers.Where(peer => peer.Name != node.Name && (!peer.IsEtcd || node.Role == NodeRole.ControlPlane));
-            if (others.FirstOrDefault(peer => IsClosed(wanted, peer)) is { } closed)
+            var closed = others.Where(peer => IsClosed(wanted, peer)).ToList();
+            if (closed.Count > 0)
             {
-                yield return (node.Name, closed, IsClosed(Running(desired, observed, node), closed));
+                var running = Running(desired, observed, node);
+                var cutOff = closed.Find(peer => !IsClosed(running, peer));
+                yield return (node.Name, cutOff ?? closed[0], IsClosedNow: cutOff is null);
             }
         }
     }
@@ -55,20 +60,63 @@ internal static class FirewallRefusals
     /// <summary>A node that Kubernetes does not know yet will choose among the leases that it has now.</summary>
     private static IEnumerable<Peer> Peers(DesiredState desired, ObservedState observed, NodeSpec node)
     {
+        var seen = observed.Nodes.GetValueOrDefault(node.Name);
+        var registered = observed.Cluster.NodeFor(node);
+        var isGone = registered is { IsLost: true } && seen is not { Mode: NodeMode.Configured };
+        if (isGone || NameRules.FindSecondMachine(node, observed) is not null)
+        {
+            registered = null;
+        }
+
         var network = desired.Spec.NetworkOf(node);
-        if (network.UsesDhcp && observed.Nodes.GetValueOrDefault(node.Name) is { } seen)
+        if (network.UsesDhcp && seen is not null)
         {
             network = LiveNetwork.WithLeases(network, seen, node.Address);
         }
 
-        var kubelet = observed.Cluster.NodeFor(node)?.InternalAddresses ?? [.. network.KubeletAddresses.Select(address => $"{address}")];
+        var kubelet = registered?.InternalAddresses ?? [.. network.KubeletAddresses.Select(address => $"{address}")];
         var etcd = node.Role == NodeRole.ControlPlane ? network.EtcdAddresses : [];
+        var isAtItsAddress = seen is { Mode: NodeMode.Configured } && !DataLossRules.IsCalledOtherwise(node, seen);
+        var isElsewhere = registered is { Ready: true } && !isAtItsAddress;
         return
         [
-            .. kubelet.Select(address => new Peer(node.Name, address, IsEtcd: false)),
-            .. etcd.Select(address => new Peer(node.Name, $"{address}", IsEtcd: true)),
+            .. kubelet.Select(address => new Peer(
+                node.Name,
+                address,
+                IsEtcd: false,
+                isElsewhere ? SuggestAddress(node, address) : SuggestRule("4240 and 10250")
+            )),
+            .. etcd.Select(address => new Peer(node.Name, $"{address}", IsEtcd: true, SuggestRule("2379-2380"))),
         ];
     }
+
+    /// <summary>Lists the Nodes and etcd members that the spec lacks, except those whose machines Kubernetes has lost.</summary>
+    private static IEnumerable<Peer> ListUnlisted(ClusterSpec spec, ClusterObservation cluster)
+    {
+        foreach (var leftover in Leftovers.Describe(spec, cluster).ExceptBy(cluster.LostNodes, leftover => leftover.Name))
+        {
+            var step = new NextStep($"the spec lacks {leftover.Name}: use the current spec").Or(leftover.Step, ", or ");
+            foreach (var address in cluster.Nodes?.FirstOrDefault(node => node.Name == leftover.Name)?.InternalAddresses ?? [])
+            {
+                yield return new(leftover.Name, address, IsEtcd: false, step);
+            }
+
+            foreach (var address in cluster.Etcd?.FirstOrDefault(member => member.Hostname == leftover.Name)?.PeerAddresses ?? [])
+            {
+                yield return new(leftover.Name, address, IsEtcd: true, step);
+            }
+        }
+    }
+
+    private static NextStep SuggestAddress(NodeSpec node, string address) =>
+        NextStep.Do(
+            new ManualStep.EditSpec(node.Name, "address", address),
+            $"correct the address of {node.Name} in the spec to {address}, or use the current spec"
+        );
+
+    private static NextStep SuggestRule(string ports) =>
+        $"name that network as privateInterface, open {ports}/tcp to it with a NetworkRuleConfig in patches.all, or set "
+        + "policies.hostFirewall: false";
 
     private static FirewallAccess? Running(DesiredState desired, ObservedState observed, NodeSpec node) =>
         observed.Nodes.GetValueOrDefault(node.Name) is { } seen && ConfigPlanner.Start(seen, desired.Configs[node.Name]) is { } live
@@ -78,12 +126,8 @@ internal static class FirewallRefusals
     private static bool IsClosed(FirewallAccess? access, Peer peer) =>
         access is not null && !(peer.IsEtcd ? s_etcd : s_kubelet).All(port => access.Admits(Cidrs.Single(peer.Address)!, "tcp", port));
 
-    private sealed record Peer(string Name, string Address, bool IsEtcd)
+    private sealed record Peer(string Name, string Address, bool IsEtcd, NextStep Step)
     {
         public string Description => $"{Name}, which has the address {Address} in {(IsEtcd ? "etcd" : "Kubernetes")}";
-
-        public string Hint =>
-            $"name that network as privateInterface, open {(IsEtcd ? "2379-2380" : "4240 and 10250")}/tcp to it with a NetworkRuleConfig "
-            + "in patches.all, or set policies.hostFirewall: false";
     }
 }

@@ -84,6 +84,9 @@ public sealed record ClusterObservation
     /// <summary>Nodes whose Cilium agent only counts packets although the release enforces policies, as after 'policy audit'.</summary>
     internal IReadOnlyList<string> SwitchedToAudit { get; init; } = [];
 
+    /// <summary>Control planes that the spec lacks and that do not respond, but that Talos' discovery still lists.</summary>
+    internal IReadOnlyList<string> GoneControlPlanes { get; init; } = [];
+
     /// <summary>Of all namespaces.</summary>
     internal IReadOnlyList<Manifest> StatefulSets { get; init; } = [];
 
@@ -149,8 +152,10 @@ public sealed record EtcdMember(string Id, string Hostname, IReadOnlyList<string
     /// <summary>Whether the member runs on a node of the spec, by its name or one of its addresses.</summary>
     public bool IsOn(NodeSpec node) => Hostname == node.Name || NodeAddresses.List(node).Any(IsAt);
 
-    internal bool IsAt(string address) =>
-        PeerUrls.Any(url => Uri.TryCreate(url, UriKind.Absolute, out var peer) && peer.Host.Trim('[', ']') == address);
+    internal IEnumerable<string> PeerAddresses =>
+        PeerUrls.Select(url => Uri.TryCreate(url, UriKind.Absolute, out var peer) ? peer.Host.Trim('[', ']') : null).OfType<string>();
+
+    internal bool IsAt(string address) => PeerAddresses.Contains(address);
 }
 
 /// <param name="InternalAddresses">InternalIP entries of the node's status.</param>
@@ -172,6 +177,9 @@ public sealed record KubernetesNode(
 
     /// <summary>The SMBIOS UUID that its kubelet has reported; null when it has not.</summary>
     public string? SystemUuid { get; init; }
+
+    /// <summary>The boot in which its kubelet runs; null if it has not reported one.</summary>
+    internal string? BootId { get; init; }
 
     /// <summary>Takes no new pods; also under somebody else's hand.</summary>
     public bool IsCordoned { get; init; }

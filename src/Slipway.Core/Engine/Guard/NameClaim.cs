@@ -5,22 +5,11 @@ namespace Slipway.Core.Guard;
 /// <summary>Compares a machine that is about to get a node's name with what Kubernetes and etcd record for that name.</summary>
 internal sealed class NameClaim(NodeSpec node, NodeObservation seen, ObservedState observed)
 {
-    private KubernetesNode? Registered => observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
-
-    private IReadOnlyList<string> RegisteredAddresses => Registered?.InternalAddresses ?? [];
-
-    private bool? HasSameUuid => NameRules.HasSameUuid(Registered, node, seen);
-
-    /// <summary>
-    /// The address at which the machine responds. A machine at a DHCP lease does not prove that the node's own address is free. The lease
-    /// of an unconfirmed machine is ignored, because that machine gets no config anyway.
-    /// </summary>
-    private string MachineAddress => seen is { Mode: NodeMode.Maintenance, Lease: { } lease } ? lease : node.Address;
+    private readonly NodeBinding _binding = new(node, seen, observed.Cluster);
 
     private bool WasWipedBySlipway => seen.IsBlank && observed.Local.Wiped.Contains(node.Name);
 
-    private bool IsRegisteredElsewhere =>
-        RegisteredAddresses.Count > 0 && !WasWipedBySlipway && !ListMachineAddresses().Any(RegisteredAddresses.Contains);
+    private bool IsRegisteredElsewhere => _binding.HasOtherAddresses && !WasWipedBySlipway;
 
     private AdvisedCommand Replace => AdvisedCommand.ReplaceNode(node.Name, address: null, switchedOff: false, needsFingerprint: false);
 
@@ -29,8 +18,8 @@ internal sealed class NameClaim(NodeSpec node, NodeObservation seen, ObservedSta
 
     private ChangeRefusal? FindReadyNode()
     {
-        var isOtherMachine = IsRegisteredElsewhere || HasSameUuid == false;
-        if (Registered is not { Ready: true } || !isOtherMachine)
+        var isOtherMachine = IsRegisteredElsewhere || _binding.HasSameUuid == false;
+        if (_binding.Registered is not { Ready: true } || !isOtherMachine)
         {
             return null;
         }
@@ -40,17 +29,10 @@ internal sealed class NameClaim(NodeSpec node, NodeObservation seen, ObservedSta
         return Refuse($"is Ready {DescribeRegisteredMachine()}", replace.Or(wait, ". "));
     }
 
-    private ChangeRefusal? FindEtcdMember()
-    {
-        var member = observed.Cluster.Etcd?.FirstOrDefault(member => member.Hostname == node.Name);
-        if (member is not { PeerUrls: [var url, ..] })
-        {
-            return null;
-        }
-
-        var isThisMachine = member.Id == seen.EtcdMemberId || ListMachineAddresses().Any(member.IsAt);
-        return isThisMachine ? null : Refuse($"is a member of etcd at {url}", new("If that machine is gone for good, run", Replace));
-    }
+    private ChangeRefusal? FindEtcdMember() =>
+        _binding.ForeignMember is { } member
+            ? Refuse($"is a member of etcd at {member.PeerUrls[0]}", new("If that machine is gone for good, run", Replace))
+            : null;
 
     /// <summary>
     /// An unreachable validator may still vote, and only an operator can confirm that its machine is off. So only a node that does not vote
@@ -63,7 +45,7 @@ internal sealed class NameClaim(NodeSpec node, NodeObservation seen, ObservedSta
             return null;
         }
 
-        var isThisMachine = HasSameUuid ?? !IsRegisteredElsewhere;
+        var isThisMachine = _binding.HasSameUuid ?? !IsRegisteredElsewhere;
         if (isThisMachine)
         {
             return null;
@@ -73,18 +55,10 @@ internal sealed class NameClaim(NodeSpec node, NodeObservation seen, ObservedSta
         return Refuse($"was last seen {DescribeRegisteredMachine()}, and may still run", replace);
     }
 
-    /// <summary>
-    /// Lists the machine's addresses. The node's other addresses in the spec count only if the UUID matches too. Neither is proof alone:
-    /// some boards share a UUID, and a node keeps its private address when its machine is replaced.
-    /// </summary>
-    private IEnumerable<string> ListMachineAddresses()
-    {
-        var reported = seen.Links.SelectMany(link => link.Addresses).Select(cidr => cidr.Split('/')[0]).Prepend(MachineAddress);
-        return HasSameUuid == true ? reported.Concat(NodeAddresses.List(node)) : reported;
-    }
-
     private string DescribeRegisteredMachine() =>
-        IsRegisteredElsewhere ? $"at {RegisteredAddresses[0]}" : $"on the machine with the UUID {Registered?.SystemUuid}";
+        IsRegisteredElsewhere
+            ? $"at {_binding.Registered!.InternalAddresses[0]}"
+            : $"on the machine with the UUID {_binding.Registered?.SystemUuid}";
 
     private ChangeRefusal Refuse(string found, NextStep otherwise)
     {
@@ -96,7 +70,7 @@ internal sealed class NameClaim(NodeSpec node, NodeObservation seen, ObservedSta
         );
         return new(
             [node.Name],
-            $"the machine at {MachineAddress} is {machine}, but {node.Name} {found}",
+            $"the machine at {_binding.MachineAddress} is {machine}, but {node.Name} {found}",
             $"{node.Name} at {node.Address}",
             $"{node.Name} {found}",
             correctAddress.Or(otherwise, ". ")

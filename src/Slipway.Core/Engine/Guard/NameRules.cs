@@ -13,7 +13,13 @@ namespace Slipway.Core.Guard;
 internal static class NameRules
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        desired.ActiveNodes.Select(node => FindHolder(node, observed)).OfType<ChangeRefusal>();
+        desired.ActiveNodes.Select(node => FindHolder(node, observed) ?? FindSecondMachine(node, observed)).OfType<ChangeRefusal>();
+
+    /// <summary>Returns a refusal if the node's machine runs, and another running machine has its Kubernetes Node.</summary>
+    public static ChangeRefusal? FindSecondMachine(NodeSpec node, ObservedState observed) =>
+        observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured } seen && !GetsName(node, seen)
+            ? new NodeBinding(node, seen, observed.Cluster).FindSecondMachine()
+            : null;
 
     /// <summary>Whether the node's config would give the machine a name that it does not have yet.</summary>
     public static bool GetsName(NodeSpec node, NodeObservation seen) => seen.IsBlank || DataLossRules.IsCalledOtherwise(node, seen);

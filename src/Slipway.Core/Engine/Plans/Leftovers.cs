@@ -92,7 +92,7 @@ public static class Leftovers
     {
         var node = seen.Nodes?.FirstOrDefault(node => node.Name == name);
         var member = seen.Etcd?.FirstOrDefault(member => member.Hostname == name);
-        var address = node is { InternalAddresses: [var first, ..] } ? first : FindPeerAddress(member);
+        var address = node is { InternalAddresses: [var first, ..] } ? first : member?.PeerAddresses.FirstOrDefault();
         if (address is null)
         {
             return null;
@@ -105,19 +105,6 @@ public static class Leftovers
             Role = member is null ? NodeRole.Worker : NodeRole.ControlPlane,
             Install = new InstallSpec(),
         };
-    }
-
-    private static string? FindPeerAddress(EtcdMember? member)
-    {
-        foreach (var url in member?.PeerUrls ?? [])
-        {
-            if (Uri.TryCreate(url, UriKind.Absolute, out var peer))
-            {
-                return peer.Host.Trim('[', ']');
-            }
-        }
-
-        return null;
     }
 
     /// <summary>Members of etcd on machines that the spec does not have.</summary>

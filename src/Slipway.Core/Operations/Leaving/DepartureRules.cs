@@ -32,6 +32,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
         ?? CalledDeadButResponds()
         ?? CalledDeadButReady()
         ?? BlankButRunsElsewhere()
+        ?? NameBelongsToOtherMachine()
         ?? InstallDiskDiffers()
         ?? ReachableOnlyThroughEndpoint()
         ?? SpecLacksEtcdMembers()
@@ -128,6 +129,9 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
     }
 
     private ChangeRefusal? BlankButRunsElsewhere() => !CountsAsDead && state.IsBlank ? NameRules.FindHolder(Node, Observed) : null;
+
+    private ChangeRefusal? NameBelongsToOtherMachine() =>
+        state is { NeedsWipe: true, IsConfigured: true } ? new NodeBinding(Node, state.Machine!, state.Cluster).FindRefusal() : null;
 
     /// <summary>A wipe leaves Talos on its disk, so an install on another disk would be refused afterwards.</summary>
     private ChangeRefusal? InstallDiskDiffers()

@@ -11,10 +11,8 @@ internal sealed class DrainSurvey(ICluster kubernetes, ClusterSpec spec, IFacts 
     public async Task<(Plan Plan, SlipwayException? Refusal)> DescribeAsync(Plan plan, CancellationToken cancellationToken)
     {
         var hasApi = !latest.Local.IsDayZero && latest.Cluster.Gaps.Kubernetes is null;
-        var drains = plan
-            .Actions.Where(action => hasApi && !options.Skip && Drains(action, plan))
-            .DistinctBy(action => action.Target)
-            .ToList();
+        var skips = options.Skip || DrainRules.HasOnlyOneNode(spec, latest.Cluster);
+        var drains = plan.Actions.Where(action => hasApi && !skips && Drains(action, plan)).DistinctBy(action => action.Target).ToList();
         var nodes = drains.ConvertAll(drain => spec.Nodes.FirstOrDefault(node => node.Name == drain.Target));
         var pods = await InParallel.SelectAsync(nodes, ListLeavingAsync, cancellationToken);
         var refusals = nodes.Zip(pods, (node, leaving) =>

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Etcd;
+using Slipway.Core.Guard;
+using Slipway.Core.Guard.Effects;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Timing;
@@ -217,12 +219,18 @@ internal sealed class NodeDrain(
     /// <returns>Null where no drain is wanted, and for a machine that this run has installed and that has not joined yet.</returns>
     private async Task<string?> FindNameAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        if (ShouldDrain && latest.Cluster.NodeFor(node) is null)
+        if (!ShouldDrain || DrainRules.HasOnlyOneNode(desired.Spec, latest.Cluster))
+        {
+            return null;
+        }
+
+        if (latest.Cluster.NodeFor(node) is null)
         {
             await clock.RetryUntilAsync(clock.Options.CheckupTime, ExplainMissingNodeAsync, NotRegistered, cancellationToken);
         }
 
-        return ShouldDrain ? latest.Cluster.NodeFor(node)?.Name : null;
+        DataGuard.ThrowIfRefused(NameRules.FindSecondMachine(node, latest.Snapshot()), "no pod was evicted");
+        return latest.Cluster.NodeFor(node)?.Name;
 
         async Task<string?> ExplainMissingNodeAsync(CancellationToken token)
         {

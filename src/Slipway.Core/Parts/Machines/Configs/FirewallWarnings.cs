@@ -8,7 +8,7 @@ namespace Slipway.Core.Configs;
 
 /// <summary>
 /// Finds ports that somebody's Cilium policy opens on a node and Talos' firewall closes: their clients would be cut off, and Cilium's
-/// reports do not show it.
+/// reports do not show it. A policy that opens a validator's RPC to everybody gets the opposite advice.
 /// </summary>
 internal static class FirewallWarnings
 {
@@ -24,7 +24,14 @@ internal static class FirewallWarnings
             {
                 var simulation = new PolicySimulation([policy with { Content = new JsonObject { ["spec"] = spec.DeepClone() } }]);
                 var nodes = live.Where(node => simulation.SelectionOf(ClusterEnds.Node(node)).Length > 0).ToList();
-                foreach (var warning in Find(desired, policy.Id, [.. PolicyRules.Items(spec["ingress"]).Select(rule => rule.Item)], nodes))
+                var rules = PolicyRules.Items(spec["ingress"]).Select(rule => rule.Item).ToList();
+                if (FindOpenRpc(desired, observed, policy.Id, rules, nodes) is { } openRpc)
+                {
+                    yield return openRpc;
+                    continue;
+                }
+
+                foreach (var warning in Find(desired, policy.Id, rules, nodes))
                 {
                     yield return warning;
                 }
@@ -33,6 +40,47 @@ internal static class FirewallWarnings
     }
 
     private static bool OpensNodes(JsonObject spec) => spec.ContainsKey("nodeSelector") && spec.ContainsKey("ingress");
+
+    /// <summary>Cilium adds policies together, so one rule for everybody undoes the RPC's protection by Slipway's policies.</summary>
+    private static string? FindOpenRpc(
+        DesiredState desired,
+        ObservedState observed,
+        ManifestId policy,
+        List<JsonObject> rules,
+        List<NodeSpec> nodes
+    )
+    {
+        var port = desired.Spec.Policies.Rpc.First;
+        var opensPort = rules.Exists(rule => IsForEverybody(rule) && Ports(rule).Exists(Includes));
+        if (!opensPort)
+        {
+            return null;
+        }
+
+        var own = new PolicySimulation(desired.Policies);
+        var all = new PolicySimulation([.. desired.Policies, .. observed.Cluster.OtherPolicies]);
+        var exposed = nodes.Where(node => ValidatorNodes.Contains(node) && Drops(own, node) && !Drops(all, node)).ToList();
+        if (exposed.Count == 0)
+        {
+            return null;
+        }
+
+        var hasFirewall = exposed.TrueForAll(node =>
+            FirewallAccess.Read(desired, node)?.Admits("0.0.0.0/0", "tcp", new(port, port)) == false
+        );
+        var guard = hasFirewall ? "only Talos' firewall still protects it" : "Talos' firewall does not protect it either";
+        return $"{policy} opens the validator's RPC (port {port}) of {List(exposed.Select(node => node.Name))} to everybody, and {guard}: "
+            + "remove the validator nodes from that policy, or deny this port in it";
+
+        bool IsForEverybody(JsonObject rule) => Sources(desired.Spec, rule).Exists(source => source.Ranges.Contains("0.0.0.0/0"));
+
+        bool Includes((string Protocol, PortRange Range) open) =>
+            ExpandProtocol(open.Protocol).Contains("tcp") && open.Range.First <= port && port <= open.Range.Last;
+
+        bool Drops(PolicySimulation policies, NodeSpec node) =>
+            policies.Judge(ClusterEnds.Stranger(desired.Spec), ClusterEnds.Node(node), port, Transport.Tcp).Outcome
+            == PolicyOutcome.Dropped;
+    }
 
     /// <summary>One warning for each rule.</summary>
     private static IEnumerable<string> Find(DesiredState desired, ManifestId policy, IReadOnlyList<JsonObject> rules, List<NodeSpec> nodes)
