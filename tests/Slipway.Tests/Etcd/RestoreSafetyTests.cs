@@ -67,6 +67,22 @@ public sealed class RestoreSafetyTests : RunningEtcd
     }
 
     [Fact]
+    public async Task A_restore_that_old_members_overwrite_before_its_end_fails_and_can_be_accepted()
+    {
+        // Every fake member has the ID 1, so the restored cluster looks like the previous one.
+        new RestoreFile(Fake.Folder).Write(new(RestoreStage.Finished, default, "cp1", "old.db", "") { PreviousMembers = ["1"] });
+        var restore = await PlanRestoreAsync();
+
+        await AssertFailsAsync("old members have returned", () => RunAsync(restore));
+        Assert.Equal(RestoreStage.Wiped, LastRestore?.Stage);
+
+        var resumed = await PlanRestoreAsync(new RestoreRequest(File: null, Dead: []) { Resumes = true });
+        await RunAsync(resumed);
+        Assert.Contains(resumed.Plan.Warnings, warning => warning.Contains("'slipway reboot cp", StringComparison.Ordinal));
+        Assert.Equal(RestoreStage.Finished, LastRestore?.Stage);
+    }
+
+    [Fact]
     public async Task A_resumed_restore_wipes_nothing_and_starts_no_cluster_beside_a_new_member()
     {
         var snapshot = await SnapshotFile.CheckAsync(SnapshotPath, Cancel);

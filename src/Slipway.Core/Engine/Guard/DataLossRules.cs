@@ -217,11 +217,14 @@ internal static class DataLossRules
     /// <param name="discovered">Hostnames of the control planes that Talos' cluster discovery knows.</param>
     public static ChangeRefusal? FindUnknownControlPlanes(ClusterSpec spec, EtcdHealth health, IEnumerable<string> discovered)
     {
-        const string DeadHint = "Name machines that are gone for good with --dead";
         var unknown = discovered.Except(spec.ControlPlanes.Select(node => node.Name), StringComparer.OrdinalIgnoreCase).ToList();
         if (unknown.Count > 0)
         {
-            return OutdatedSpec($"Talos knows control planes that the spec lacks: {string.Join(", ", unknown)}", DeadHint);
+            var options = string.Join(' ', unknown.Select(name => $"--dead {name}"));
+            return OutdatedSpec(
+                $"Talos knows control planes that the spec lacks: {string.Join(", ", unknown)}",
+                $"If they are gone for good, add {options}: Talos lists a removed node for 30 minutes"
+            );
         }
 
         // The only member of a cluster elects itself, so a member without a leader has peers.
@@ -229,7 +232,7 @@ internal static class DataLossRules
         {
             return OutdatedSpec(
                 $"the etcd of {only.Node} runs and has no leader, so it has members that the spec lacks",
-                $"{DeadHint}, once the spec has them"
+                "Name machines that are gone for good with --dead, once the spec has them"
             );
         }
 

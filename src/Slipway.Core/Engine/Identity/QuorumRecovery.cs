@@ -21,13 +21,14 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
             .. spec
                 .Nodes.Where(node => FindMachine(node) is { Mode: NodeMode.Unreachable, IsBlank: false } || IsDisplaced(node))
                 .Select(node => node.Name),
+            .. observed.Cluster.GoneControlPlanes,
         ];
 
     /// <summary>True if an interrupted restore has yet to start etcd.</summary>
     public bool IsRestorePending => observed.Local.Restore?.AwaitsStart(Survivors.Select(node => node.Name)) == true;
 
     /// <summary>Returns the options: starting the control planes that are off, or a restore.</summary>
-    public NextStep Suggest() => FindPrerequisite() ?? OfferAddressEdit(OfferPowerOn(ChooseRestore()));
+    public NextStep Suggest() => FindPrerequisite() ?? OfferAddressEdit(OfferPowerOn(ExplainGone(ChooseRestore())));
 
     /// <summary>Puts the option of starting the control planes that are off before another step.</summary>
     public NextStep OfferPowerOn(NextStep otherwise) => OfferPowerOn(Silent.FindAll(MayBeStarted), otherwise);
@@ -111,6 +112,13 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
             AdvisedCommand.ReplaceNode(replaced.Name, address, switchedOff: false, needsFingerprint: true)
         );
     }
+
+    private NextStep ExplainGone(NextStep restore) =>
+        observed.Cluster.GoneControlPlanes is { Count: > 0 } gone && restore.Manual is null
+            ? restore.After(
+                $"Talos also lists {string.Join(", ", gone)}: use the current spec, unless they were removed or are gone for good"
+            )
+            : restore;
 
     private NextStep OfferAddressEdit(NextStep otherwise)
     {

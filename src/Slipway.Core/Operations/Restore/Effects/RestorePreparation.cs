@@ -21,6 +21,10 @@ internal static class RestorePreparation
         run.LeaveOut([.. absent.Dead, .. absent.LeftBlank]);
         RestoreRefusals.ThrowIfSecretsAreRefused(run.Wanted, observed);
         ThrowIfOtherMachine(run);
+        if (absent.ToInstall is [var installed, ..])
+        {
+            RestoreRefusals.ThrowIfEndpointIsGone(run.Desired, observed, request.File, installed);
+        }
 
         var facts = await SurveyEtcdAsync(run, request, absent, observed, cancellationToken);
         request = await AddSourcesAsync(run, request, facts, cancellationToken);
@@ -106,48 +110,18 @@ internal static class RestorePreparation
         };
     }
 
-    /// <summary>
-    /// Finds a dead control plane that is not in the spec. Talos' discovery lists a node for 30 minutes, even after its removal.
-    /// </summary>
+    /// <summary>Finds a dead control plane that is not in the spec.</summary>
     private static async Task<NodeSpec> FindDeadInDiscoveryAsync(RunContext run, string name, CancellationToken cancellationToken)
     {
-        var known = run.Desired.Spec.Nodes.Select(node => node.Name).ToList();
-        foreach (var witness in run.Wanted.ActiveControlPlanes.Where(node => run.Facts.Nodes[node.Name].Mode == NodeMode.Configured))
+        var discovered = await DiscoveredControlPlanes.For(run).FindUnknownAsync(cancellationToken);
+        if (discovered.Find(found => found.Node.Name == name) is { } named)
         {
-            var machine = run.Ports.Fleet.Node(witness);
-            known.InsertRange(0, await machine.DiscoveredControlPlanesAsync(cancellationToken));
-            if (!known.Contains(name))
-            {
-                continue;
-            }
-
-            var node = witness with
-            {
-                Name = name,
-                Identity = new NodeIdentity(),
-                MaintenanceFingerprint = null,
-                MaintenanceAddress = null,
-            };
-            foreach (var address in await machine.DiscoveredAddressesAsync(name, cancellationToken))
-            {
-                node = node with { Address = address };
-                await ThrowIfAliveAsync(run, node, cancellationToken);
-            }
-
-            return node;
+            return named.Responds ? throw RestoreRefusals.NotDead(named.Node) : named.Node;
         }
 
-        var expected = $"one of {string.Join(", ", known.Distinct().Take(20))}";
+        var known = discovered.Select(found => found.Node).Concat(run.Desired.Spec.Nodes).Select(node => node.Name);
+        var expected = $"one of {string.Join(", ", known.Take(20))}";
         throw new BadInputException([Diagnostic.ForFile("--dead", $"neither the spec nor Talos knows a node '{name}'", expected, null)]);
-    }
-
-    private static async Task ThrowIfAliveAsync(RunContext run, NodeSpec node, CancellationToken cancellationToken)
-    {
-        var seen = await run.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
-        if (seen.Mode == NodeMode.Configured && !DataLossRules.IsCalledOtherwise(node, seen))
-        {
-            throw RestoreRefusals.NotDead(node);
-        }
     }
 
     /// <summary>Adds the data that etcd could start from, and the part that each control plane has in the restore.</summary>
@@ -175,6 +149,7 @@ internal static class RestorePreparation
     private static EtcdRestore CreateRestore(RunContext run, RestoreRequest request, RestoreFacts facts, RestoredHolders holders)
     {
         var installs = request.Installed.Count > 0;
+        var acceptsOldData = request.Mode == RestoreMode.FinishOnly && facts.LastRestore?.IsUndoneBy(facts.Health.Nodes) == true;
         var blankWarnings = RestoreWarnings.ForBlankNodes(facts);
 
         // The plan is made from the phases, so it is assigned below. The guard reads it only when its phase runs.
@@ -193,7 +168,7 @@ internal static class RestorePreparation
             new PhaseDefinition("heartbeats", "Kubelets report again", null, HeartbeatsPhase.For),
             new PhaseDefinition("restart-cilium", "Restart Cilium", (_, _) => RestorePlanner.PlanCiliumRestart(), CiliumRestartPhase.For),
             new PhaseDefinition(PhaseIds.Nodes, "Nodes ready", null, RestoredNodesPhase.For),
-            new PhaseDefinition("finish-restore", "Record the restore", null, FinishRestorePhase.For),
+            new PhaseDefinition("finish-restore", "Record the restore", null, context => FinishRestorePhase.For(context, acceptsOldData)),
         ])
         {
             Work = new("etcd restore") { LeavesSpec = true },
@@ -203,6 +178,7 @@ internal static class RestorePreparation
         [
             .. RestoreWarnings.ForData(request, facts, run.Desired),
             .. RestoreWarnings.ForDeadControlPlanes(facts),
+            .. acceptsOldData ? [RestoreWarnings.ForReplacedData(facts.LastRestore!.Node)] : Array.Empty<string>(),
             .. holders.Warnings,
             .. blankWarnings,
             .. RestoreWarnings.ForUnreachable(run.Wanted.ActiveNodes.Select(node => run.Facts.Nodes[node.Name])),

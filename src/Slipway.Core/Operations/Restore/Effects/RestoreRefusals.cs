@@ -1,3 +1,4 @@
+using Slipway.Core.Fit;
 using Slipway.Core.Guard;
 using Slipway.Core.Leaving;
 using Slipway.Core.Secrets;
@@ -55,6 +56,26 @@ internal static class RestoreRefusals
                 ),
             };
         }
+    }
+
+    /// <summary>Refuses to install control planes whose endpoint is the address of a machine that the spec no longer has.</summary>
+    public static void ThrowIfEndpointIsGone(DesiredState desired, ObservedState observed, EtcdSnapshot? snapshot, NodeSpec installed)
+    {
+        if (FreeEndpoint.Find(desired, observed) is not { } free || snapshot?.MemberAddresses.Contains($"{free.Address}") != true)
+        {
+            return;
+        }
+
+        var endpoint = NodeEndpoints.Format(installed);
+        throw new SlipwayException(FailureReason.Unsafe, $"the endpoint {free.Address} was the address of a control plane that is gone")
+        {
+            Expected = "an endpoint that leads to the restored control plane",
+            Found = free.Cause,
+            Step = NextStep.Do(
+                new ManualStep.EditSpec(Node: null, "endpoint", endpoint),
+                $"nothing was changed; set endpoint to {endpoint} in the spec, then run the same command again"
+            ),
+        };
     }
 
     /// <summary>Refuses to install an outdated Talos CA. Blank control planes would accept any secrets.</summary>

@@ -135,18 +135,6 @@ internal sealed class CiliumRestartPhase(
         kubernetes.DeleteAsync(new ManifestId("v1", "Pod", pod.Namespace, pod.Name), cancellationToken);
 }
 
-/// <summary>Marks the restore as finished, so that the same command starts a new restore from now on.</summary>
-internal sealed class FinishRestorePhase(RestoreProgress progress, IFacts latest) : Phase
-{
-    public static FinishRestorePhase For(RunContext run) => new(RestoreProgress.For(run), run.Facts);
-
-    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
-    {
-        progress.Finish(latest.Cluster.Etcd ?? []);
-        return Task.CompletedTask;
-    }
-}
-
 /// <summary>Waits until the nodes are Ready in Kubernetes, and Talos says that the control planes have finished their boot.</summary>
 internal sealed class RestoredNodesPhase(NodesPhase nodes, NodeFacts facts, DesiredState desired, IFacts latest, RunOptions options) : Phase
 {

@@ -1,0 +1,45 @@
+namespace Slipway.Core.Etcd.Effects;
+
+/// <summary>
+/// Checks that etcd still has the restored data, and marks the restore as finished. The same command then starts a new restore.
+/// </summary>
+/// <param name="acceptsOldData">True if the operator has chosen to keep the data of old members that undid the restore.</param>
+internal sealed class FinishRestorePhase(
+    bool acceptsOldData,
+    RestoreProgress progress,
+    NodeFacts nodes,
+    LocalFacts local,
+    ClusterSpec spec,
+    IFacts latest,
+    RunClock clock
+) : Phase
+{
+    public static FinishRestorePhase For(RunContext run, bool acceptsOldData) =>
+        new(acceptsOldData, RestoreProgress.For(run), NodeFacts.For(run), LocalFacts.For(run), run.Desired.Spec, run.Facts, run.Clock);
+
+    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        await clock.RetryUntilAsync(clock.Options.CheckupTime, ObserveMembersAsync, CreateUnknownMembersError, cancellationToken);
+        local.Observe();
+        if (!acceptsOldData && EtcdProblems.FindUndoneRestore(spec, latest.Snapshot()) is { } undone)
+        {
+            throw new SlipwayException(FailureReason.Unsafe, undone.Cause) { Step = undone.Step };
+        }
+
+        progress.Finish(latest.Cluster.Etcd!);
+    }
+
+    private static SlipwayException CreateUnknownMembersError(string reason) =>
+        new(FailureReason.TimedOut, "etcd does not list its members, so it is unknown whether it still has the restored data")
+        {
+            Found = reason,
+            Step = NextStep.SeeWhy(AdvisedCommand.Status),
+        };
+
+    /// <returns>Null if etcd has listed its members; otherwise the reason.</returns>
+    private async Task<string?> ObserveMembersAsync(CancellationToken cancellationToken)
+    {
+        await nodes.ObserveEtcdAsync(cancellationToken);
+        return latest.Cluster.Etcd is null ? latest.Cluster.Gaps.Etcd ?? "no response" : null;
+    }
+}
