@@ -52,6 +52,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     /// <summary>As Talos does while its etcd is slow or has no quorum.</summary>
     public bool HidesMemberId { get; set; }
 
+    public IReadOnlyList<UnmetCondition>? Unmet { get; set; }
+
     /// <summary>Of its Node in Kubernetes.</summary>
     public Dictionary<string, string> Labels { get; } = [];
 
@@ -605,6 +607,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return seen with
         {
             Links = Links,
+            Unmet = Unmet ?? seen.Unmet,
             NetworkKey = NetworkKey,
             Uuid = Uuid,
             Hostname = Hostname ?? seen.Hostname,

@@ -75,6 +75,7 @@ public static class ChangeRefusals
                     .Concat(EndpointRefusals.FindTaken(desired, observed))
                     .Concat(WithoutCluster(desired, observed))
                     .Concat(EvenControlPlanes(desired, observed))
+                    .Concat(FindJoinBesideStaleMember(desired, observed))
                     .Concat(PolicyRefusals.Find(desired, observed))
                     .Concat(ValidatorPortRefusals.Find(desired, observed))
                     .Concat(ValidatorRefusals.Find(desired, observed))
@@ -99,6 +100,26 @@ public static class ChangeRefusals
                 "add a control plane or make one a worker"
             );
         }
+    }
+
+    /// <summary>KubePrism may send a new kubelet to the API server of a stale member, where it never registers.</summary>
+    private static IEnumerable<ChangeRefusal> FindJoinBesideStaleMember(DesiredState desired, ObservedState observed)
+    {
+        var joining = desired.NodesInScope.Select(node => node.Name).Where(name => FindMode(name) == NodeMode.Maintenance).ToList();
+        var stale = observed.Cluster.StaleMembers.FirstOrDefault(name => FindMode(name) == NodeMode.Configured);
+        if (joining.Count > 0 && stale is not null)
+        {
+            var advice = EtcdAdvice.ForStaleMember(stale);
+            yield return new(
+                joining,
+                $"no node can join while {stale} runs an API server outside the cluster's etcd",
+                "only control planes that are members of etcd",
+                advice.Cause,
+                advice.Step
+            );
+        }
+
+        NodeMode? FindMode(string name) => observed.Nodes.GetValueOrDefault(name)?.Mode;
     }
 
     /// <summary>The first run of a cluster needs all of its nodes.</summary>
@@ -149,7 +170,7 @@ public static class ChangeRefusals
     )
     {
         var isWorker = node.Role == NodeRole.Worker;
-        if (FindKubernetesStep(observed, node, before, after) is { } version)
+        if (FindKubernetesStep(desired.Spec, observed, node, before, after) is { } version)
         {
             yield return version with
             {
@@ -238,6 +259,13 @@ public static class ChangeRefusals
             return null;
         }
 
+        // A machine whose hostname was changed by hand gets back the name of its own Node.
+        var binding = new NodeBinding(node, observed.Nodes[node.Name], observed.Cluster);
+        if (wanted == node.Name && binding is { HasSameUuid: true, HasOtherAddresses: false })
+        {
+            return null;
+        }
+
         // If another machine has the node's name, the mistake in the spec is the address.
         return NameRules.FindHolder(node, observed) is null ? NodeRenamed(node, name, wanted) : null;
     }
@@ -269,8 +297,19 @@ public static class ChangeRefusals
             $"{hint}; another name needs a new cluster"
         );
 
-    private static ChangeRefusal? FindKubernetesStep(ObservedState observed, NodeSpec node, RunningSettings before, RunningSettings after)
+    private static ChangeRefusal? FindKubernetesStep(
+        ClusterSpec spec,
+        ObservedState observed,
+        NodeSpec node,
+        RunningSettings before,
+        RunningSettings after
+    )
     {
+        if (FailedKubernetesUpgrade.IsRevertedBy(before, after, spec, node, observed))
+        {
+            return null;
+        }
+
         var runs = before.Kubernetes;
         if (runs.Count == 0 && ReleaseVersion.TryParse(observed.Cluster.NodeFor(node)?.KubeletVersion, out var kubelet))
         {

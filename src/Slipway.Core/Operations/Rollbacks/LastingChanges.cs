@@ -71,7 +71,7 @@ internal static class LastingChanges
                 yield return $"{node.Name} stays in the cluster: the run installed it";
             }
 
-            if (config is not null && found is { Config: { } live, Talos: { } talos } && RollbackTarget.IsDowngrade(config, live, talos))
+            if (config is not null && found is { Config: not null } && RollbackTarget.KeepsKubernetes(now.Spec, node, config, seen))
             {
                 yield return $"{node.Name} keeps its version of Kubernetes, which cannot be downgraded";
             }

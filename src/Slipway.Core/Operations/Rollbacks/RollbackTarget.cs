@@ -24,7 +24,7 @@ internal static class RollbackTarget
         var configs = now.Configs.ToDictionary();
         foreach (var node in nodes)
         {
-            configs[node.Name] = RestoreConfig(node, seen.Nodes[node.Name].Config!, former, now.Spec.Nodes);
+            configs[node.Name] = RestoreConfig(now.Spec, node, seen, former);
         }
 
         return now with
@@ -119,27 +119,30 @@ internal static class RollbackTarget
     /// Returns the previous config, with two exceptions. After a Kubernetes minor upgrade the current images stay, because an older version
     /// cannot read the newer data. The firewall stays open to nodes that have joined since.
     /// </summary>
-    private static Sensitive RestoreConfig(NodeSpec node, Sensitive live, FormerState former, IReadOnlyList<NodeSpec> nodes)
+    private static Sensitive RestoreConfig(ClusterSpec spec, NodeSpec node, ObservedState seen, FormerState former)
     {
+        var live = seen.Nodes[node.Name].Config!;
         if (!former.Configs.TryGetValue(node.Name, out var config))
         {
             return live;
         }
 
-        if (IsDowngrade(config, live, node.Talos!))
+        if (KeepsKubernetes(spec, node, config, seen))
         {
             config = new Sensitive(KubernetesImages.Replace(config.Reveal(), KubernetesImages.Compare(config.Reveal(), live.Reveal())));
         }
 
-        return FirewallPlanner.Open(config, live, nodes) ?? config;
+        return FirewallPlanner.Open(config, live, spec.Nodes) ?? config;
     }
 
-    /// <summary>Whether the former config would bring an older minor version of Kubernetes back.</summary>
-    internal static bool IsDowngrade(Sensitive former, Sensitive live, ReleaseVersion talos)
+    /// <summary>True if the previous config of a running node has a minor version of Kubernetes that cannot be brought back.</summary>
+    internal static bool KeepsKubernetes(ClusterSpec spec, NodeSpec node, Sensitive former, ObservedState seen)
     {
-        var before = RunningSettings.Read(former.Reveal(), talos).Kubernetes;
-        return RunningSettings
-            .Read(live.Reveal(), talos)
-            .Kubernetes.Any(now => before.TryGetValue(now.Key, out var then) && then.Line != now.Value.Line);
+        var machine = seen.Nodes[node.Name];
+        var talos = machine.Talos ?? spec.TalosOf(node);
+        var previous = RunningSettings.Read(former.Reveal(), talos);
+        var live = RunningSettings.Read(machine.Config!.Reveal(), talos);
+        var differs = live.Kubernetes.Any(now => previous.Kubernetes.TryGetValue(now.Key, out var then) && then.Line != now.Value.Line);
+        return differs && !FailedKubernetesUpgrade.IsRevertedBy(live, previous, spec, node, seen);
     }
 }

@@ -6,6 +6,7 @@ using Slipway.Core.Filter;
 using Slipway.Core.Fit;
 using Slipway.Core.Guard;
 using Slipway.Core.Identity;
+using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Refusals;
 using Slipway.Core.Registration;
 using Slipway.Core.Upgrades;
@@ -46,6 +47,7 @@ public static class Planner
         ImageRefusals.Warnings,
         UpgradeWarnings.Find,
         EtcdVersions.Warnings,
+        KubernetesFlags.Warnings,
         DeployedValidator.Warnings,
         EmptyDisks.Warnings,
         LedgerWarnings.Find,

@@ -204,7 +204,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             .. validators.Take(1),
             .. network,
             // A minor version stays as it is: the former config has the images that run now.
-            new(PhaseIds.Kubernetes, "Restore the patch release of Kubernetes", KubernetesPlanner.Plan, KubernetesPhase.For),
+            new(PhaseIds.Kubernetes, "Restore the version of Kubernetes", KubernetesPlanner.Plan, KubernetesPhase.For),
             new(
                 PhaseIds.ControlPlanes,
                 "Restore configs of control planes one at a time",

@@ -13,10 +13,11 @@ public static class KubernetesPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
+        var correctsFlags = ChangesMinorVersion(desired, observed);
         var nodes = desired
             .ActiveControlPlanes.OrderBy(node => Cidrs.SortKey(node.Address), StringComparer.Ordinal)
             .Concat(desired.ActiveWorkers)
-            .Select(node => (Spec: node, Images: Changes(desired, node, observed.Nodes.GetValueOrDefault(node.Name))))
+            .Select(node => (Spec: node, Images: ListChanges(desired, node, observed.Nodes.GetValueOrDefault(node.Name), correctsFlags)))
             .Where(node => node.Images.Count > 0)
             .ToList();
         return
@@ -31,6 +32,48 @@ public static class KubernetesPlanner
         seen is { Mode: NodeMode.Configured } && ConfigPlanner.Start(seen, desired.Configs[node.Name]) is { } live
             ? KubernetesImages.Compare(live, desired.Configs[node.Name].Reveal())
             : [];
+
+    /// <summary>True if a component on any node goes to another minor version.</summary>
+    internal static bool ChangesMinorVersion(DesiredState desired, ObservedState observed) =>
+        desired
+            .ActiveNodes.SelectMany(node => Changes(desired, node, observed.Nodes.GetValueOrDefault(node.Name)))
+            .Any(change => Images.VersionOf(change.Before) is { } before && before.Line != Images.VersionOf(change.After)?.Line);
+
+    /// <summary>
+    /// Lists the components that get another image. During a minor upgrade, also lists those that have the new image with previous flags:
+    /// such a component may be the one that has stopped the upgrade.
+    /// </summary>
+    internal static IReadOnlyList<KubernetesImageChange> ListChanges(
+        DesiredState desired,
+        NodeSpec node,
+        NodeObservation? seen,
+        bool correctsFlags
+    )
+    {
+        var images = Changes(desired, node, seen);
+        var wanted = desired.Configs[node.Name];
+        if (!correctsFlags || seen is not { Mode: NodeMode.Configured } || ConfigPlanner.Start(seen, wanted) is not { } live)
+        {
+            return images;
+        }
+
+        var changes = new List<KubernetesImageChange>();
+        foreach (var (part, image) in KubernetesImages.List(wanted.Reveal()))
+        {
+            var change = images.FirstOrDefault(change => change.Part == part);
+            if (KubernetesFlags.Correct(live, wanted.Reveal(), [part]) is not null)
+            {
+                change = (change ?? new(part, image, image)) with { CorrectsFlags = true };
+            }
+
+            if (change is not null)
+            {
+                changes.Add(change);
+            }
+        }
+
+        return changes;
+    }
 
     private static PlannedAction? ForNode(ClusterSpec spec, KubernetesStep step, NodeSpec node, IReadOnlyList<KubernetesImageChange> images)
     {
@@ -47,19 +90,23 @@ public static class KubernetesPlanner
                     : null
             )
             .FirstOrDefault(found => found is not null);
-        var action = PlannedAction.Update(
-            node.Name,
-            $"{(downgrade is null ? "upgrade" : "downgrade")} the {step.Title} to Kubernetes {spec.Kubernetes}"
-        ) with
+        var summary = changes.TrueForAll(change => change.Before == change.After)
+            ? $"restart the {step.Title} with the flags of the spec"
+            : $"{(downgrade is null ? "upgrade" : "downgrade")} the {step.Title} to Kubernetes {spec.Kubernetes}";
+        var action = PlannedAction.Update(node.Name, summary) with
         {
             Consequences =
             [
                 .. changes.Where(change => change.Part == KubernetesPart.ApiServer).SelectMany(Consequences),
+                .. changes.Where(change => change.CorrectsFlags).Select(DescribeFlags),
                 .. step == KubernetesStep.Kubelets ? [] : ApiServerRestarts.Describe(spec, node),
             ],
         };
         return action.With([.. changes.Select(change => PlannedChange.From(Show(change), Risks.None))]).As(downgrade);
     }
+
+    private static string DescribeFlags(KubernetesImageChange change) =>
+        $"{change.Part.Name} gets the feature gates of the spec in this step, and loses the flags that the spec removes";
 
     private static ConfigChange Show(KubernetesImageChange change) =>
         new()

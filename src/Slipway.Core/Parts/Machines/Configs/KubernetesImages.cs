@@ -26,6 +26,17 @@ internal static class KubernetesImages
         ];
     }
 
+    /// <summary>Lists the parts whose image the config names.</summary>
+    public static IEnumerable<(KubernetesPart Part, string Image)> List(string config)
+    {
+        var read = Read(Documents(config));
+        return from step in KubernetesStep.All
+            from part in step.Parts
+            let image = part.ImageIn(read)
+            where image is not null
+            select (part, image);
+    }
+
     /// <summary>The live config with these images, and with nothing else changed.</summary>
     public static string Replace(string live, IReadOnlyCollection<KubernetesImageChange> changes)
     {
@@ -72,7 +83,11 @@ internal static class KubernetesImages
 }
 
 /// <param name="Before">Null where the config left it to Talos.</param>
-internal sealed record KubernetesImageChange(KubernetesPart Part, string? Before, string After);
+internal sealed record KubernetesImageChange(KubernetesPart Part, string? Before, string After)
+{
+    /// <summary>True if the part's flags change too, so that a new minor version never starts with the previous ones.</summary>
+    public bool CorrectsFlags { get; init; }
+}
 
 /// <summary>A part of Kubernetes that Talos runs from an image, and where a machine config names that image.</summary>
 /// <param name="Kind">The document that names it from Talos 1.14 on.</param>

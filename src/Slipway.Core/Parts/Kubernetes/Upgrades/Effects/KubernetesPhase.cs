@@ -26,6 +26,9 @@ internal sealed class KubernetesPhase(
     RunClock clock
 ) : Phase
 {
+    /// <summary>Decided before the first change, because the last node's images no longer show that the minor version changes.</summary>
+    private bool _correctsFlags;
+
     public static KubernetesPhase For(RunContext run) =>
         new(
             NodeConnector.For(run),
@@ -57,6 +60,7 @@ internal sealed class KubernetesPhase(
             return;
         }
 
+        _correctsFlags = KubernetesPlanner.ChangesMinorVersion(desired, latest.Snapshot());
         var nodes = desired.Spec.Nodes.ToDictionary(node => node.Name);
         await PullAsync(actions, cancellationToken);
         if (!actions.All(KubernetesStep.Kubelets.Contains))
@@ -110,7 +114,10 @@ internal sealed class KubernetesPhase(
     )
     {
         var seen = await connector.ReachAsync(node, cancellationToken);
-        var changes = KubernetesPlanner.Changes(desired, node, seen).Where(change => step.Parts.Contains(change.Part)).ToList();
+        var changes = KubernetesPlanner
+            .ListChanges(desired, node, seen, _correctsFlags)
+            .Where(change => step.Parts.Contains(change.Part))
+            .ToList();
         if (changes.Count == 0)
         {
             log.Notice($"{node.Name}: the {step.Title} was already upgraded by someone else; skipping it");
@@ -118,6 +125,8 @@ internal sealed class KubernetesPhase(
         }
 
         var config = KubernetesImages.Replace(ConfigPlanner.Start(seen, desired.Configs[node.Name])!, changes);
+        var corrected = changes.Where(change => change.CorrectsFlags).Select(change => change.Part);
+        config = KubernetesFlags.Correct(config, desired.Configs[node.Name].Reveal(), corrected) ?? config;
         FormerFiles.KeepConfig(effects, desired, seen);
         effects.Keep($"configs/{node.Name}.kubernetes.yaml", ConfigRedactor.Redact(config));
         await effects.EffectAsync(action, async () =>

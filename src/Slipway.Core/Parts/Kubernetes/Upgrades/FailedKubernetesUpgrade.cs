@@ -1,0 +1,48 @@
+using Slipway.Core.Refusals;
+
+namespace Slipway.Core.KubernetesUpgrades;
+
+/// <summary>
+/// A minor upgrade of Kubernetes that stopped because its first API server does not start. That API server may go back, although Kubernetes
+/// supports no downgrade. Talos does not report whether it has served before.
+/// </summary>
+internal static class FailedKubernetesUpgrade
+{
+    /// <summary>True if the change from the node's live settings to the wanted ones takes such an API server back.</summary>
+    public static bool IsRevertedBy(
+        RunningSettings live,
+        RunningSettings wanted,
+        ClusterSpec spec,
+        NodeSpec node,
+        ObservedState observed
+    ) =>
+        live.Kubernetes.TryGetValue(KubernetesPart.ApiServer.Name, out var failed)
+        && wanted.Kubernetes.TryGetValue(KubernetesPart.ApiServer.Name, out var previous)
+        && (previous.Major, previous.Minor + 1) == (failed.Major, failed.Minor)
+        && CanRevert(spec, node, previous, observed);
+
+    /// <summary>True if the node's API server fails beside a working etcd, and all other components still have that version.</summary>
+    private static bool CanRevert(ClusterSpec spec, NodeSpec node, ReleaseVersion previous, ObservedState observed)
+    {
+        // Talos: controllers/runtime/machine_status.go, staticPodsCheck
+        var isFailing = observed
+            .Nodes[node.Name]
+            .Unmet.Any(unmet =>
+                unmet.Name == "staticPods" && unmet.Reason.Contains(KubernetesPart.ApiServer.Name, StringComparison.Ordinal)
+            );
+        return isFailing && observed.Cluster.HasEtcdMembers && spec.ControlPlanes.All(HasStayed);
+
+        bool HasStayed(NodeSpec controlPlane)
+        {
+            if (observed.Nodes.GetValueOrDefault(controlPlane.Name)?.Config is not { } config)
+            {
+                return false;
+            }
+
+            return RunningSettings
+                .Read(config.Reveal(), spec.TalosOf(controlPlane))
+                .Kubernetes.Where(part => controlPlane.Name != node.Name || part.Key != KubernetesPart.ApiServer.Name)
+                .All(part => previous.IsAtLeast(part.Value.Major, part.Value.Minor));
+        }
+    }
+}

@@ -1,0 +1,111 @@
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.KubernetesUpgrades;
+
+/// <summary>
+/// The flags that config patches give the components of Kubernetes. A minor version may remove a flag or a feature gate, and a component
+/// does not start with one that it does not know.
+/// </summary>
+internal static class KubernetesFlags
+{
+    private const string Key = "extraArgs";
+    private const string FeatureGates = "feature-gates";
+    private const string GatesKey = "featureGates";
+    private const int MaxNames = 12;
+
+    /// <summary>Names the flags that a pending minor upgrade would start the new version with.</summary>
+    public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
+    {
+        if (!KubernetesPlanner.ChangesMinorVersion(desired, observed))
+        {
+            yield break;
+        }
+
+        var names = desired.ActiveNodes.SelectMany(node => ListNames(Parse(desired.Configs[node.Name].Reveal()))).Distinct().ToList();
+        if (names.Count > 0)
+        {
+            var version = desired.Spec.Kubernetes;
+            yield return $"check that Kubernetes {version.Line} has these flags and feature gates, because a component does not start "
+                + $"with an unknown one: {ShortList.Names(names, MaxNames)}";
+        }
+    }
+
+    /// <summary>
+    /// Returns the live config without the flags that the wanted config removes from these components, and with its feature gates; null if
+    /// that changes nothing. Other changes are left out, because they may need a file that arrives with the rest of the config.
+    /// </summary>
+    public static string? Correct(string live, string wanted, IEnumerable<KubernetesPart> parts)
+    {
+        var documents = Parse(live);
+        var wantedDocuments = Parse(wanted);
+        var isCorrected = false;
+        foreach (var part in parts)
+        {
+            var section = FindSection(documents, part);
+            var wantedSection = FindSection(wantedDocuments, part);
+            isCorrected |= CorrectMap(section, wantedSection, Key, takesValue: name => name == FeatureGates);
+            isCorrected |= CorrectMap(FindSettings(section), FindSettings(wantedSection), GatesKey, takesValue: _ => true);
+        }
+
+        return isCorrected ? MachineConfigText.Write(documents) : null;
+    }
+
+    /// <summary>Removes the entries under a key that the wanted section lacks. Returns true if anything has changed.</summary>
+    /// <param name="takesValue">Selects the entries that also get their wanted value.</param>
+    private static bool CorrectMap(YamlMappingNode? section, YamlMappingNode? wantedSection, string key, Func<string, bool> takesValue)
+    {
+        if (section?.Find(key) is not YamlMappingNode entries)
+        {
+            return false;
+        }
+
+        var wantedEntries = wantedSection?.Find(key) as YamlMappingNode;
+        var isCorrected = false;
+        foreach (var name in entries.Children.Keys.Select(entry => entry.KeyText()).ToList())
+        {
+            var value = wantedEntries?.Find(name);
+            if (value is null || (takesValue(name) && value.Text() != entries.Find(name).Text()))
+            {
+                entries.Put(name, value?.Copy());
+                isCorrected = true;
+            }
+        }
+
+        // The comparison of configs would see a difference between an empty mapping and none.
+        if (entries.Children.Count == 0 && wantedEntries is null)
+        {
+            section.Put(key, null);
+        }
+
+        return isCorrected;
+    }
+
+    /// <summary>Finds the component's configuration file, which Talos calls extraConfig for the kubelet up to 1.13.</summary>
+    private static YamlMappingNode? FindSettings(YamlMappingNode? section) =>
+        (section?.Find("extraConfig") ?? section?.Find("config")) as YamlMappingNode;
+
+    private static IEnumerable<string> ListNames(IReadOnlyList<ConfigDocument> documents)
+    {
+        foreach (var part in KubernetesStep.All.SelectMany(step => step.Parts))
+        {
+            var section = FindSection(documents, part);
+            foreach (var (name, value) in (section?.Find(Key) as YamlMappingNode ?? []).Children)
+            {
+                var flag = name.KeyText();
+                var gates = (value.Text() ?? "").Split(',').Select(gate => gate.Split('=')[0].Trim());
+                yield return flag == FeatureGates ? $"{part.Name} --{flag} ({string.Join(", ", gates)})" : $"{part.Name} --{flag}";
+            }
+
+            if (FindSettings(section)?.Find(GatesKey) is YamlMappingNode { Children.Count: > 0 } configured)
+            {
+                yield return $"{part.Name} featureGates ({string.Join(", ", configured.Children.Keys.Select(key => key.KeyText()))})";
+            }
+        }
+    }
+
+    private static YamlMappingNode? FindSection(IReadOnlyList<ConfigDocument> documents, KubernetesPart part) =>
+        documents.FirstOrDefault(document => document.Kind == part.Kind)?.Root
+        ?? documents.FirstOrDefault(document => document.Kind == ConfigDocument.LegacyKind)?.Root.FindPath(part.Field) as YamlMappingNode;
+
+    private static IReadOnlyList<ConfigDocument> Parse(string config) => MachineConfigText.Parse("config", config, new List<Diagnostic>());
+}
