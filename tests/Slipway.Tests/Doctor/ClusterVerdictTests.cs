@@ -292,6 +292,21 @@ public sealed class ClusterVerdictTests
         };
     }
 
+    [Theory]
+    [InlineData(false, "'slipway up' would be refused: cp1: it is harmful; set name to lab in the spec")]
+    [InlineData(true, "run 'slipway up', which shows the plan and asks")]
+    public void A_pending_change_that_up_would_refuse_gets_the_way_out_of_that_refusal(bool isRetry, string fix)
+    {
+        var step = isRetry ? NextStep.Retry("run the same command again") : new NextStep("set name to lab in the spec");
+        var facts = new VerdictFacts("lab")
+        {
+            Pending = new Plan([PlannedAction.Update("cp1", "change 1 setting")], []),
+            UpRefusal = new(["cp1"], "it is harmful", "lab", "other", step),
+        };
+
+        Assert.Equal(fix, Assert.Single(ClusterVerdict.Decide(facts).Findings).Fix);
+    }
+
     private static ValidatorReport Member(string node, ValidatorState state) =>
         new()
         {

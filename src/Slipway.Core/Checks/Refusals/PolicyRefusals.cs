@@ -33,10 +33,6 @@ internal static class PolicyRefusals
     public static bool Enforces(JsonObject values) =>
         new ValueReader(values).Flag("hostFirewall/enabled") && !CiliumPlanner.IsAudit(values);
 
-    /// <summary>Returns the refusal of a spec that enforces policies while 'slipway policy audit' is in effect; null otherwise.</summary>
-    public static ChangeRefusal? FindAuditOverride(DesiredState desired, ObservedState observed) =>
-        WantsEnforcement(desired) ? SwitchedToAudit(desired, observed) : null;
-
     private static bool WantsEnforcement(DesiredState desired) =>
         desired.Spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues);
 
@@ -71,7 +67,7 @@ internal static class PolicyRefusals
                 "the same mode in the spec and on the nodes",
                 "policies.audit: false in the spec, and Cilium agents in audit mode",
                 "to keep audit mode while you correct the policies, set policies.audit: true; to enforce the cluster's present policies "
-                    + "again, run 'slipway policy enforce'"
+                    + "again, apply any pending change of a node with 'slipway up --node NAME', and then run 'slipway policy enforce'"
             )
             : null;
 

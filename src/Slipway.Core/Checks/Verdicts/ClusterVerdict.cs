@@ -1,6 +1,7 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
 using Slipway.Core.Filter;
+using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Validators;
 
@@ -23,8 +24,8 @@ internal sealed record VerdictFacts(string Cluster)
     /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
     public bool HasOtherKubernetesCa { get; init; }
 
-    /// <summary>What to do if 'up' refuses the pending changes because 'policy audit' is in effect; null otherwise.</summary>
-    public string? AuditOverrideFix { get; init; }
+    /// <summary>The first reason why 'up' would refuse to run; null if there is none.</summary>
+    public ChangeRefusal? UpRefusal { get; init; }
 
     /// <summary>Says that the cluster has no Cilium; null when it has one, or that is not known.</summary>
     public Advice? MissingNetwork { get; init; }
@@ -87,7 +88,7 @@ internal sealed class ClusterVerdict
             .. FindInPlan(),
             .. FindEditsAndLeftovers(),
         ];
-        Findings = [.. Sort(all.Select(AvoidFailedImage))];
+        Findings = [.. Sort(all.Select(AvoidFailedImage).Select(AvoidRefusedUp))];
     }
 
     /// <summary>Worst first; empty when all that was asked for is well.</summary>
@@ -107,6 +108,9 @@ internal sealed class ClusterVerdict
         && _away.Exists(node => node.Advice?.Step.Options is [{ Manual: ManualStep.RestoreSecrets }, ..]);
 
     public static ClusterVerdict Decide(VerdictFacts facts) => new(facts);
+
+    /// <summary>Returns the way out of a refusal, for an operator who has not run 'up' yet.</summary>
+    public static NextStep SuggestForRefusedUp(ChangeRefusal refusal) => refusal.Step.After($"'slipway up' would be refused: {refusal}");
 
     /// <summary>Tells whether a finding says what has become of the node, so that its errors would only repeat that.</summary>
     public bool ExplainsNode(string? name) => _away.Exists(node => node.Node.Name == name);
@@ -141,12 +145,18 @@ internal sealed class ClusterVerdict
         return isAwaitingSpare ? (FindingKind.NodeAway, 1) : (finding.Kind, 0);
     }
 
-    /// <summary>No advice can be followed without the secrets, and a wrong address in the spec stops the repair of other nodes.</summary>
+    /// <summary>
+    /// No advice can be followed without the secrets. A wrong address in the spec and a stale etcd member stop the repair of other nodes.
+    /// </summary>
     private IEnumerable<ClusterFinding> Sort(IEnumerable<ClusterFinding> findings) =>
         findings
             .OrderByDescending(finding => finding.Step?.Manual is ManualStep.RestoreSecrets)
             .ThenBy(GetRank)
-            .ThenByDescending(finding => _away.Exists(away => away.Node.Name == finding.Subject && away.State == NodeState.Moved));
+            .ThenByDescending(finding => IsAboutNode(finding, NodeState.Moved))
+            .ThenByDescending(finding => IsAboutNode(finding, NodeState.StaleMember));
+
+    private bool IsAboutNode(ClusterFinding finding, NodeState state) =>
+        _away.Exists(away => away.Node.Name == finding.Subject && away.State == state);
 
     private ClusterFinding Describe(ValidatorCondition validator)
     {
@@ -213,6 +223,21 @@ internal sealed class ClusterVerdict
 
         var correctsImage = step.Manual == ImageFixes.SetInstaller(failed.Target);
         return correctsImage ? finding : finding with { Step = ImageFixes.CorrectFirst(failed.Target, finding.Step) };
+    }
+
+    /// <summary>Replaces a plain 'up' that would be refused. A refusal that asks to repeat the command needs that command first.</summary>
+    private ClusterFinding AvoidRefusedUp(ClusterFinding finding)
+    {
+        var suggestsUp = finding.Step?.Options is [{ Manual: null } only] && only.Command == AdvisedCommand.Up;
+        if (!suggestsUp || _facts.UpRefusal is not { } refusal || refusal.Step.Options.Any(option => option.Manual is ManualStep.Retry))
+        {
+            return finding;
+        }
+
+        return finding with
+        {
+            Step = SuggestForRefusedUp(refusal),
+        };
     }
 
     /// <summary>Where the daemon has planned a node's install, approving it is the way.</summary>
@@ -294,7 +319,7 @@ internal sealed class ClusterVerdict
             return "bring back the control planes first";
         }
 
-        return NextStep.FromText(_facts.AuditOverrideFix) ?? NextStep.Run(AdvisedCommand.Up).Append(", which shows the plan and asks");
+        return NextStep.Run(AdvisedCommand.Up).Append(", which shows the plan and asks");
     }
 
     private IEnumerable<ClusterFinding> FindInPlan()

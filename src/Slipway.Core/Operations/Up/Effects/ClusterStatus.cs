@@ -5,6 +5,8 @@ using Slipway.Core.Configs.Effects;
 using Slipway.Core.Daemon;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Etcd;
+using Slipway.Core.Guard;
+using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity;
 using Slipway.Core.Operating;
 using Slipway.Core.Refusals;
@@ -99,8 +101,8 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.HasOtherKubernetesCa"/>
     internal bool HasOtherKubernetesCa { get; init; }
 
-    /// <inheritdoc cref="VerdictFacts.AuditOverrideFix"/>
-    internal string? AuditOverrideFix { get; init; }
+    /// <inheritdoc cref="VerdictFacts.UpRefusal"/>
+    internal ChangeRefusal? UpRefusal { get; init; }
 
     /// <summary>What is wrong, worst first.</summary>
     [JsonInclude]
@@ -117,7 +119,7 @@ public sealed record ClusterStatus
             UpgradeFindings = UpgradeFindings,
             MissingNetwork = MissingNetwork,
             HasOtherKubernetesCa = HasOtherKubernetesCa,
-            AuditOverrideFix = AuditOverrideFix,
+            UpRefusal = UpRefusal,
             Validators = WantedValidators,
             Reports = Validators,
             Pending = Pending with { Actions = [.. Pending.Actions.Where(action => action.Phase != PhaseIds.Access), .. FileRenewals] },
@@ -228,6 +230,7 @@ public sealed record ClusterStatus
     {
         var desired = run.Wanted;
         await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
+        await ObserveGoneControlPlanesAsync(run, cancellationToken);
         var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot());
         var status = From(run, observed, Planner.Plan(desired, observed));
         return status with { MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster) };
@@ -252,7 +255,7 @@ public sealed record ClusterStatus
                 observed.Cluster is { Etcd: null, EtcdNodes: { } answers } && answers.Any(answer => answer.Status is { LeaderId: null }),
             UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
-            AuditOverrideFix = PolicyRefusals.FindAuditOverride(desired, observed)?.Hint,
+            UpRefusal = ChangeRefusals.Find(desired, observed) is [var refusal, ..] ? refusal : null,
             Nodes = [.. desired.ActiveNodes.Select(node => DescribeNode(node, conditions[node.Name], observed))],
             Etcd = voters?.Select(member => member.Hostname).Order(StringComparer.Ordinal).ToList(),
             ApiReady = observed.Cluster.ApiReady,
@@ -265,7 +268,10 @@ public sealed record ClusterStatus
             AuditsPolicies = observed.Cluster.DeployedRelease is { } deployed
                 ? CiliumPlanner.IsAudit(deployed.Values) || observed.Cluster.SwitchedToAudit.Count > 0
                 : null,
-            Pending = pending with { Problems = [.. EtcdProblems.Find(desired.Spec, observed), .. pending.Problems] },
+            Pending = pending with
+            {
+                Problems = [.. EtcdProblems.Find(desired.Spec, observed), .. FindSecondMachines(desired, observed), .. pending.Problems],
+            },
             Certificates =
             [
                 .. ReadAuthorities(desired, run.Ports.Time.GetUtcNow()),
@@ -274,6 +280,32 @@ public sealed record ClusterStatus
             ],
         };
     }
+
+    /// <summary>A restore is refused unless it names these machines, so its advice must know them.</summary>
+    private static async Task ObserveGoneControlPlanesAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        if (run.Facts.Cluster.Etcd is not null)
+        {
+            return;
+        }
+
+        try
+        {
+            var unknown = await DiscoveredControlPlanes.For(run).FindUnknownAsync(cancellationToken);
+            var gone = unknown.Where(found => !found.Responds).Select(found => found.Node.Name);
+            run.Facts.Cluster = run.Facts.Cluster with { GoneControlPlanes = [.. gone] };
+        }
+        catch (SlipwayException)
+        {
+            // The restore asks again, and names what is missing.
+        }
+    }
+
+    private static IEnumerable<UnmetVerification> FindSecondMachines(DesiredState desired, ObservedState observed) =>
+        from node in desired.ActiveNodes
+        let second = NameRules.FindSecondMachine(node, observed)
+        where second is not null
+        select new UnmetVerification(PhaseIds.Nodes, $"one machine runs as {node.Name}", node.Name, second.Message) { Step = second.Step };
 
     private static NodeStatus DescribeNode(NodeSpec node, NodeCondition condition, ObservedState observed)
     {
