@@ -54,13 +54,13 @@ public sealed class RestoreTests
         var refused = await lab.UpAsync();
         Assert.Equal(7, refused.ExitCode);
         Assert.Contains("slipway node reset cp2", refused.Error, StringComparison.Ordinal);
-        foreach (var index in Enumerable.Range(1, 2))
-        {
-            var name = $"cp{index + 1}";
-            Ended(await lab.SlipwayAsync("node", "reset", name, "--yes"));
-            var fingerprint = lab.Host.Nodes[index].MaintenanceFingerprint;
-            Ended(await lab.SlipwayAsync("reprovision", name, "--trust-fingerprint", $"{name}={fingerprint}", "--yes"));
-        }
+        Ended(await lab.SlipwayAsync("node", "reset", "cp2", "--yes"));
+        var tooEarly = await ReprovisionAsync(1);
+        Assert.Equal(7, tooEarly.ExitCode);
+        Assert.Contains("slipway node reset cp3", tooEarly.Error, StringComparison.Ordinal);
+        Ended(await lab.SlipwayAsync("node", "reset", "cp3", "--yes"));
+        Ended(await ReprovisionAsync(1));
+        Ended(await ReprovisionAsync(2));
 
         Assert.Contains("same cluster ID", await RestoreAndReturnAsync(), StringComparison.Ordinal);
         var undone = await lab.SlipwayAsync("etcd", "status");
@@ -68,6 +68,13 @@ public sealed class RestoreTests
         Assert.Contains("old members have returned", undone.Out, StringComparison.Ordinal);
         Ended(await lab.SlipwayAsync("etcd", "restore", "--resume", "--yes"));
         Ended(await lab.SlipwayAsync("status", "--detailed-exitcode"));
+
+        Task<SlipwayProcess> ReprovisionAsync(int index)
+        {
+            var name = $"cp{index + 1}";
+            var fingerprint = lab.Host.Nodes[index].MaintenanceFingerprint;
+            return lab.SlipwayAsync("reprovision", name, "--trust-fingerprint", $"{name}={fingerprint}", "--yes");
+        }
 
         async Task<string> RestoreAndReturnAsync()
         {
