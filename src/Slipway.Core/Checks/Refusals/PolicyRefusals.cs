@@ -33,6 +33,10 @@ internal static class PolicyRefusals
     public static bool Enforces(JsonObject values) =>
         new ValueReader(values).Flag("hostFirewall/enabled") && !CiliumPlanner.IsAudit(values);
 
+    /// <summary>Returns the refusal of a spec that enforces policies while 'slipway policy audit' is in effect; null otherwise.</summary>
+    public static ChangeRefusal? FindAuditOverride(DesiredState desired, ObservedState observed) =>
+        WantsEnforcement(desired) ? SwitchedToAudit(desired, observed) : null;
+
     private static bool WantsEnforcement(DesiredState desired) =>
         desired.Spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues);
 

@@ -3,6 +3,7 @@ using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Identity;
 using Slipway.Core.Policies.Effects;
+using Slipway.Core.Refusals;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 
@@ -46,6 +47,7 @@ internal static class KeylessCheck
         {
             Checked = conditions.Select(one => one.Condition.Description).ToHashSet(),
             NotChecked = LeftOut,
+            UpRefusal = PolicyRefusals.FindAuditOverride(desired, observed),
         };
 
         bool IsUnreadConfig(UnknownPart part) => part.Node is { } name && observed.Nodes[name].Mode == NodeMode.Configured;

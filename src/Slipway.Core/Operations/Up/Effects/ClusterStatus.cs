@@ -233,10 +233,16 @@ public sealed record ClusterStatus
         await ObserveGoneControlPlanesAsync(run, cancellationToken);
         var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot());
         var status = From(run, observed, Planner.Plan(desired, observed));
-        return status with { MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster) };
+        return status with
+        {
+            MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster),
+            UpRefusal = ChangeRefusals.Find(desired, observed) is [var refusal, ..] ? refusal : null,
+        };
     }
 
-    /// <summary>Creates a status without <see cref="MissingNetwork"/>, which only a caller that has read the Helm release knows.</summary>
+    /// <summary>
+    /// Creates a status without <see cref="MissingNetwork"/> and <see cref="UpRefusal"/>, which need the Helm release and machine configs.
+    /// </summary>
     internal static ClusterStatus From(RunContext run, ObservedState observed, Plan pending)
     {
         var desired = run.Wanted;
@@ -255,7 +261,6 @@ public sealed record ClusterStatus
                 observed.Cluster is { Etcd: null, EtcdNodes: { } answers } && answers.Any(answer => answer.Status is { LeaderId: null }),
             UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
-            UpRefusal = ChangeRefusals.Find(desired, observed) is [var refusal, ..] ? refusal : null,
             Nodes = [.. desired.ActiveNodes.Select(node => DescribeNode(node, conditions[node.Name], observed))],
             Etcd = voters?.Select(member => member.Hostname).Order(StringComparer.Ordinal).ToList(),
             ApiReady = observed.Cluster.ApiReady,
