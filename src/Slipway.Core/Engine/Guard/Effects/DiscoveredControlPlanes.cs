@@ -31,7 +31,8 @@ internal sealed class DiscoveredControlPlanes(ITalosFleet fleet, ClusterSpec spe
     private async Task<UnknownControlPlane> ProbeAsync(NodeSpec witness, string name, CancellationToken cancellationToken)
     {
         var node = witness with { Name = name, Identity = new NodeIdentity(), MaintenanceFingerprint = null, MaintenanceAddress = null };
-        foreach (var address in await fleet.Node(witness).DiscoveredAddressesAsync(name, cancellationToken))
+        var addresses = await fleet.Node(witness).DiscoveredAddressesAsync(name, cancellationToken);
+        foreach (var address in addresses)
         {
             node = node with { Address = address };
             var seen = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
@@ -41,8 +42,9 @@ internal sealed class DiscoveredControlPlanes(ITalosFleet fleet, ClusterSpec spe
             }
         }
 
-        return new(node, Responds: false);
+        return new(node, Responds: addresses.Count > 0 ? false : null);
     }
 }
 
-internal sealed record UnknownControlPlane(NodeSpec Node, bool Responds);
+/// <param name="Responds">Null if discovery knows no address of the node.</param>
+internal sealed record UnknownControlPlane(NodeSpec Node, bool? Responds);

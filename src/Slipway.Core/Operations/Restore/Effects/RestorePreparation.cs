@@ -116,7 +116,7 @@ internal static class RestorePreparation
         var discovered = await DiscoveredControlPlanes.For(run).FindUnknownAsync(cancellationToken);
         if (discovered.Find(found => found.Node.Name == name) is { } named)
         {
-            return named.Responds ? throw RestoreRefusals.NotDead(named.Node) : named.Node;
+            return named.Responds == true ? throw RestoreRefusals.NotDead(named.Node) : named.Node;
         }
 
         var known = discovered.Select(found => found.Node).Concat(run.Desired.Spec.Nodes).Select(node => node.Name);

@@ -297,7 +297,7 @@ public sealed record ClusterStatus
         try
         {
             var unknown = await DiscoveredControlPlanes.For(run).FindUnknownAsync(cancellationToken);
-            var gone = unknown.Where(found => !found.Responds).Select(found => found.Node.Name);
+            var gone = unknown.Where(found => found.Responds == false).Select(found => found.Node.Name);
             run.Facts.Cluster = run.Facts.Cluster with { GoneControlPlanes = [.. gone] };
         }
         catch (SlipwayException)
