@@ -238,6 +238,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
                     Taints = config.NodeTaints,
                     RegistersWithTaints = node.Traits.Version.IsAtLeast(1, 14),
                     SystemUuid = node.Info.Hardware.Uuid,
+                    BootId = () => node.BootId,
                     OsImage = $"Talos ({node.Traits.Version})",
                     KernelVersion = "6.12.0-talos",
                     Version = version,

@@ -58,6 +58,9 @@ public sealed record RehearsedKubelet
     /// <summary>The machine's SMBIOS UUID.</summary>
     public string SystemUuid { get; init; } = "";
 
+    /// <summary>Reads the ID of the machine's current boot; null for a kubelet without a simulated machine.</summary>
+    internal Func<string>? BootId { get; init; }
+
     /// <summary>Shown as the node's OS image.</summary>
     public string OsImage { get; init; } = "Talos";
 

@@ -138,7 +138,9 @@ public static class ChangeRefusals
             : [];
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
-        Find(desired, observed).Select(refusal => $"{PlanWarning.RefusalPrefix}{refusal}; {refusal.Hint}");
+        Find(desired, observed).Select(ToWarning);
+
+    internal static string ToWarning(ChangeRefusal refusal) => $"{PlanWarning.RefusalPrefix}{refusal}; {refusal.Hint}";
 
     /// <summary>Lists the running nodes whose config differs from the wanted one.</summary>
     private static IEnumerable<(NodeSpec Node, RunningSettings Before, RunningSettings After)> ListChangingNodes(

@@ -24,9 +24,6 @@ internal sealed record VerdictFacts(string Cluster)
     /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
     public bool HasOtherKubernetesCa { get; init; }
 
-    /// <summary>The first reason why 'up' would refuse to run; null if there is none.</summary>
-    public ChangeRefusal? UpRefusal { get; init; }
-
     /// <summary>Says that the cluster has no Cilium; null when it has one, or that is not known.</summary>
     public Advice? MissingNetwork { get; init; }
 
@@ -229,15 +226,13 @@ internal sealed class ClusterVerdict
     private ClusterFinding AvoidRefusedUp(ClusterFinding finding)
     {
         var suggestsUp = finding.Step?.Options is [{ Manual: null } only] && only.Command == AdvisedCommand.Up;
-        if (!suggestsUp || _facts.UpRefusal is not { } refusal || refusal.Step.Options.Any(option => option.Manual is ManualStep.Retry))
+        if (!suggestsUp || _facts.Pending.Refusals is not [var refusal, ..])
         {
             return finding;
         }
 
-        return finding with
-        {
-            Step = SuggestForRefusedUp(refusal),
-        };
+        var asksToRepeat = refusal.Step.Options.Any(option => option.Manual is ManualStep.Retry);
+        return asksToRepeat ? finding : finding with { Step = SuggestForRefusedUp(refusal) };
     }
 
     /// <summary>Where the daemon has planned a node's install, approving it is the way.</summary>

@@ -1,3 +1,4 @@
+using Slipway.Core.Refusals;
 using System.ComponentModel;
 using System.Text.Json.Serialization;
 
@@ -36,6 +37,9 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 
     /// <summary>Those of <see cref="Warnings"/> that a verdict, an error or another finding may report in other words.</summary>
     internal IReadOnlyList<PlanWarning> ConditionWarnings { get; init; } = [];
+
+    /// <summary>The reasons why 'up' would refuse this plan. Each is also one of the <see cref="Warnings"/>.</summary>
+    internal IReadOnlyList<ChangeRefusal> Refusals { get; init; } = [];
 
     /// <summary>True when no node could be checked, so that the lack of actions says nothing.</summary>
     internal bool SawNoNode { get; init; }

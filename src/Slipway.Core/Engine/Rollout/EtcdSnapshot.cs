@@ -16,9 +16,6 @@ public sealed record EtcdSnapshot(string Path, long Bytes, string Sha256, string
     /// <inheritdoc cref="SnapshotMarks.Newest"/>
     internal DateTimeOffset? Newest { get; init; }
 
-    /// <inheritdoc cref="SnapshotMarks.MemberAddresses"/>
-    internal IReadOnlyCollection<string> MemberAddresses { get; init; } = [];
-
     /// <summary>Whether it is of the cluster with this Kubernetes CA; null when the file does not tell.</summary>
     public bool? IsOf(string caPem) =>
         Authorities.Count == 0 ? null : Authorities.Any(pem => pem.Contains(SnapshotMarks.Normalize(caPem), StringComparison.Ordinal));
@@ -37,9 +34,6 @@ internal sealed partial class SnapshotMarks
     /// <summary>Certificates of Kubernetes CAs, as <see cref="Normalize"/> leaves them.</summary>
     public HashSet<string> Authorities { get; } = [];
 
-    /// <summary>The addresses of the etcd members, which are those of the control planes when the snapshot was taken.</summary>
-    public HashSet<string> MemberAddresses { get; } = [];
-
     /// <summary>When a kubelet last renewed its Lease; null when none did.</summary>
     public DateTimeOffset? Newest { get; private set; }
 
@@ -51,7 +45,6 @@ internal sealed partial class SnapshotMarks
             Authorities.Add(Normalize(found.Groups[1].Value));
         }
 
-        MemberAddresses.UnionWith(PeerUrl().Matches(text).Select(found => found.Groups[1].Value));
         foreach (Match found in Renewal().Matches(text))
         {
             var seconds = found.Groups[1].Value.Select((digit, index) => (digit & 0x7FL) << (7 * index)).Sum();
@@ -71,10 +64,6 @@ internal sealed partial class SnapshotMarks
         RegexOptions.Singleline
     )]
     private static partial Regex RootCa();
-
-    /// <summary>The first peer URL of a member, which etcd stores as JSON (etcd: server/storage/schema/membership.go).</summary>
-    [GeneratedRegex(@"""peerURLs"":\[""https://\[?([0-9a-f.:]+?)\]?:2380""")]
-    private static partial Regex PeerUrl();
 
     /// <summary>The last time in the Lease, which is its renewTime: seconds since 1970 as a varint of five bytes.</summary>
     [GeneratedRegex(

@@ -24,7 +24,6 @@ public static class Planner
     /// <summary>Sources of the warnings shown before a run, one for each part of a cluster.</summary>
     private static readonly Func<DesiredState, ObservedState, IEnumerable<string>>[] s_warnings =
     [
-        ChangeRefusals.Warnings,
         MemoryBootRefusals.Warnings,
         EndpointRefusals.Warnings,
         PolicyRefusals.Warnings,
@@ -64,9 +63,11 @@ public static class Planner
             .. ValidatorRefusals.Warnings(desired, trusted),
             .. EtcdProblems.Warnings(desired, trusted).Select(text => new PlanWarning(text)),
         ];
+        var refusals = ChangeRefusals.Find(desired, trusted);
         List<string> warnings =
         [
             .. conditionWarnings.Select(warning => warning.Text),
+            .. refusals.Select(ChangeRefusals.ToWarning),
             .. s_warnings.SelectMany(find => find(desired, trusted)),
         ];
         if (DeferralRule.Find(desired, trusted, actions) is { } deferral)
@@ -80,6 +81,7 @@ public static class Planner
         return new Plan(RemoveDuplicates(actions), warnings)
         {
             ConditionWarnings = conditionWarnings,
+            Refusals = refusals,
             SawNoNode = trusted.Nodes.Values.All(node => node.Mode == NodeMode.Unreachable),
             Unknown = [.. UnknownParts.Find(desired, trusted, KubernetesCas.ExplainSilentApi(desired, trusted))],
             LeftoverAdvice = leftovers,

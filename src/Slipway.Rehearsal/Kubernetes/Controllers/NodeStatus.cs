@@ -67,7 +67,7 @@ internal static class NodeStatus
             ["operatingSystem"] = "linux",
             ["architecture"] = "amd64",
             ["systemUUID"] = kubelet.SystemUuid,
-            ["bootID"] = $"rehearsal-{state.Boot}",
+            ["bootID"] = kubelet.BootId?.Invoke() ?? $"rehearsal-{state.Boot}",
         };
 
         void Set(string type, string word, string reason, string message) => Conditions.Set(status, type, word, reason, message, now);

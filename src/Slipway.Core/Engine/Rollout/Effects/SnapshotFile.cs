@@ -118,7 +118,6 @@ public static class SnapshotFile
             {
                 IsCopy = isCopy,
                 Newest = marks.Newest,
-                MemberAddresses = marks.MemberAddresses,
             };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -42,12 +42,13 @@ internal static class KeylessCheck
             Unknown = [.. UnknownParts.Find(desired, observed).Where(part => !IsUnreadConfig(part))],
             Problems = [.. unmet.OfType<UnmetVerification>()],
             LeftoverAdvice = leftovers,
+            // The other refusals need machine configs.
+            Refusals = PolicyRefusals.FindAuditOverride(desired, observed) is { } refusal ? [refusal] : [],
         };
         return ClusterStatus.From(run, observed, pending) with
         {
             Checked = conditions.Select(one => one.Condition.Description).ToHashSet(),
             NotChecked = LeftOut,
-            UpRefusal = PolicyRefusals.FindAuditOverride(desired, observed),
         };
 
         bool IsUnreadConfig(UnknownPart part) => part.Node is { } name && observed.Nodes[name].Mode == NodeMode.Configured;

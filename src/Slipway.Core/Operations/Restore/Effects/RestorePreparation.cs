@@ -21,9 +21,9 @@ internal static class RestorePreparation
         run.LeaveOut([.. absent.Dead, .. absent.LeftBlank]);
         RestoreRefusals.ThrowIfSecretsAreRefused(run.Wanted, observed);
         ThrowIfOtherMachine(run);
-        if (absent.ToInstall is [var installed, ..])
+        if (absent.ToInstall is [var installed, ..] && request.File is { } snapshot)
         {
-            RestoreRefusals.ThrowIfEndpointIsGone(run.Desired, observed, request.File, installed);
+            await RestoreRefusals.ThrowIfEndpointIsGoneAsync(run.Desired, observed, snapshot, installed, cancellationToken);
         }
 
         var facts = await SurveyEtcdAsync(run, request, absent, observed, cancellationToken);
@@ -86,9 +86,11 @@ internal static class RestorePreparation
         var spec = run.Desired.Spec;
         var dead = absent.Dead.ToList();
         var memberNames = health.Members?.Select(member => member.Hostname) ?? [];
-        foreach (var name in request.Dead.Except(spec.Nodes.Select(node => node.Name)).Except(memberNames))
+        var unlisted = request.Dead.Except(spec.Nodes.Select(node => node.Name)).Except(memberNames).ToList();
+        if (unlisted.Count > 0)
         {
-            dead.Add(await FindDeadInDiscoveryAsync(run, name, cancellationToken));
+            var discovered = await DiscoveredControlPlanes.For(run).FindUnknownAsync(cancellationToken);
+            dead.AddRange(unlisted.Select(name => FindDead(spec, discovered, name)));
         }
 
         // Dead nodes outside the spec are accepted only if etcd has no leader. Otherwise they may be the members that keep it running.
@@ -111,15 +113,14 @@ internal static class RestorePreparation
     }
 
     /// <summary>Finds a dead control plane that is not in the spec.</summary>
-    private static async Task<NodeSpec> FindDeadInDiscoveryAsync(RunContext run, string name, CancellationToken cancellationToken)
+    private static NodeSpec FindDead(ClusterSpec spec, List<UnknownControlPlane> discovered, string name)
     {
-        var discovered = await DiscoveredControlPlanes.For(run).FindUnknownAsync(cancellationToken);
         if (discovered.Find(found => found.Node.Name == name) is { } named)
         {
             return named.Responds == true ? throw RestoreRefusals.NotDead(named.Node) : named.Node;
         }
 
-        var known = discovered.Select(found => found.Node).Concat(run.Desired.Spec.Nodes).Select(node => node.Name);
+        var known = discovered.Select(found => found.Node).Concat(spec.Nodes).Select(node => node.Name);
         var expected = $"one of {string.Join(", ", known.Take(20))}";
         throw new BadInputException([Diagnostic.ForFile("--dead", $"neither the spec nor Talos knows a node '{name}'", expected, null)]);
     }

@@ -59,9 +59,16 @@ internal static class RestoreRefusals
     }
 
     /// <summary>Refuses to install control planes whose endpoint is the address of a machine that the spec no longer has.</summary>
-    public static void ThrowIfEndpointIsGone(DesiredState desired, ObservedState observed, EtcdSnapshot? snapshot, NodeSpec installed)
+    public static async Task ThrowIfEndpointIsGoneAsync(
+        DesiredState desired,
+        ObservedState observed,
+        EtcdSnapshot snapshot,
+        NodeSpec installed,
+        CancellationToken cancellationToken
+    )
     {
-        if (FreeEndpoint.Find(desired, observed) is not { } free || snapshot?.MemberAddresses.Contains($"{free.Address}") != true)
+        var free = FreeEndpoint.Find(desired, observed);
+        if (free is null || !await SnapshotMembers.HasAddressAsync(snapshot.Path, $"{free.Address}", cancellationToken))
         {
             return;
         }

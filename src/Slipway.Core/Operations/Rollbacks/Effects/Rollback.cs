@@ -203,7 +203,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             )),
             .. validators.Take(1),
             .. network,
-            // A minor version stays as it is: the former config has the images that run now.
+            // After a minor upgrade that has served, the target config keeps the images that run now.
             new(PhaseIds.Kubernetes, "Restore the version of Kubernetes", KubernetesPlanner.Plan, KubernetesPhase.For),
             new(
                 PhaseIds.ControlPlanes,

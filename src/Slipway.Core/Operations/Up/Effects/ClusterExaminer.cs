@@ -146,7 +146,7 @@ public static class ClusterExaminer
         var fix = seen switch
         {
             { HasOtherKubernetesCa: true } => CaRotation.WayOn,
-            { UpRefusal: { } refusal } => ClusterVerdict.SuggestForRefusedUp(refusal).ToString(),
+            { Pending.Refusals: [var refusal, ..] } => ClusterVerdict.SuggestForRefusedUp(refusal).ToString(),
             _ => "'slipway plan' shows all changes; 'slipway up' applies them",
         };
         var line = Line("cluster.plan", Verdict.Warn("nothing to change", found, fix));

@@ -101,9 +101,6 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.HasOtherKubernetesCa"/>
     internal bool HasOtherKubernetesCa { get; init; }
 
-    /// <inheritdoc cref="VerdictFacts.UpRefusal"/>
-    internal ChangeRefusal? UpRefusal { get; init; }
-
     /// <summary>What is wrong, worst first.</summary>
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings => Judge().Findings;
@@ -119,7 +116,6 @@ public sealed record ClusterStatus
             UpgradeFindings = UpgradeFindings,
             MissingNetwork = MissingNetwork,
             HasOtherKubernetesCa = HasOtherKubernetesCa,
-            UpRefusal = UpRefusal,
             Validators = WantedValidators,
             Reports = Validators,
             Pending = Pending with { Actions = [.. Pending.Actions.Where(action => action.Phase != PhaseIds.Access), .. FileRenewals] },
@@ -233,16 +229,10 @@ public sealed record ClusterStatus
         await ObserveGoneControlPlanesAsync(run, cancellationToken);
         var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot());
         var status = From(run, observed, Planner.Plan(desired, observed));
-        return status with
-        {
-            MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster),
-            UpRefusal = ChangeRefusals.Find(desired, observed) is [var refusal, ..] ? refusal : null,
-        };
+        return status with { MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster) };
     }
 
-    /// <summary>
-    /// Creates a status without <see cref="MissingNetwork"/> and <see cref="UpRefusal"/>, which need the Helm release and machine configs.
-    /// </summary>
+    /// <summary>Creates a status without <see cref="MissingNetwork"/>, which needs the Helm release.</summary>
     internal static ClusterStatus From(RunContext run, ObservedState observed, Plan pending)
     {
         var desired = run.Wanted;

@@ -21,7 +21,7 @@ internal static class KubernetesFlags
             yield break;
         }
 
-        var names = desired.ActiveNodes.SelectMany(node => ListNames(Parse(desired.Configs[node.Name].Reveal()))).Distinct().ToList();
+        var names = desired.ActiveNodes.SelectMany(node => ListNames(desired.Configs[node.Name].Reveal())).Distinct().ToList();
         if (names.Count > 0)
         {
             var version = desired.Spec.Kubernetes;
@@ -36,18 +36,32 @@ internal static class KubernetesFlags
     /// </summary>
     public static string? Correct(string live, string wanted, IEnumerable<KubernetesPart> parts)
     {
-        var documents = Parse(live);
-        var wantedDocuments = Parse(wanted);
-        var isCorrected = false;
+        var documents = KubernetesImages.Parse(live);
+        return CorrectInPlace(documents, wanted, parts).Count > 0 ? MachineConfigText.Write(documents) : null;
+    }
+
+    /// <summary>Lists the components that <see cref="Correct"/> would change.</summary>
+    public static IReadOnlyList<KubernetesPart> FindOutdated(string live, string wanted) =>
+        CorrectInPlace(KubernetesImages.Parse(live), wanted, KubernetesStep.All.SelectMany(step => step.Parts));
+
+    /// <returns>The components that were changed.</returns>
+    private static List<KubernetesPart> CorrectInPlace(IReadOnlyList<ConfigDocument> documents, string wanted, IEnumerable<KubernetesPart> parts)
+    {
+        var wantedDocuments = KubernetesImages.Parse(wanted);
+        var corrected = new List<KubernetesPart>();
         foreach (var part in parts)
         {
-            var section = FindSection(documents, part);
-            var wantedSection = FindSection(wantedDocuments, part);
-            isCorrected |= CorrectMap(section, wantedSection, Key, takesValue: name => name == FeatureGates);
-            isCorrected |= CorrectMap(FindSettings(section), FindSettings(wantedSection), GatesKey, takesValue: _ => true);
+            var section = part.FindSection(documents);
+            var wantedSection = part.FindSection(wantedDocuments);
+            var hasNewFlags = CorrectMap(section, wantedSection, Key, takesValue: name => name == FeatureGates);
+            var hasNewGates = CorrectMap(FindSettings(section), FindSettings(wantedSection), GatesKey, takesValue: _ => true);
+            if (hasNewFlags || hasNewGates)
+            {
+                corrected.Add(part);
+            }
         }
 
-        return isCorrected ? MachineConfigText.Write(documents) : null;
+        return corrected;
     }
 
     /// <summary>Removes the entries under a key that the wanted section lacks. Returns true if anything has changed.</summary>
@@ -84,11 +98,12 @@ internal static class KubernetesFlags
     private static YamlMappingNode? FindSettings(YamlMappingNode? section) =>
         (section?.Find("extraConfig") ?? section?.Find("config")) as YamlMappingNode;
 
-    private static IEnumerable<string> ListNames(IReadOnlyList<ConfigDocument> documents)
+    private static IEnumerable<string> ListNames(string config)
     {
+        var documents = KubernetesImages.Parse(config);
         foreach (var part in KubernetesStep.All.SelectMany(step => step.Parts))
         {
-            var section = FindSection(documents, part);
+            var section = part.FindSection(documents);
             foreach (var (name, value) in (section?.Find(Key) as YamlMappingNode ?? []).Children)
             {
                 var flag = name.KeyText();
@@ -102,10 +117,4 @@ internal static class KubernetesFlags
             }
         }
     }
-
-    private static YamlMappingNode? FindSection(IReadOnlyList<ConfigDocument> documents, KubernetesPart part) =>
-        documents.FirstOrDefault(document => document.Kind == part.Kind)?.Root
-        ?? documents.FirstOrDefault(document => document.Kind == ConfigDocument.LegacyKind)?.Root.FindPath(part.Field) as YamlMappingNode;
-
-    private static IReadOnlyList<ConfigDocument> Parse(string config) => MachineConfigText.Parse("config", config, new List<Diagnostic>());
 }

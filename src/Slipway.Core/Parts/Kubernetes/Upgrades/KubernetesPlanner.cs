@@ -57,11 +57,12 @@ public static class KubernetesPlanner
             return images;
         }
 
+        var outdated = KubernetesFlags.FindOutdated(live, wanted.Reveal());
         var changes = new List<KubernetesImageChange>();
         foreach (var (part, image) in KubernetesImages.List(wanted.Reveal()))
         {
             var change = images.FirstOrDefault(change => change.Part == part);
-            if (KubernetesFlags.Correct(live, wanted.Reveal(), [part]) is not null)
+            if (outdated.Contains(part))
             {
                 change = (change ?? new(part, image, image)) with { CorrectsFlags = true };
             }

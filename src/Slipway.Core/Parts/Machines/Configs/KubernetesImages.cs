@@ -14,8 +14,8 @@ internal static class KubernetesImages
             return [];
         }
 
-        var before = Read(Documents(live));
-        var after = Read(Documents(wanted));
+        var before = Read(Parse(live));
+        var after = Read(Parse(wanted));
         return
         [
             .. KubernetesStep
@@ -29,7 +29,7 @@ internal static class KubernetesImages
     /// <summary>Lists the parts whose image the config names.</summary>
     public static IEnumerable<(KubernetesPart Part, string Image)> List(string config)
     {
-        var read = Read(Documents(config));
+        var read = Read(Parse(config));
         return from step in KubernetesStep.All
             from part in step.Parts
             let image = part.ImageIn(read)
@@ -45,23 +45,19 @@ internal static class KubernetesImages
             return live;
         }
 
-        var documents = Documents(live);
+        var documents = Parse(live);
         foreach (var change in changes)
         {
-            PlaceOf(change.Part, documents)?.Put("image", new YamlScalarNode(change.After));
+            var section = change.Part.FindSection(documents) ?? AddSection(change.Part, documents);
+            section?.Put("image", new YamlScalarNode(change.After));
         }
 
         return MachineConfigText.Write(documents);
     }
 
-    /// <summary>The part's own document if the config has one, else its field of v1alpha1: Talos refuses a config that has both.</summary>
-    private static YamlMappingNode? PlaceOf(KubernetesPart part, IReadOnlyList<ConfigDocument> documents)
+    /// <summary>Adds the part's field to the v1alpha1 document.</summary>
+    private static YamlMappingNode? AddSection(KubernetesPart part, IReadOnlyList<ConfigDocument> documents)
     {
-        if (documents.FirstOrDefault(document => document.Kind == part.Kind) is { } own)
-        {
-            return own.Root;
-        }
-
         var place = documents.FirstOrDefault(document => document.Kind == ConfigDocument.LegacyKind)?.Root;
         foreach (var key in part.Field.Split('.'))
         {
@@ -79,7 +75,7 @@ internal static class KubernetesImages
     /// <remarks>The version only matters to rules, and none is asked here.</remarks>
     private static BaseConfig Read(IReadOnlyList<ConfigDocument> documents) => new(new ReleaseVersion(1, 14, 0), documents);
 
-    private static IReadOnlyList<ConfigDocument> Documents(string text) => MachineConfigText.Parse("config", text, new List<Diagnostic>());
+    public static IReadOnlyList<ConfigDocument> Parse(string text) => MachineConfigText.Parse("config", text, new List<Diagnostic>());
 }
 
 /// <param name="Before">Null where the config left it to Talos.</param>
@@ -105,6 +101,11 @@ internal sealed record KubernetesPart(string Name, string Kind, string Field)
     public static KubernetesPart Proxy { get; } = new("kube-proxy", "KubeProxyConfig", "cluster.proxy");
 
     public static KubernetesPart Kubelet { get; } = new("kubelet", "KubeletConfig", "machine.kubelet");
+
+    /// <summary>Finds the part's own document, or else its field of v1alpha1. Talos refuses a config that has both.</summary>
+    public YamlMappingNode? FindSection(IReadOnlyList<ConfigDocument> documents) =>
+        documents.FirstOrDefault(document => document.Kind == Kind)?.Root
+        ?? documents.FirstOrDefault(document => document.Kind == ConfigDocument.LegacyKind)?.Root.FindPath(Field) as YamlMappingNode;
 
     /// <summary>Null where the config leaves it to Talos.</summary>
     public string? ImageIn(BaseConfig config) => config.Text(Kind, "image") ?? config.Text(ConfigDocument.LegacyKind, $"{Field}.image");

@@ -99,9 +99,9 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         await UntilServesAsync(
             node,
             now =>
-                now.Count < before.Count ? ("some of its pods are not defined", false)
+                now.Count < before.Count ? new("some of its pods are not defined")
                 : now.FirstOrDefault(pod => changed.Contains(pod.Name) && IsAmong(before, pod)) is { } same
-                    ? ($"Talos has not changed {same.Name} yet", false)
+                    ? new($"Talos has not changed {same.Name} yet")
                 : FindProblem(now, pod => !IsAmong(before, pod)),
             reason => new SlipwayException(
                 FailureReason.TimedOut,
@@ -125,7 +125,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
 
     private Task UntilServesAsync(
         NodeSpec node,
-        Func<IReadOnlyList<ControlPlanePod>, (string Reason, bool Fails)?> judge,
+        Func<IReadOnlyList<ControlPlanePod>, PodProblem?> judge,
         Func<string, SlipwayException> giveUp,
         CancellationToken cancellationToken
     )
@@ -138,7 +138,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
             async token =>
             {
                 var (problem, asked) = await clock.AskAsync(() => CheckPodsAsync(node, judge, steady, token));
-                if (problem is not { Reason: var reason, Fails: var fails })
+                if (problem is not { Reason: var reason })
                 {
                     return null;
                 }
@@ -149,7 +149,12 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                 }
 
                 // Between two attempts a container runs for a moment: that alone does not clear it.
-                return fails && failing.HasHeld(asked) ? throw giveUp(await QuoteLogAsync(node, reason, token)) : reason;
+                if (problem.FailingPod is { } pod && failing.HasHeld(asked))
+                {
+                    throw giveUp(await QuoteLogAsync(node, pod, reason, token));
+                }
+
+                return reason;
             },
             giveUp,
             cancellationToken
@@ -157,16 +162,15 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
     }
 
     /// <summary>Adds the last message of the failing pod. kubelet reports only an exit code.</summary>
-    /// <param name="reason">Starts with the pod's name.</param>
-    private async Task<string> QuoteLogAsync(NodeSpec node, string reason, CancellationToken cancellationToken)
+    private async Task<string> QuoteLogAsync(NodeSpec node, string pod, string reason, CancellationToken cancellationToken)
     {
-        var message = await PodLogs.ReadLastMessageAsync(fleet.Node(node), reason.Split(' ')[0], cancellationToken);
+        var message = await PodLogs.ReadLastMessageAsync(fleet.Node(node), pod, cancellationToken);
         return message is null ? reason : $"{reason}; its log ends with: {Excerpt.Clean(SecretText.Mask(message), MaxLogLength)}";
     }
 
-    private async Task<(string Reason, bool Fails)?> CheckPodsAsync(
+    private async Task<PodProblem?> CheckPodsAsync(
         NodeSpec node,
-        Func<IReadOnlyList<ControlPlanePod>, (string Reason, bool Fails)?> judge,
+        Func<IReadOnlyList<ControlPlanePod>, PodProblem?> judge,
         CrashLoopDetector steady,
         CancellationToken cancellationToken
     )
@@ -181,24 +185,31 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                 return problem;
             }
 
-            return steady.Problem(pods, asked, nodeTime?.Earliest) is { } notYetStable ? (notYetStable, Fails: false) : null;
+            return steady.Problem(pods, asked, nodeTime?.Earliest) is { } notYetStable ? new(notYetStable) : null;
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
         {
-            return (error.Message, false);
+            return new(error.Message);
         }
     }
 
-    private (string Reason, bool Fails)? Problem(IReadOnlyList<ControlPlanePod> pods) =>
+    private PodProblem? Problem(IReadOnlyList<ControlPlanePod> pods) =>
         pods.Count == 0
-            ? ("etcd is not running, so Talos does not start the API server", false)
+            ? new("etcd is not running, so Talos does not start the API server")
             : FindProblem(pods, pod => clock.Time.GetUtcNow() - pod.Defined < s_recent);
 
     /// <summary>The first pod that does not serve; one that fails before one that is only late.</summary>
-    private static (string Reason, bool Fails)? FindProblem(IReadOnlyList<ControlPlanePod> pods, Func<ControlPlanePod, bool> isRedefined) =>
-        pods.OrderByDescending(pod => FailsByItself(pod, pods))
-            .Select(pod => pod.Problem(isRedefined(pod)) is { } reason ? (reason, FailsByItself(pod, pods)) : ((string, bool)?)null)
-            .FirstOrDefault(problem => problem is not null);
+    private static PodProblem? FindProblem(IReadOnlyList<ControlPlanePod> pods, Func<ControlPlanePod, bool> isRedefined)
+    {
+        var problems =
+            from pod in pods
+            let reason = pod.Problem(isRedefined(pod))
+            where reason is not null
+            let fails = FailsByItself(pod, pods)
+            orderby fails descending
+            select new PodProblem(reason, fails ? pod.Name : null);
+        return problems.FirstOrDefault();
+    }
 
     /// <summary>
     /// The controller manager and the scheduler exit while the API server is away, and kubelet delays their restart by up to five minutes.
@@ -219,6 +230,9 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         before.Any(old => (old.Name, old.Revision) == (pod.Name, pod.Revision));
 
     private bool IsConfigured(NodeSpec node) => latest.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured };
+
+    /// <param name="FailingPod">The pod that keeps exiting; null if the control plane may only be late.</param>
+    private sealed record PodProblem(string Reason, string? FailingPod = null);
 }
 
 /// <summary>
