@@ -23,6 +23,9 @@ internal sealed record Call(Sheet Spec, IReadOnlyList<string> Words)
 
     /// <summary>The process is killed at this line of its journal: each effect has one before it and one after. Null for never.</summary>
     public int? KilledAt { get; init; }
+
+    /// <summary>True to run in a second checkout, which has the same secrets and its own state directory.</summary>
+    public bool IsColleagues { get; init; }
 }
 
 /// <param name="Spec">As the command left the file.</param>
@@ -99,7 +102,8 @@ internal sealed class Desk : IDisposable
 
     public async Task<Outcome> RunAsync(Call call, Site site, Referee referee, Story story)
     {
-        var (file, text) = (Path.Combine(_folder, "cluster.yaml"), call.Spec.Text);
+        var folder = call.IsColleagues ? PrepareSecondCheckout() : _folder;
+        var (file, text) = (Path.Combine(folder, "cluster.yaml"), call.Spec.Text);
         File.WriteAllText(file, text);
         using var killed = new CancellationTokenSource();
         using var output = new StringWriter();
@@ -115,7 +119,7 @@ internal sealed class Desk : IDisposable
             CanAsk = true,
             Size = (1000, 24),
             Variable = _ => null,
-            WorkingFolder = _folder,
+            WorkingFolder = folder,
             Time = site.Clock,
             Printed = results.Add,
             Journal = journal =>
@@ -202,6 +206,13 @@ internal sealed class Desk : IDisposable
         }
     }
 
+    private string PrepareSecondCheckout()
+    {
+        var folder = Path.Combine(_folder, "colleague");
+        Core.Files.PrivateFiles.Write(Path.Combine(folder, "secrets.yaml"), _secrets);
+        return folder;
+    }
+
     /// <summary>Rendering is slow, and seeds share most specs. Fingerprints are in no config, so they are put in afterwards.</summary>
     private ClusterSession Load(SpecInput input)
     {
@@ -216,7 +227,7 @@ internal sealed class Desk : IDisposable
         var nodes = placed?.Nodes ?? [];
         var machines = string.Join(' ', nodes.Select(node => (node.Name, node.Address, node.Identity, node.Install.Serial)));
         var endpoints = $"{placed?.Endpoint} {string.Join(' ', placed?.PreviousEndpoints ?? [])}";
-        var key = $"{input.Text} {endpoints} {machines} {(HasSecrets ? File.ReadAllText(SecretsPath) : "")}";
+        var key = $"{input.Folder} {input.Text} {endpoints} {machines} {(HasSecrets ? File.ReadAllText(SecretsPath) : "")}";
         if (!_sessions.TryGetValue(key, out var session))
         {
             session = ClusterSession.Load(input with { Read = read, Time = new SteppedClock(), NewSecrets = SecretsOptions.ThrowAway });

@@ -39,14 +39,15 @@ internal sealed partial class Game
 
     public Game(int seed, Desk desk)
     {
-        _site = new(seed);
+        _isShared = seed % 7 >= 5;
+        _site = new(seed) { ReportsApiServers = _isShared };
         (_random, _desk, _story) = (new Random(seed), desk, new Story(_site.Clock));
         _referee = new Referee(_site, _story);
         _mishaps = new Mishaps(_site, _referee, _story, _random);
         _identifies = !_random.OneIn(3);
         _triesHugeConfig = seed % 50 == 1;
         _triesOlderEtcd = seed % 12 == 2;
-        _spec = _spec with { Extras = _random.OneIn(4) ? Extras.All : Extras.None };
+        _spec = _spec with { Extras = _random.OneIn(4) ? Extras.All : Extras.None, HasFirewall = _isShared };
     }
 
     /// <summary>Each must do its work in some seed, or a Slipway that refuses everything would pass.</summary>
@@ -72,6 +73,9 @@ internal sealed partial class Game
         NewerEtcd,
         "etcd snapshot",
         "etcd restore",
+        ColleaguesAdvice,
+        CorrectedUpgrade,
+        RevertedUpgrade,
     ];
 
     private ImmutableList<Entry> Dead => [.. _spec.Nodes.Where(node => MachineOf(node).Power == Power.Off)];
@@ -113,11 +117,12 @@ internal sealed partial class Game
     private async Task PlayMovesAsync()
     {
         await (_triesHugeConfig ? TryHugeConfigAsync() : Task.CompletedTask);
-        var moves = _random.Next(MaxMoves + 1);
+        var moves = _random.Next(_isShared ? 2 : 0, MaxMoves + 1);
         for (var move = 0; move < moves && _story.Faults.Count == 0; move++)
         {
             await Draw()();
-            _site.Machines.FindAll(machine => machine.Hangs).ForEach(ChooseFormerInBootMenu);
+            var leavesHanging = _isShared && move == moves - 1;
+            _site.Machines.FindAll(machine => machine.Hangs && !leavesHanging).ForEach(ChooseFormerInBootMenu);
             await _site.Clock.PassAsync(_random.OneIn(3) ? TimeSpan.FromSeconds(30) : TimeSpan.FromMinutes(10));
         }
     }
@@ -167,7 +172,8 @@ internal sealed partial class Game
             (dead || blank ? 14 : 1, AtOnce(Rename)),
             (blank ? 10 : 1, AtOnce(ChangeInstallDisk)),
             (1, AtOnce(Forget)),
-            (Moved.Count > 0 ? 10 : 0, AtOnce(CorrectAddresses))
+            (Moved.Count > 0 ? 10 : 0, AtOnce(CorrectAddresses)),
+            (_isShared ? 30 * usual : 0, PlaySharedMoveAsync)
         );
     }
 
@@ -357,7 +363,7 @@ internal sealed partial class Game
         var outcome = await _desk.RunAsync(call, _site, _referee, _story);
         var error = outcome.Output.Split('\n').LastOrDefault(line => line.Contains("error: ", StringComparison.Ordinal));
         _story.Detail(outcome.WasKilled ? $"killed after {outcome.Effects} changes" : $"exit {outcome.ExitCode} {error}".TrimEnd());
-        if (outcome.Undoable is { } run)
+        if (outcome.Undoable is { } run && !call.IsColleagues)
         {
             _undoable.Add(run);
         }

@@ -38,6 +38,15 @@ internal sealed partial class Referee
         JudgeEtcd(machine, machine.Saved!);
     }
 
+    private void JudgeNextBoot(Machine machine)
+    {
+        var next = machine.Slots.Default;
+        if (site.ReportsDefaultEntry && machine.Slots.IsFromMenu && !Says(machine, $"boots {next.Name}"))
+        {
+            story.Fault($"{machine} boots {next} again, which the approved plan does not say");
+        }
+    }
+
     /// <summary>Before a running machine saves a config.</summary>
     public void JudgeSave(Machine machine, Config config)
     {

@@ -85,6 +85,11 @@ internal sealed partial class Referee(Site site, Story story)
             story.Fault($"{hit} of {machine}, which the approved plan does not name");
         }
 
+        if (hit is Hit.Reboot or Hit.Reset or Hit.WipeData)
+        {
+            JudgeNextBoot(machine);
+        }
+
         if (hit == Hit.Reset && machine.Active is { } running)
         {
             _wiped[machine] = running;
@@ -128,6 +133,8 @@ internal sealed partial class Referee(Site site, Story story)
         JudgeDaemon($"a config for {machine}", machine);
         Specs.JudgeConfig(machine, config, isDaemons: Spec is not null);
         JudgeName(machine, config);
+        JudgeFirewall(machine, config);
+        JudgeApiServer(machine, config);
         JudgeReadable(machine, config);
         JudgeReinstall(machine, config);
         JudgePatch(machine, config);

@@ -58,7 +58,14 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
 
     public int TalosPatch { get; init; }
 
+    public int KubernetesMinor { get; init; } = 33;
+
     public int KubernetesPatch { get; init; }
+
+    /// <summary>True if a patch gives the API server <see cref="Config.RemovedGate"/>.</summary>
+    public bool HasFeatureGate { get; init; }
+
+    public bool HasFirewall { get; init; }
 
     /// <summary>A sysctl, which changes while the node runs.</summary>
     public int OfWorkers { get; init; }
@@ -108,10 +115,10 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
             {{(PreviousEndpoints.Length == 0 ? "" : $"previousEndpoints: [{PreviousEndpoints}]")}}
             talos: {version: {{Talos}}{{ImageKeys}}}
             {{Profiles}}
-            kubernetes: {version: v1.33.{{KubernetesPatch}}}
+            kubernetes: {version: v1.{{KubernetesMinor}}.{{KubernetesPatch}}}
             network: {operatorCIDRs: [198.51.100.0/24], mtu: 1500}
             cilium: {version: 1.18.4, masquerade: ebpf}
-            policies: {gossip: 8000-8030}{{Validators}}
+            policies: {gossip: 8000-8030{{(HasFirewall ? ", hostFirewall: true" : "")}} }{{Validators}}
             {{(Policy is null ? "" : $"daemon: {{policy: {Policy}}}")}}
             {{(HasWindow ? "maintenanceWindows: [Mon 08:20-23:00 UTC]" : "")}}
             patches:
@@ -120,6 +127,7 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
               - machine: {env: {SETTING: {{GetVariable(isControlPlane: true)}} } }
               - machine: {sysctls: {vm.swappiness: "{{OfControlPlanes}}"} }
               {{(Etcd is null ? "" : $"- cluster: {{etcd: {{image: 'registry.k8s.io/etcd:v3.{Etcd}.0'}} }}")}}
+              {{(HasFeatureGate ? $"- cluster: {{apiServer: {{extraArgs: {{feature-gates: {Config.RemovedGate}=true}} }} }}" : "")}}
               worker:
               - machine: {env: {SETTING: {{GetVariable(isControlPlane: false)}} } }
               - machine: {sysctls: {vm.swappiness: "{{OfWorkers}}", {{BufferKey}}: "{{Buffer}}"{{WatchesEntry}} } }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
+using Slipway.Core.Diagnosis.Effects;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Running;
@@ -47,10 +48,15 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         {
             // 'up' would edit the spec first, so its plan is that of the edited spec.
             run = run.For(edited.Desired);
-            seen = await GatherAsync(run, cancellationToken);
-            seen = seen with { Pending = new LeavingRun([], GoesOn: true, edited.Edit).Complete(seen.Pending) };
+            var afterEdit = await GatherAsync(run, cancellationToken);
+            seen = afterEdit with
+            {
+                Pending = new LeavingRun([], GoesOn: true, edited.Edit).Complete(afterEdit.Pending),
+                AdviceCheck = seen.AdviceCheck!.WithFullUpOf(afterEdit.AdviceCheck!),
+            };
         }
 
+        seen = await seen.WithSpecNoticeAsync(run, cancellationToken);
         return await ReportAsync(context, run, seen, cancellationToken);
     }
 
@@ -59,7 +65,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
     protected bool IsLimited(CommandContext context) => _nodes is not null && context.Get(_nodes) is [_, ..];
 
     protected virtual Task<ClusterStatus> GatherAsync(RunContext run, CancellationToken cancellationToken) =>
-        ClusterStatus.JudgeAsync(run, checkups: true, cancellationToken);
+        CheckedAdvice.JudgeAsync(run, checkups: true, cancellationToken);
 
     /// <summary>Prints the result and returns the exit code.</summary>
     /// <param name="run">The context that gathered <paramref name="seen"/>.</param>

@@ -5,6 +5,7 @@ using Slipway.Cli.Installers;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Cli.Reporting;
+using Slipway.Core.Diagnosis.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
@@ -73,6 +74,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
         context.Output.Redactor.Register(Secrets);
         context.SecretsPath = Desired.SecretsPath;
         context.Output.Commands.Kubeconfig = Folder.Kubeconfig;
+        context.Output.Commands.Talosconfig = File.Exists(Folder.Talosconfig) ? Folder.Talosconfig : null;
         DiagnosticsView.Write(context, Warnings);
     }
 
@@ -99,6 +101,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
             Note = text => context.Output.Note($"{text}"),
             Warn = context.Output.Warn,
             HoldSkipWarnings = context.Output.Warnings.HoldSkipWarnings,
+            CheckAdvice = CheckedAdvice.CorrectAsync,
             Progress = () => Reporters.For(context),
             Journal = context.Environment.Journal,
             PlanJson = plan => Json.Document("Plan", plan).ToJsonString(Json.Pretty),

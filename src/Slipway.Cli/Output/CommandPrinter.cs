@@ -8,7 +8,7 @@ namespace Slipway.Cli.Output;
 
 /// <summary>
 /// Prints the commands in messages so that, pasted, they reach this cluster and no other: slipway gets the spec and the state folder of
-/// the command line, and kubectl and helm get the cluster's kubeconfig. Logs, manifests and other data stay as they are.
+/// the command line, and kubectl, helm and talosctl get the cluster's credentials. Logs, manifests and other data stay as they are.
 /// </summary>
 /// <remarks>Public types and stored records hold advice as text, so this is also the one place that finds commands in a sentence.</remarks>
 internal sealed partial class CommandPrinter
@@ -38,6 +38,9 @@ internal sealed partial class CommandPrinter
 
     /// <summary>Null until a command has read a spec.</summary>
     public string? Kubeconfig { get; set; }
+
+    /// <summary>Null until a command has opened a cluster that has a talosconfig.</summary>
+    public string? Talosconfig { get; set; }
 
     /// <summary>Null unless the command works on another spec than cluster.yaml.</summary>
     public string? SpecFile { get; set; }
@@ -85,6 +88,11 @@ internal sealed partial class CommandPrinter
                 var line = found.Groups["line"].Value;
                 return found.Value.Replace(line, CompleteLine(line), StringComparison.Ordinal);
             });
+        if (Talosconfig is { } talosconfig)
+        {
+            text = text.Replace("talosctl -n ", $"talosctl --talosconfig {ShellText.Quote(talosconfig)} -n ", StringComparison.Ordinal);
+        }
+
         return Kubeconfig is { } path
             ? ProgramName().Replace(text, program => $"{program.Value} --kubeconfig {ShellText.Quote(path)}")
             : text;

@@ -18,6 +18,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
     private readonly Dictionary<RehearsedNode, ReleaseVersion?> _apiServers = [];
     private readonly Dictionary<string, RehearsedNode> _kubelets = [];
+    private readonly HashSet<RehearsedNode> _runningKubelets = [];
     private readonly Dictionary<string, (ReleaseVersion? Version, string Marks, IPAddress Address)> _registered = [];
     private readonly Dictionary<RehearsedNode, DateTimeOffset> _stoppedApiServers = [];
     private EtcdState? _etcd;
@@ -117,9 +118,18 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
     public void KubeletDown(RehearsedNode node)
     {
-        if (_kubelets.ContainsValue(node))
+        _runningKubelets.Remove(node);
+        if (!_kubelets.ContainsValue(node))
         {
-            _kubernetes?.SetUp(node.NodeName, up: false);
+            return;
+        }
+
+        _kubernetes?.SetUp(node.NodeName, up: false);
+
+        // The kubelet of a second machine with that name goes on reporting, and so gets the Node.
+        if (_runningKubelets.FirstOrDefault(other => other.NodeName == node.NodeName) is { Active: { } config } second)
+        {
+            KubeletUp(second, config);
         }
     }
 
@@ -154,7 +164,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
                 new KubernetesBootstrap(new Uri(endpoint), names, ca, config.PodCidr, config.ServiceCidr, config.PodSecurity)
                 {
                     NetworkDaemonSets = [.. config.NetworkDaemonSets],
-                    Manifests = [.. config.InlineManifests, .. world.Manifests],
+                    Manifests = [.. config.InlineManifests.SelectMany(manifest => manifest.Objects ?? []), .. world.Manifests],
                 }
             );
             if (_unread is { } content)
@@ -220,6 +230,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
             return;
         }
 
+        _runningKubelets.Add(node);
         var version = StaticPodSettings.VersionOf(config.KubeletImage);
         var address = KubeletAddress.Choose(node);
         if (_kubelets.GetValueOrDefault(node.NodeName) != node || !_registered[node.NodeName].Equals((version, ListMarks(config), address)))

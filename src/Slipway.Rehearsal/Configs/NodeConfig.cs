@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Slipway.Core.Cilium;
-using Slipway.Core.Policies;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -91,14 +89,13 @@ internal sealed class NodeConfig
     public bool RegistersWithDomain =>
         Document("KubeNodeConfig").FlagAt("registerWithFQDN") || _main.FlagAt("machine", "kubelet", "registerWithFQDN");
 
-    /// <summary>The objects of the inline manifests, which Talos creates at the bootstrap.</summary>
-    public IEnumerable<Manifest> InlineManifests =>
+    public IEnumerable<InlineManifest> InlineManifests =>
         _main
             .ItemsAt("cluster", "inlineManifests")
-            .Select(manifest => manifest.TextAt("contents"))
-            .Concat(DocumentsOf("KubeInlineManifestConfig").Select(document => document.TextAt("manifest")))
-            .SelectMany(text => YamlValues.ReadAll("inline manifest", text ?? "", []))
-            .Select(Manifest.Read);
+            .Select(manifest => InlineManifest.Parse(manifest.TextAt("name"), manifest.TextAt("contents")))
+            .Concat(
+                DocumentsOf("KubeInlineManifestConfig").Select(own => InlineManifest.Parse(own.TextAt("name"), own.TextAt("manifest")))
+            );
 
     /// <summary>The DaemonSets that Talos creates at the bootstrap: flannel and kube-proxy, unless they are switched off.</summary>
     public IEnumerable<string> NetworkDaemonSets

@@ -140,4 +140,7 @@ public enum Misconfiguration
 
     /// <summary>The machine loses its power for a minute while its first upgrade is written.</summary>
     PowerCutInUpgrade,
+
+    /// <summary>The image of an upgrade hangs at every boot, and someone chooses the previous system in the boot menu.</summary>
+    NewImageHangs,
 }

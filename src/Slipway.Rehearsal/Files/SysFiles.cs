@@ -15,6 +15,13 @@ internal static class SysFiles
         files["/sys/kernel/btf/vmlinux"] = "\n";
         files["/sys/kernel/security/lockdown"] = Lockdown(node) + "\n";
         files["/sys/firmware/dmi/tables/DMI"] = WriteSmbiosTable(node.Info.Hardware);
+        if (node.DefaultEntry is { } entry)
+        {
+            // Four bytes of attributes, then UTF-16 with a terminator.
+            var value = string.Concat(entry.Select(letter => $"{letter}\0"));
+            files["/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f"] = $"\u0007\0\0\0{value}\0\0";
+        }
+
         Processors(node, files);
         NumaNodes(node.Info.Hardware, files);
         Hugepages(node, files);

@@ -157,7 +157,7 @@ internal sealed partial class RehearsedNode
             return;
         }
 
-        Traits = new TalosTraits(_disk.Talos ?? Info.Talos);
+        Traits = new TalosTraits(Booted.Talos ?? _disk.Talos ?? Info.Talos);
         Write(LedgerKind.Booted, BootId);
         SetStage(MachineStage.Booting);
         StartEarlyServices();

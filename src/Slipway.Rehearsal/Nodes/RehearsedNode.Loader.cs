@@ -6,11 +6,13 @@ internal sealed partial class RehearsedNode
     /// <summary>The entry that Talos reads from systemd-boot's variables (Talos: controllers/runtime/booted_entry.go).</summary>
     public string? BootedEntry { get; private set; }
 
+    /// <summary>systemd-boot's variable LoaderEntryDefault, which the installer and a rollback write.</summary>
+    public string? DefaultEntry => Info.Hardware.Bios ? null : _disk.Entry;
+
     private void LoadSystem(bool isKexec)
     {
         var keepsEntry = isKexec && Booted.Image is not null && Has(Misconfiguration.StaleBootEntry);
-        BootDisk();
-        Booted = _disk.Image is null ? LoadMedium() : _disk;
+        Booted = BootDisk() ?? LoadMedium();
         var useKernelNames = NodeFiles.Cmdline(this).Split(' ').Contains("net.ifnames=0");
         Info = Info with { Hardware = Info.Hardware.RenameNics(useKernelNames) };
         if (!keepsEntry && !Info.Hardware.Bios)
@@ -37,8 +39,15 @@ internal sealed partial class RehearsedNode
     /// <summary>
     /// An image that does not start costs a boot more: the next one is from the former entry (Talos: bootloader, Revert).
     /// </summary>
-    private void BootDisk()
+    /// <returns>Null if the disk has no system.</returns>
+    private NodeDisk? BootDisk()
     {
+        if (_disk is { IsNew: true, Previous: { } chosen } && Has(Misconfiguration.NewImageHangs))
+        {
+            Write(LedgerKind.Fault, $"{_disk.Entry} hangs; {chosen.Entry} is chosen in the boot menu");
+            return chosen;
+        }
+
         if (_disk is { IsNew: true, Previous: { } former } && Has(Misconfiguration.NewImageDoesNotBoot))
         {
             Write(LedgerKind.Fault, $"{_disk.Entry} does not boot; {former.Entry} does");
@@ -55,6 +64,7 @@ internal sealed partial class RehearsedNode
         }
 
         _disk = _disk with { IsNew = false };
+        return _disk.Image is null ? null : _disk;
     }
 
     private string? FindReasonToHalt() =>

@@ -96,6 +96,7 @@ internal sealed partial class RehearsedNode
                 Arguments = previous.Arguments,
                 Extensions = previous.Extensions,
                 Filter = previous.Filter,
+                IsNew = previous.IsNew,
                 // The entries change places, so the next rollback goes back.
                 Previous = _disk with
                 {

@@ -58,6 +58,29 @@ internal static partial class ResourceRendering
     private static IEnumerable<ResourceBody> ComponentConfigs(RehearsedNode node, string pod, string more) =>
         node.IsControlPlane ? [new(pod, $"{more}image: {Quote(StaticPodSettings.Image(pod, node.Active!) ?? "")}\n")] : [];
 
+    /// <summary>Lists only inline manifests, because a rehearsal downloads nothing.</summary>
+    private static IEnumerable<ResourceBody> ExtraManifestsConfigs(RehearsedNode node)
+    {
+        if (!node.IsControlPlane)
+        {
+            return [];
+        }
+
+        var items = node.Active!.InlineManifests.Select(manifest => $"{{name: {Quote(manifest.Name)}, priority: \"99\"}}");
+        return [new("extra-manifests", $"extraManifests: [{string.Join(", ", items)}]\n")];
+    }
+
+    private static IEnumerable<ResourceBody> ManifestStatuses(RehearsedNode node)
+    {
+        if (!node.IsControlPlane || node.StaticPods.Count == 0)
+        {
+            return [];
+        }
+
+        var applied = node.Active!.InlineManifests.Where(manifest => manifest.Objects is not null);
+        return [new("manifests", $"manifestsApplied: [{string.Join(", ", applied.Select(manifest => Quote($"99-{manifest.Name}")))}]\n")];
+    }
+
     private static IEnumerable<ResourceBody> ClusterInfos(RehearsedNode node) =>
         node.Active is { } config
             ?

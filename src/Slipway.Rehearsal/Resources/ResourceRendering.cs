@@ -69,6 +69,8 @@ internal static partial class ResourceRendering
         [ResourceTypes.ControllerManagerConfig] = node => ComponentConfigs(node, "kube-controller-manager", "enabled: true\n"),
         [ResourceTypes.SchedulerConfig] = node => ComponentConfigs(node, "kube-scheduler", "enabled: true\n"),
         [ResourceTypes.Manifest] = _ => [],
+        [ResourceTypes.ExtraManifestsConfig] = ExtraManifestsConfigs,
+        [ResourceTypes.ManifestStatus] = ManifestStatuses,
     };
 
     private static string Bool(bool value) => value ? "true" : "false";

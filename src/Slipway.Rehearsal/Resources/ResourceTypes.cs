@@ -144,6 +144,17 @@ internal static class ResourceTypes
         "k8s.ControlPlaneSchedulerController"
     );
 
+    public static readonly ResourceType ExtraManifestsConfig = new(
+        "ExtraManifestsConfigs.kubernetes.talos.dev",
+        "controlplane",
+        "k8s.ControlPlaneExtraManifestsController"
+    );
+    public static readonly ResourceType ManifestStatus = new(
+        "ManifestStatuses.kubernetes.talos.dev",
+        "controlplane",
+        "k8s.ManifestApplyController"
+    );
+
     /// <summary>None is listed: the rehearsed Kubernetes makes its first objects by itself.</summary>
     public static readonly ResourceType Manifest = new("Manifests.kubernetes.talos.dev", "controlplane", "k8s.ManifestController");
 

@@ -67,6 +67,8 @@ internal static class SpecEncoding
         [ResourceTypes.StaticPod] = InOrder(Tree, ""),
         [ResourceTypes.StaticPodStatus] = InOrder(Tree, ""),
         [ResourceTypes.KubeletSpec] = [new(1, "image", Text), new(4, "expectedNodename", Text), new(5, "config", Tree)],
+        [ResourceTypes.ExtraManifestsConfig] = [new(1, "extraManifests", Message(new(1, "name", Text), new(3, "priority", Text)))],
+        [ResourceTypes.ManifestStatus] = InOrder(Text, "manifestsApplied"),
         [ResourceTypes.ApiServerConfig] = InOrder(Text, "image"),
         [ResourceTypes.ControllerManagerConfig] = [new(1, "enabled", Flag), new(2, "image", Text)],
         [ResourceTypes.SchedulerConfig] = [new(1, "enabled", Flag), new(2, "image", Text)],

@@ -155,6 +155,13 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
             cancellationToken
         );
 
+    public Task<IReadOnlyList<string>> PendingManifestsAsync(CancellationToken cancellationToken) =>
+        QueryAsync(
+            maintenance: false,
+            connection => new NodeResources(new ResourceState(connection)).PendingManifestsAsync(cancellationToken),
+            cancellationToken
+        );
+
     public Task RebootAsync(CancellationToken cancellationToken) =>
         CallAsync(
             maintenance: false,

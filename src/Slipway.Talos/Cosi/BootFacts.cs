@@ -1,6 +1,7 @@
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Upgrades;
+using Slipway.MachineConfig.Yaml;
 using Slipway.Talos.Api;
 using Slipway.Talos.Connections;
 
@@ -19,6 +20,9 @@ public sealed class BootFacts(TalosConnection connection)
 
     /// <summary>An enumeration's zero, which Talos leaves out (pkg/machinery/resources/runtime/unattended_install_status.go).</summary>
     private const string FirstPhase = "pending";
+
+    /// <summary>systemd-boot's variable for the default entry (Talos: bootloader/sdboot/efivars.go).</summary>
+    private const string DefaultEntryFile = "/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f";
 
     private readonly ResourceState _state = new(connection);
 
@@ -50,7 +54,24 @@ public sealed class BootFacts(TalosConnection connection)
                     .Select(found => new InstalledExtension(Name(found), found.Text("metadata", "version") ?? "")),
             ],
         };
-        return boot with { FirmwareArguments = await ReadFirmwareArgumentsAsync(boot, cancellationToken) };
+        return boot with
+        {
+            FirmwareArguments = await ReadFirmwareArgumentsAsync(boot, cancellationToken),
+            DefaultEntry = await ReadDefaultEntryAsync(boot, cancellationToken),
+        };
+    }
+
+    /// <summary>A variable starts with four bytes of attributes, followed by its value in UTF-16. Entry names are ASCII.</summary>
+    private async Task<string?> ReadDefaultEntryAsync(BootObservation boot, CancellationToken cancellationToken)
+    {
+        if (boot.Entry is null || connection.IsMaintenance)
+        {
+            return null;
+        }
+
+        var variable = await new FilesApi(connection).TryReadLineAsync(DefaultEntryFile, cancellationToken);
+        var name = string.Concat((variable ?? "").Where(letter => !char.IsControl(letter)));
+        return name.EndsWith(".efi", StringComparison.OrdinalIgnoreCase) ? Excerpt.Clean(name, 100) : null;
     }
 
     private static bool IsInstalling(CosiResource? status) =>

@@ -34,6 +34,11 @@ public static class CosiKinds
     /// <summary>Since 1.11, and only where a unified kernel image was booted.</summary>
     public static CosiKind BootedEntry { get; } = new("runtime", "BootedEntries.talos.dev", "bootedentry");
 
+    internal static CosiKind ExtraManifestsConfig { get; } =
+        new("controlplane", "ExtraManifestsConfigs.kubernetes.talos.dev", "extra-manifests");
+
+    internal static CosiKind ManifestStatus { get; } = new("controlplane", "ManifestStatuses.kubernetes.talos.dev", "manifests");
+
     public static CosiKind KernelParamStatus { get; } = new("runtime", "KernelParamStatuses.runtime.talos.dev");
 
     public static CosiKind Service { get; } = new("runtime", "Services.v1alpha1.talos.dev");

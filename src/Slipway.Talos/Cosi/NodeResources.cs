@@ -182,6 +182,21 @@ public sealed class NodeResources(ResourceState state)
                 .SelectMany(member => member.Texts("addresses")),
         ];
 
+    /// <summary>Talos lists an applied manifest by its priority and name (controllers/k8s/extra_manifest.go, process).</summary>
+    internal async Task<IReadOnlyList<string>> PendingManifestsAsync(CancellationToken cancellationToken)
+    {
+        var config = await state.FindAsync(CosiKinds.ExtraManifestsConfig, cancellationToken);
+        var status = await state.FindAsync(CosiKinds.ManifestStatus, cancellationToken);
+        var applied = status?.Texts("manifestsApplied") ?? [];
+        return
+        [
+            .. from manifest in config?.Items("extraManifests") ?? []
+            let name = manifest.GetValueOrDefault("name", "")
+            where !applied.Contains($"{manifest.GetValueOrDefault("priority")}-{name}")
+            select name,
+        ];
+    }
+
     private static string MemberName(CosiResource member) => (member.Text("hostname") ?? member.Id).Split('.')[0];
 
     /// <summary>Volumes of UserVolumeConfig documents (Talos: constants.UserVolumePrefix).</summary>

@@ -19,6 +19,8 @@ public sealed class IdlePhaseTests
     internal static IReadOnlyList<string> Idle { get; } =
     [
         PhaseIds.Installers,
+        PhaseIds.ApiServers,
+        PhaseIds.BootEntries,
         PhaseIds.Registration,
         PhaseIds.ValidatorSettings,
         PhaseIds.Upgrade,

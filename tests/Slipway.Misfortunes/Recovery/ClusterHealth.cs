@@ -61,6 +61,26 @@ internal static class ClusterHealth
             return "does not run the image and config of the spec";
         }
 
+        if (!machine.Active.Kubelet.StartsWith($"v1.{spec.KubernetesMinor}.", StringComparison.Ordinal) || machine.Active.BreaksApiServer)
+        {
+            return "does not run the Kubernetes of the spec";
+        }
+
+        if (site.Behind(node.Name) != machine)
+        {
+            return "does not have its own Node";
+        }
+
+        if (site.ReportsDefaultEntry && machine.Slots.Default != machine.Slots.Running)
+        {
+            return $"would boot {machine.Slots.Default}";
+        }
+
+        if (spec.Nodes.Find(peer => !machine.Active.Admits(site.Owning(peer.Install)!, Config.KubeletPort)) is { } closed)
+        {
+            return $"has its firewall closed to {closed.Name}";
+        }
+
         return machine.HasAllVolumes ? null : "lacks a volume";
     }
 }

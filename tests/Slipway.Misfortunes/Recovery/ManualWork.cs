@@ -30,6 +30,8 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
         return option.Manual switch
         {
             ManualStep.PowerOn step => FindMachine(step.Node) is { } machine && CanStart(machine),
+            ManualStep.SwitchOff step => site.At(step.Address) is { } machine
+                && !Spec.Nodes.Exists(node => site.Owning(node.Install) == machine),
             ManualStep.EditSpec step => Edit(step) is not null,
             _ => true,
         };
@@ -52,6 +54,9 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
                 var machine = FindMachine(step.Node)!;
                 machine.Boot(fromMenu: machine.Slots.Default.Flaw == Flaw.Hangs);
                 await site.Clock.PassAsync(TimeSpan.FromMinutes(1));
+                break;
+            case ManualStep.SwitchOff step:
+                Retire(site.At(step.Address));
                 break;
             case ManualStep.BootImage step:
                 FindMeantMachine(step.Node).BootMedium(Spec.Talos);
@@ -184,7 +189,10 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
                 var version = ReleaseVersion.Parse(step.Value);
                 return Spec with { TalosMinor = version.Minor, TalosPatch = version.Patch };
             case { Key: "kubernetes.version", Value: not null }:
-                return Spec with { KubernetesPatch = ReleaseVersion.Parse(step.Value).Patch };
+                var kubernetes = ReleaseVersion.Parse(step.Value);
+                return Spec with { KubernetesMinor = kubernetes.Minor, KubernetesPatch = kubernetes.Patch };
+            case { Key: "patches.controlPlane" }:
+                return Spec with { HasFeatureGate = false };
             case { Key: "endpoint", Value: not null }:
                 return Spec with { Endpoint = new Uri(step.Value).Host };
             case { Key: "previousEndpoints", Value: not null }:

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Slipway.Cli;
 using Slipway.Cli.Failures;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
@@ -155,13 +156,23 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         }
 
         story.Detail($"{failure.Message}; {failure.Hint}{string.Join("; ", failure.Findings)}");
-        if (failure.Step?.Options is not [_, ..])
+        if (outcome.Effects == 0 && IsRefusal(failure))
+        {
+            story.Fault($"an advised command is refused: {failure.Message}; {failure.Hint}");
+        }
+        else if (failure.Step?.Options is not [_, ..])
         {
             story.Fault($"an advised command fails without a next step: {failure.Message}; {failure.Hint}");
         }
 
         return Choose(failure.Step);
     }
+
+    /// <summary>A run that asks for a confirmation, or that has done all but the work of missing nodes, has the same exit code.</summary>
+    private static bool IsRefusal(FailureReport failure) =>
+        failure is { ExitCode: ExitCodes.Unsafe, IsPlannedStop: false }
+        && !failure.Message.EndsWith("all other nodes match the spec", StringComparison.Ordinal)
+        && !failure.Message.EndsWith("the other reachable nodes are done", StringComparison.Ordinal);
 
     private AdvisedCommand? FindCommand(NextStep option) =>
         option.Manual switch

@@ -16,8 +16,10 @@ internal enum Flaw
 }
 
 /// <param name="Image">The image that the system was really made from.</param>
-internal sealed record BootEntry(string Name, string Image, Flaw Flaw)
+internal sealed record BootEntry(int Number, string Image, Flaw Flaw)
 {
+    public string Name => Number == 0 ? $"Talos-{Talos}.efi" : $"Talos-{Talos}~{Number}.efi";
+
     public string Talos => Image.Split(':')[1];
 
     public override string ToString() => Flaw == Flaw.None ? Name : $"{Name} ({Flaw})";
@@ -30,8 +32,9 @@ internal sealed record BootEntry(string Name, string Image, Flaw Flaw)
 internal sealed class BootSlots(string image)
 {
     private int _written;
+    private bool _isFromMenu;
 
-    public BootEntry Running { get; private set; } = new("Talos.efi", image, Flaw.None);
+    public BootEntry Running { get; private set; } = new(0, image, Flaw.None);
 
     /// <summary>Booted next.</summary>
     public BootEntry Default
@@ -41,6 +44,9 @@ internal sealed class BootSlots(string image)
     }
 
     public BootEntry? Other { get; private set; }
+
+    /// <summary>True if the default entry hangs, and the running system was chosen in the boot menu.</summary>
+    public bool IsFromMenu => _isFromMenu && Default != Running;
 
     /// <summary>False if both systems hang, so that the boot menu does not help.</summary>
     public bool CanBoot => Default.Flaw != Flaw.Hangs || Other?.Flaw != Flaw.Hangs;
@@ -53,8 +59,9 @@ internal sealed class BootSlots(string image)
             flaw = Flaw.None;
         }
 
+        _isFromMenu = false;
         Other = Default;
-        Default = new($"Talos~{++_written}.efi", flaw == Flaw.WrongContent ? Running.Image : installer, flaw);
+        Default = new(++_written, flaw == Flaw.WrongContent ? Running.Image : installer, flaw);
     }
 
     public void Revert() => (Default, Other) = (Other!, Default);
@@ -68,5 +75,6 @@ internal sealed class BootSlots(string image)
         }
 
         Running = fromMenu ? Other! : Default;
+        _isFromMenu = fromMenu;
     }
 }

@@ -6,6 +6,15 @@ namespace Slipway.Misfortunes.Simulation;
 /// <summary>A machine config as a machine reads it: without Slipway's own parser, whose mistakes must not hide each other.</summary>
 internal sealed partial class Config(Sensitive text)
 {
+    /// <summary>A feature gate of Kubernetes 1.33 that 1.34 does not have.</summary>
+    public const string RemovedGate = "PodDisruptionConditions";
+
+    public const int KubeletPort = 10250;
+
+    public const int ApiPort = 6443;
+
+    public const int EtcdPort = 2379;
+
     public Sensitive Text { get; } = text;
 
     public bool IsControlPlane { get; } = text.Reveal().Contains("type: controlplane", StringComparison.Ordinal);
@@ -23,6 +32,13 @@ internal sealed partial class Config(Sensitive text)
 
     public string Kubelet { get; } = Find(text, "siderolabs/kubelet:");
 
+    /// <summary>The version of the API server; empty for a worker.</summary>
+    public string ApiServer { get; } = Find(text, "/kube-apiserver:");
+
+    public bool HasFeatureGate { get; } = text.Reveal().Contains(RemovedGate, StringComparison.Ordinal);
+
+    public bool BreaksApiServer => HasFeatureGate && ApiServer.StartsWith("v1.34.", StringComparison.Ordinal);
+
     /// <summary>Of machine.env, which Talos reads only when it boots.</summary>
     public string Variable { get; } = Find(text, "SETTING: ").TrimEnd('}', ' ');
 
@@ -31,6 +47,21 @@ internal sealed partial class Config(Sensitive text)
 
     public IReadOnlyList<(string Name, string Serial)> Volumes { get; } =
     [.. Volume().Matches(text.Reveal()).Select(match => (match.Groups[1].Value, match.Groups[2].Value))];
+
+    /// <summary>The documents of Talos' firewall; empty for a config without one.</summary>
+    private string[] Rules =>
+        field ??= Array.FindAll(Text.Reveal().Split("\n---\n"), document =>
+            document.Contains("kind: NetworkRuleConfig", StringComparison.Ordinal)
+        );
+
+    public bool HasFirewall => Rules.Length > 0;
+
+    /// <summary>True if Talos' firewall lets a machine connect to a port. Slipway writes one rule for each of these ports.</summary>
+    public bool Admits(Machine machine, int port) =>
+        !HasFirewall
+        || Rules.Any(rule =>
+            rule.Contains($"{port}", StringComparison.Ordinal) && rule.Contains($"{machine.Address}/32", StringComparison.Ordinal)
+        );
 
     /// <summary>The minor version of etcd 3 on this Talos (Talos: pkg/machinery/constants, DefaultEtcdVersion).</summary>
     public int FindEtcd(string talos) =>

@@ -34,7 +34,7 @@ internal sealed partial class KubernetesPort(Site site, Referee referee, Cancell
 
     private SharedLease Lease => Data.Leases.GetValueOrDefault(LeaseName) ?? new(null, null);
 
-    private bool IsAway => site.Serving is null || site.Clock.Elapsed < site.ApiReturns;
+    private bool IsAway => !site.ServesApi(Site.LoadBalancer) || site.Clock.Elapsed < site.ApiReturns;
 
     private KubernetesData Data
     {
@@ -83,6 +83,7 @@ internal sealed partial class KubernetesPort(Site site, Referee referee, Cancell
                 )
                 {
                     SystemUuid = node.Value.Uuid,
+                    BootId = site.Behind(node.Key)?.BootId,
                     IsCordoned = node.Value.IsCordoned,
                     IsCordonedByUs = node.Value.IsCordonedBySlipway,
                     Upgrade = node.Value.Upgrade,

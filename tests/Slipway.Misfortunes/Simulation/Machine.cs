@@ -85,6 +85,8 @@ internal sealed class Machine(Site site, int number, string address, string imag
 
     public int Boots { get; private set; }
 
+    public string BootId => $"boot-{Number}-{Boots}";
+
     public string Fingerprint => Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes($"{Number} {Boots}")));
 
     /// <summary>The disk with Talos on it; null while it boots from a medium.</summary>
@@ -130,6 +132,11 @@ internal sealed class Machine(Site site, int number, string address, string imag
     public bool IsCaughtUp => site.Pair is null ? SlotsBehind == 0 : ValidatorStarted is not null && site.Pair.On(this)?.KeepsUp == true;
 
     public bool Runs => Power == Power.On && Active is not null;
+
+    /// <summary>When Talos last gave the API server other settings, or booted.</summary>
+    public DateTimeOffset ApiServerDefined { get; private set; }
+
+    public bool ServesApi => this is { Runs: true, Etcd.HasQuorum: true, Active.BreaksApiServer: false };
 
     public bool Hangs => Power == Power.Starting && Slots.Default.Flaw == Flaw.Hangs;
 
@@ -273,6 +280,11 @@ internal sealed class Machine(Site site, int number, string address, string imag
     {
         _applies++;
         HasRegistered &= Active?.Hostname == config?.Hostname;
+        if ((Active?.ApiServer, Active?.HasFeatureGate) != (config?.ApiServer, config?.HasFeatureGate))
+        {
+            ApiServerDefined = site.Clock.GetUtcNow();
+        }
+
         Active = config;
         foreach (var (disk, volume) in FindNewVolumes(config))
         {

@@ -39,6 +39,12 @@ internal sealed class Site(int seed)
     /// <summary>True if the members of an older etcd have replaced the data of the last restore.</summary>
     public bool WasRestoreOverwritten { get; set; }
 
+    /// <summary>False for machines that do not report their default boot entry, as with GRUB.</summary>
+    public bool ReportsDefaultEntry { get; } = seed % 5 != 0;
+
+    /// <summary>True if control planes report their API servers, so that Slipway waits for each one.</summary>
+    public bool ReportsApiServers { get; init; }
+
     public SteppedClock Clock { get; } = new();
 
     public Reply Reply => field ??= new(Clock, seed);
@@ -74,12 +80,13 @@ internal sealed class Site(int seed)
 
     public Machine? Owning(string serial) => Machines.Find(machine => serial.StartsWith($"M{machine.Number}-", StringComparison.Ordinal));
 
-    /// <summary>The machine whose kubelet keeps this Node ready.</summary>
+    /// <summary>The machine whose kubelet keeps this Node ready. Of two machines with that name, the older one has the Node.</summary>
     public Machine? Behind(string node) =>
-        Machines.Find(machine => machine is { Runs: true, Reach: Reach.All } && machine.Active!.Hostname == node);
+        Machines.Find(machine => machine is { Runs: true, Reach: Reach.All } && machine.Active!.Hostname == node && ReachesApi(machine));
 
     public bool ServesApi(string address) =>
-        Serving is not null && (address == LoadBalancer || At(address) is { Runs: true, Etcd.HasQuorum: true });
+        Serving is not null
+        && (address == LoadBalancer ? Machines.Exists(machine => machine.ServesApi) : At(address) is { ServesApi: true });
 
     /// <summary>Describes all that a recovery can change. Two equal descriptions mean that there was no progress.</summary>
     public string DescribeState()
@@ -87,7 +94,8 @@ internal sealed class Site(int seed)
         var machines =
             from machine in Machines
             let config = machine.Active?.Text.Reveal().GetHashCode(StringComparison.Ordinal)
-            select $"{machine} {machine.Power} {machine.Image} {config} {machine.Etcd?.Members.Count} {machine.IsCaughtUp}";
+            let images = $"{machine.Image} {machine.Slots.Default.Name}"
+            select $"{machine} {machine.Power} {images} {config} {machine.Etcd?.Members.Count} {machine.IsCaughtUp}";
         var nodes = Serving?.Data.Nodes.Select(node => $"{node.Key} {node.Value.IsCordoned}") ?? [];
         return string.Join('\n', [.. machines, .. nodes, $"{Serving?.Data.Objects.Count} {Pair?.Voter}"]);
     }
@@ -141,7 +149,7 @@ internal sealed class Site(int seed)
             learner.CatchesUpAt = null;
         }
 
-        foreach (var machine in Machines.Where(machine => machine.Runs))
+        foreach (var machine in Machines.Where(machine => machine.Runs && ReachesApi(machine)))
         {
             if (machine is { Active.IsControlPlane: true, Etcd: null, HasLeftEtcd: false })
             {
@@ -155,6 +163,10 @@ internal sealed class Site(int seed)
         etcd.Version = Math.Max(etcd.Version, oldest);
     }
 
+    /// <summary>False only if the firewalls of all members are closed to the machine.</summary>
+    private bool ReachesApi(Machine machine) =>
+        Serving?.Running.Any(member => member.Machine == machine || member.Machine.Active!.Admits(machine, Config.ApiPort)) != false;
+
     private void TryJoin(Etcd etcd, Machine machine)
     {
         // Talos first removes a member with the same hostname (services/etcd.go, addMember).
@@ -162,7 +174,8 @@ internal sealed class Site(int seed)
 
         // etcd accepts no member while another is down or still a learner, nor a second one with the same peer URL.
         var isBlocked = etcd.Members.Exists(member => member.IsLearner || member.Machine.Address == machine.Address);
-        if (isBlocked || etcd.Running.Count() < etcd.Members.Count)
+        var reachesEtcd = etcd.Running.Any(member => member.Machine.Active!.Admits(machine, Config.EtcdPort));
+        if (isBlocked || !reachesEtcd || etcd.Running.Count() < etcd.Members.Count)
         {
             return;
         }
@@ -177,7 +190,8 @@ internal sealed class Site(int seed)
     private void RunKubelet(Etcd etcd, Machine machine, Config config)
     {
         var node = etcd.Data.Nodes.GetValueOrDefault(config.Hostname);
-        if (node is null && machine.HasRegistered)
+        var isSecondMachine = Behind(config.Hostname) is { } holder && holder != machine;
+        if (node is null ? machine.HasRegistered : isSecondMachine)
         {
             return;
         }

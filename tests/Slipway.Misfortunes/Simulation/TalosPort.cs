@@ -102,6 +102,12 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, Referee refere
             cancellationToken
         );
 
+    public Task<IReadOnlyList<string>> DiscoveredAddressesAsync(string hostname, CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<string>>(
+            _ => [.. site.Machines.Where(other => other.Active?.Hostname == hostname).Select(other => other.Address)],
+            cancellationToken
+        );
+
     public Task<IReadOnlyList<VolumeObservation>?> VolumesAsync(CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyList<VolumeObservation>?>(
             machine => [.. machine.Active!.Volumes.Select(volume => DescribeVolume(machine, volume.Name))],
@@ -117,6 +123,7 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, Referee refere
             {
                 KubePrism = new("127.0.0.1:7445", Healthy: site.Serving is not null),
                 Extensions = ImageFactory.FindExtensions(Answering?.Image ?? ""),
+                Chains = Answering?.Active?.HasFirewall == true ? new Dictionary<string, string> { ["ingress"] = "drop" } : [],
             }
         );
 
@@ -134,10 +141,16 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, Referee refere
         return Task.FromResult<IReadOnlyDictionary<string, IReadOnlyList<string>>>(found);
     }
 
-    // A machine may keep these to itself, and Slipway then calls them unknown.
-
     public Task<IReadOnlyList<ControlPlanePod>> ControlPlanePodsAsync(CancellationToken cancellationToken) =>
-        AskAsync<IReadOnlyList<ControlPlanePod>>(_ => [], cancellationToken);
+        AskAsync<IReadOnlyList<ControlPlanePod>>(
+            machine =>
+                site.ReportsApiServers && machine.Etcd?.HasQuorum == true && MemberOn(machine) is not null
+                    ? [DescribeApiServer(machine)]
+                    : [],
+            cancellationToken
+        );
+
+    // A machine may keep these to itself, and Slipway then calls them unknown.
 
     public Task<IReadOnlyDictionary<string, FileContent>> ReadFilesAsync(
         IReadOnlyCollection<string> paths,
@@ -189,13 +202,16 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, Referee refere
         }
 
         machine.AnsweredWith.Add(machine.Active?.Resolver ?? 0);
+        var hasFailingPod = machine.Active?.BreaksApiServer == true;
+        var isRegistered =
+            machine.Runs && site.Serving?.Data is { Releases.IsEmpty: false } data && data.Nodes.ContainsKey(machine.Active!.Hostname);
         seen = seen with
         {
             Mode = machine.IsBlank ? NodeMode.Maintenance : NodeMode.Configured,
             Talos = ReleaseVersion.Parse(machine.Image.Split(':')[1]),
             Stage = machine.IsBlank ? NodeStage.Maintenance : NodeStage.Running,
-            Ready =
-                machine.Runs && site.Serving?.Data is { Releases.IsEmpty: false } data && data.Nodes.ContainsKey(machine.Active!.Hostname),
+            Ready = isRegistered && !hasFailingPod,
+            Unmet = hasFailingPod ? [new("staticPods", $"kube-system/kube-apiserver-{machine.Active!.Hostname} not ready")] : [],
             Fingerprint = machine.IsBlank ? machine.Fingerprint : null,
         };
         return depth == ObservationDepth.Stage
@@ -205,19 +221,34 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, Referee refere
                 Uuid = machine.Uuid,
                 Hostname = machine.Active?.Hostname,
                 Disks = [.. machine.Disks.Select(disk => Describe(machine, disk))],
-                Boot = machine.System is null
-                    ? null
-                    : new BootObservation { Uki = true, Entry = machine.Slots.Running.Name }.WithContentOf(machine.Image),
+                Boot = machine.System is null ? null : DescribeBoot(machine),
                 MachineType =
                     machine.Active is null ? null
                     : machine.Active.IsControlPlane ? "controlplane"
                     : "worker",
                 Config = machine.Saved?.Text,
                 ActiveConfig = machine.Active?.Text.Reveal() == machine.Saved?.Text.Reveal() ? null : machine.Active?.Text,
-                BootId = machine.IsBlank ? null : $"boot-{machine.Number}-{machine.Boots}",
+                BootId = machine.IsBlank ? null : machine.BootId,
                 EtcdMemberId = MemberOn(machine) is { IsLearner: false } member && machine.Etcd!.HasQuorum ? Hex(member) : null,
                 TimeSynced = machine.IsBlank ? null : true,
             };
+    }
+
+    private BootObservation DescribeBoot(Machine machine) =>
+        new BootObservation
+        {
+            Uki = true,
+            Entry = machine.Slots.Running.Name,
+            DefaultEntry = site.ReportsDefaultEntry && machine.Runs ? machine.Slots.Default.Name : null,
+        }.WithContentOf(machine.Image);
+
+    private static ControlPlanePod DescribeApiServer(Machine machine)
+    {
+        var (config, defined) = (machine.Active!, machine.ApiServerDefined);
+        var revision = $"{config.ApiServer} {config.HasFeatureGate}";
+        return config.BreaksApiServer
+            ? new("kube-apiserver", revision, defined, Started: null, Ready: false, "CrashLoopBackOff, exit code 1")
+            : new("kube-apiserver", revision, defined, Started: defined, Ready: true, Waiting: null);
     }
 
     private static VolumeObservation DescribeVolume(Machine machine, string name) =>

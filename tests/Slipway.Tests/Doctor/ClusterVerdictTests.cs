@@ -300,7 +300,10 @@ public sealed class ClusterVerdictTests
         var step = isRetry ? NextStep.Retry("run the same command again") : new NextStep("set name to lab in the spec");
         var facts = new VerdictFacts("lab")
         {
-            Pending = new Plan([PlannedAction.Update("cp1", "change 1 setting")], []) { Refusals = [new(["cp1"], "it is harmful", "lab", "other", step)] },
+            Pending = new Plan([PlannedAction.Update("cp1", "change 1 setting")], [])
+            {
+                Refusals = [new(["cp1"], "it is harmful", "lab", "other", step)],
+            },
         };
 
         Assert.Equal(fix, Assert.Single(ClusterVerdict.Decide(facts).Findings).Fix);

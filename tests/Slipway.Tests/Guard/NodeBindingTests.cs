@@ -1,9 +1,14 @@
+using Slipway.Core.Draining.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.MachineConfig;
 using Slipway.Tests.Planning;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Guard;
 
@@ -35,17 +40,17 @@ public sealed class NodeBindingTests
     }
 
     [Theory]
-    [InlineData(OtherAddress, OtherUuid, true, true)]
-    [InlineData("10.0.0.101", OtherUuid, false, true)]
-    [InlineData(OtherAddress, "00000000-0000-0000-0000-000000000000", false, true)]
-    [InlineData(OtherAddress, "00000000-0000-0000-0000-000000000101", false, false)]
-    public void The_Node_of_another_machine_is_neither_drained_nor_deleted(string address, string uuid, bool stopsUp, bool stopsReset)
+    [InlineData(OtherAddress, OtherUuid, true)]
+    [InlineData("10.0.0.101", OtherUuid, true)]
+    [InlineData(OtherAddress, "00000000-0000-0000-0000-000000000000", true)]
+    [InlineData(OtherAddress, "00000000-0000-0000-0000-000000000101", false)]
+    public void The_Node_of_another_machine_is_neither_drained_nor_deleted(string address, string uuid, bool isRefused)
     {
         ChangeMachine("w1", machine => machine with { BootId = "this boot" });
         Register("w1", address, uuid);
 
-        Assert.Equal(stopsUp, ChangeRefusals.Find(s_desired, _observed).Any(refusal => NamesSecondMachine(refusal.Message)));
-        Assert.Equal(stopsReset, NamesSecondMachine(RefuseReset("w1")));
+        Assert.Equal(isRefused, ChangeRefusals.Find(s_desired, _observed).Any(refusal => NamesSecondMachine(refusal.Message)));
+        Assert.Equal(isRefused, NamesSecondMachine(RefuseReset("w1")));
 
         static bool NamesSecondMachine(string? text) => text?.Contains("a second machine", StringComparison.Ordinal) == true;
     }
@@ -64,6 +69,38 @@ public sealed class NodeBindingTests
         Assert.Equal(isRefused, refusals.Any(refusal => refusal.Message.Contains("cannot be renamed", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData(OtherAddress, OtherUuid, true)]
+    [InlineData(OtherAddress, "00000000-0000-0000-0000-000000000101", false)]
+    [InlineData("10.0.0.101", OtherUuid, false)]
+    public void A_successor_that_is_down_is_not_taken_for_the_dead_machine_in_the_spec(string address, string uuid, bool isRefused)
+    {
+        ChangeMachine("w1", _ => new() { Name = "w1", Mode = NodeMode.Unreachable });
+        var nodes = _observed.Cluster.Nodes!.Select(node => node.Name == "cp1" ? node with { InternalAddresses = ["10.0.0.1"] } : node);
+        _observed = _observed with { Cluster = _observed.Cluster with { Nodes = [.. nodes] } };
+        Register("w1", address, uuid, isReady: false);
+        var spec = s_desired.Spec;
+
+        var refusal = DepartureRefusals.Find(Departure.ForDeadRemoval(spec.Nodes.Single(node => node.Name == "w1")), spec, spec, _observed);
+
+        Assert.Equal(isRefused ? new ManualStep.EditSpec("w1", "address", OtherAddress) : null, refusal?.Step.Manual);
+    }
+
+    [Fact]
+    public async Task A_dry_run_refuses_to_drain_the_Node_of_another_machine()
+    {
+        using var world = new FakeCluster(controlPlanes: 1, workers: 2);
+        Register("w1", OtherAddress, OtherUuid);
+        var facts = new FactStore { Cluster = _observed.Cluster };
+        facts.Nodes["w1"] = _observed.Nodes["w1"];
+        var survey = new DrainSurvey(world.Context(new ReadOnlyJournal("")).Kubernetes, s_desired.Spec, facts, new());
+        var plan = new Plan([PlannedAction.Execute("w1", "drain and reboot", ActionCost.Reboot)], []);
+
+        var (_, refusal) = await survey.DescribeAsync(plan, TestContext.Current.CancellationToken);
+
+        Assert.Contains("a second machine", refusal?.Message, StringComparison.Ordinal);
+    }
+
     private void ChangeMachine(string name, Func<NodeObservation, NodeObservation> change) =>
         _observed = _observed with
         {
@@ -71,9 +108,9 @@ public sealed class NodeBindingTests
         };
 
     /// <summary>Replaces the Node of w1.</summary>
-    private void Register(string name, string address, string uuid)
+    private void Register(string name, string address, string uuid, bool isReady = true)
     {
-        var node = new KubernetesNode(name, Ready: true, null, "v1.34.1", [address]) { SystemUuid = uuid, BootId = "another boot" };
+        var node = new KubernetesNode(name, isReady, null, "v1.34.1", [address]) { SystemUuid = uuid, BootId = "another boot" };
         var others = _observed.Cluster.Nodes!.Where(other => other.Name != "w1");
         _observed = _observed with { Cluster = _observed.Cluster with { Nodes = [.. others, node] } };
     }

@@ -34,11 +34,12 @@ public sealed class OperationMisfortunesTests : MisfortunesTests
     /// <summary>One seed for each cause of a failed recovery that the first 32 do not cover.</summary>
     private const string FailedBefore =
         "64 69 71 77 78 79 183 214 222 247 261 275 290 314 330 341 394 403 465 466 491 541 "
-        + "546 569 703 742 753 798 885 918 997 1235 1290 1591 1647 1663 1813";
+        + "546 569 703 742 753 798 885 918 997 1235 1290 1591 1647 1663 1813 "
+        + "61 82 103 110 195 258 386 397 425 475 767 790 957";
 
     [Fact]
     public Task Nothing_is_hit_that_the_plan_did_not_name_and_the_advice_leads_back_to_a_healthy_cluster() =>
-        PlayAsync($"--seeds 32 --and {RareOperations} {FailedBefore}", "75 seeds, 0 failed");
+        PlayAsync($"--seeds 32 --and {RareOperations} {FailedBefore}", "88 seeds, 0 failed");
 
     /// <summary>Somebody edits one node while the daemon reboots another.</summary>
     [Fact]

@@ -90,6 +90,8 @@ public sealed class ApplyCostTests
     [Theory]
     [InlineData("{apiVersion: v1alpha1, kind: VolumeConfig, name: EPHEMERAL, provisioning: {maxSize: SIZE}}", "slipway reprovision w1")]
     [InlineData("{cluster: {inlineManifests: [{name: a, contents: 'data: SIZE'}]}}", "only creates the objects")]
+    [InlineData("{cluster: {coreDNS: {image: 'example/coredns:SIZE'}}}", "only creates the objects")]
+    [InlineData("{machine: {baseRuntimeSpecOverrides: {hostname: SIZE}}}", "running pods keep")]
     public void The_plan_names_a_change_that_no_reboot_applies(string patch, string expected)
     {
         var running = Sample.Converged(Render("100GB"));
@@ -102,10 +104,12 @@ public sealed class ApplyCostTests
     }
 
     [Fact]
-    public void Every_part_is_spelled_as_in_Talos_schema() => Assert.All(ApplyCost.LivePaths.Concat(ApplyCost.BootPaths), path =>
+    public void Every_part_is_spelled_as_in_Talos_schema() =>
+        Assert.All(ApplyCost.LivePaths.Concat(SettingEffects.All.Select(setting => setting.Path)), path =>
         {
-            var fields = FieldCatalog.Talos.Kinds["v1alpha1"].Children;
-            foreach (var name in path.Split('.'))
+            var names = (char.IsLower(path[0]) ? $"v1alpha1.{path}" : path).Split('.');
+            var fields = FieldCatalog.Talos.Kinds[names[0]].Children;
+            foreach (var name in names.Skip(1))
             {
                 Assert.True(fields.TryGetValue(name, out var field), $"no field {path}");
                 fields = field.Children;

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Failures;
+using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
@@ -182,6 +183,44 @@ public sealed class FirewallPlanTests
     }
 
     [Fact]
+    public void A_running_node_that_cannot_join_is_let_in_before_all_other_changes()
+    {
+        var spec = Spec(policies => policies with { HostFirewall = true });
+        var moved = Desired(
+            spec with
+            {
+                Nodes = [.. spec.Nodes.Select(node => node.Name == "w1" ? node with { Address = "10.0.9.9" } : node)],
+            }
+        );
+        var seen = Sample.Converged(Desired(spec));
+        seen = seen with
+        {
+            Nodes = new Dictionary<string, NodeObservation>(seen.Nodes) { ["w1"] = Sample.Converged(moved).Nodes["w1"] },
+            Cluster = seen.Cluster with { Nodes = [.. seen.Cluster.Nodes!.Where(node => node.Name != "w1")] },
+        };
+
+        var first = Planner.Plan(moved, seen).Actions[0];
+
+        Assert.Equal(("cp1", "let w1 in through Talos' firewall"), (first.Target, first.Summary));
+    }
+
+    [Fact]
+    public void A_replacement_is_let_in_by_nodes_whose_other_changes_are_left_to_the_next_up()
+    {
+        var spec = Spec(policies => policies with { HostFirewall = true });
+        var seen = Sample.Converged(Desired(spec));
+        var pending = spec with { Network = spec.Network with { OperatorCidrs = ["198.51.100.0/24"] } };
+        var successor = spec.Nodes.Single(node => node.Name == "w1") with { Address = "10.0.9.9" };
+        var wanted = Desired(pending with { Nodes = [.. spec.Nodes.Select(node => node.Name == "w1" ? successor : node)] });
+        seen = seen with { Nodes = new Dictionary<string, NodeObservation>(seen.Nodes) { ["w1"] = Sample.Maintenance(successor) } };
+
+        var plan = LeavingPlan.Create([Departure.ForReplacement(successor)], wanted, Desired(pending), seen, goesOn: true).Plan;
+
+        var opened = Assert.Single(plan.Actions, action => action.Target == "cp1");
+        Assert.All(opened.Changes, change => Assert.Contains("10.0.9.9/32", change.After, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_rollback_closes_no_firewall_to_nodes_that_have_joined_since()
     {
         var spec = Spec(policies => policies with { HostFirewall = true });
@@ -226,18 +265,22 @@ public sealed class FirewallPlanTests
     }
 
     [Theory]
-    [InlineData(true, "the spec lacks cp2: use the current spec")]
-    [InlineData(false, null)]
-    public void An_older_spec_closes_no_firewall_to_a_node_that_has_joined_since(bool isReady, string? hint)
+    [InlineData(NodeRole.ControlPlane, true, true)]
+    [InlineData(NodeRole.ControlPlane, false, true)]
+    [InlineData(NodeRole.Worker, true, true)]
+    [InlineData(NodeRole.Worker, false, false)]
+    public void An_older_spec_closes_no_firewall_to_a_node_that_has_joined_since(NodeRole role, bool isReady, bool isRefused)
     {
         var older = Spec(policies => policies with { HostFirewall = true });
-        var joined = Sample.Desired(controlPlanes: 2, workers: 0).Spec.Nodes[1];
+        var joined = Sample.Desired(controlPlanes: 2, workers: 0).Spec.Nodes[1] with { Name = "joined", Role = role };
         var seen = Register(Desired(older with { Nodes = [.. older.Nodes, joined] }), notReady: isReady ? null : joined.Name);
 
         var refusals = FirewallRefusals.Find(Desired(older), seen).ToList();
+        var warnings = FirewallRefusals.Warnings(Desired(older), seen);
 
-        Assert.Equal(hint is null ? [] : ["cp1", "w1", "w2", "plain"], refusals.SelectMany(refusal => refusal.Nodes));
-        Assert.All(refusals, refusal => Assert.StartsWith(hint, refusal.Hint, StringComparison.Ordinal));
+        Assert.Equal(isRefused ? ["cp1", "w1", "w2", "plain"] : [], refusals.SelectMany(refusal => refusal.Nodes));
+        Assert.All(refusals, refusal => Assert.StartsWith("the spec lacks joined", refusal.Hint, StringComparison.Ordinal));
+        Assert.Equal(!isRefused, warnings.Any(warning => warning.Contains("will be closed to joined", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -259,7 +302,11 @@ public sealed class FirewallPlanTests
 
         var refusal = FirewallRefusals.Find(isSkipped ? desired.Without([mistyped]) : desired, seen).First();
 
-        Assert.StartsWith("correct the address of w1 in the spec to 10.0.0.101", refusal.Hint, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "if w1 was replaced, use the current spec; otherwise correct the address of w1 in the spec to 10.0.0.101",
+            refusal.Hint,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
+using Slipway.Core.Spec.Editing;
 using Slipway.Tests.Cli.Commands;
 using Slipway.Tests.Doctor;
 
@@ -38,6 +39,53 @@ public sealed class ReplacementRefusalsTests
         var values = NodeDraft.ForMachine(s_spec, s_spec.Nodes[1], "203.0.113.21", Blank(Subjects.Nic("eno1", "203.0.113.21", 1500)));
 
         Assert.Equal(["interface.name", "privateInterface.name"], values.Where(value => value.Value == "eno1").Select(value => value.Key));
+    }
+
+    [Fact]
+    public void Each_volume_gets_an_empty_disk_of_the_new_machine_unless_the_spec_names_one_of_its_disks()
+    {
+        var disks = new Dictionary<string, DataDiskSpec>
+        {
+            ["accounts"] = new() { Serial = "OLD1", Filesystem = "ext4" },
+            ["ledger"] = new() { Serial = "CHOSEN" },
+            ["snapshots"] = new() { Serial = "OLD2" },
+        };
+        var machine = Blank() with
+        {
+            Disks = [Disk("SYSTEM", 500, ""), Disk("CHOSEN", 4000, ""), Disk("USED", 3000, "xfs"), Disk("FREE", 2000, "")],
+        };
+
+        var values = NodeDraft.ForMachine(s_spec, s_spec.Nodes[1] with { Disks = disks }, "203.0.113.21", machine);
+
+        Assert.Equal(
+            [("disks.accounts", "{serial: FREE, filesystem: ext4}")],
+            values.Where(value => value.Key.Contains("disks.", StringComparison.Ordinal))
+        );
+
+        static DiskObservation Disk(string serial, ulong gigabytes, string content) =>
+            new($"/dev/{serial}", serial, null, "NVMe", gigabytes * 1_000_000_000, false, false) { Content = content };
+    }
+
+    [Fact]
+    public void The_comments_that_list_the_disks_of_the_old_machine_are_removed()
+    {
+        const string Text = """
+            nodes:
+              - name: w1
+                # Rack 4.
+                # not selected: /dev/nvme1n1, serial OLD1
+                install: {serial: OLD0}
+                #disks:
+                #  ledger: {serial: OLD1}
+              - name: w2
+                #disks:
+                #  ledger: {serial: OTHER}
+
+            """;
+
+        var edited = NodeStanzas.WithoutDiskComments("cluster.yaml", Text, "w1");
+
+        Assert.Equal(Text.Split('\n').Where((_, line) => line is not (3 or 5 or 6)), edited.Split('\n'));
     }
 
     private static string? Find(string name, string at, params LinkObservation[] links)

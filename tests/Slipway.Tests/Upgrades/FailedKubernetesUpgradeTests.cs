@@ -1,4 +1,5 @@
 using Slipway.Core.ControlPlane;
+using Slipway.Core.Diagnosis.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Operating;
@@ -72,6 +73,45 @@ public sealed class FailedKubernetesUpgradeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_status_names_the_API_server_that_does_not_start()
+    {
+        await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        var status = await CheckedAdvice.JudgeAsync(
+            _world.Context(new Core.Journal.ReadOnlyJournal("")),
+            false,
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Equal("cp1: kube-apiserver does not run: CrashLoopBackOff", status.Findings[0].Problem);
+        Assert.IsType<ManualStep.EditSpec>(status.Findings[0].Step?.Manual);
+    }
+
+    [Fact]
+    public async Task The_failed_API_server_is_repaired_before_any_other_change()
+    {
+        await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+        Want(New, $"{Gate}\n        certSANs: [another.example]");
+
+        var plan = (await _world.Operations().PlanAsync(UpOperation.Create(), TestContext.Current.CancellationToken)).Plan;
+
+        Assert.Equal(("api-servers", "cp1"), (plan.Actions[0].Phase, plan.Actions[0].Target));
+        Assert.Single(plan.Actions, action => action.Target == "cp1" && KubernetesStep.ApiServers.Contains(action));
+    }
+
+    [Fact]
+    public async Task The_failed_API_server_does_not_let_a_kubelet_go_ahead_of_the_working_ones()
+    {
+        await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+        Want(New, "");
+        _world.Desired = _world.Desired with { Scope = new HashSet<string> { "w1" } };
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Contains("cannot work with the API server of cp2", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_previous_spec_takes_the_failed_API_server_back()
     {
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
@@ -106,11 +146,12 @@ public sealed class FailedKubernetesUpgradeTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("extraArgs: {v: '2'}", "extraArgs: {v: '4'}", null)]
-    [InlineData("extraArgs: {v: '2', gone: x}", "extraArgs: {v: '4', added: y}", "^(?!.*(gone|added|4)).*v: .2.")]
+    [InlineData("extraArgs: {file: /old}", "extraArgs: {file: /new}", null)]
+    [InlineData("extraArgs: {plugins: 'A,Gone', gone: x}", "extraArgs: {plugins: A, added: y}", "^(?!.*([Gg]one|added)).*plugins: A")]
+    [InlineData("extraArgs: {feature-gates: [Gone=true, A=true]}", "extraArgs: {feature-gates: [A=true]}", "^(?!.*Gone).*A=true")]
     [InlineData("extraArgs: {feature-gates: A=false}", "extraArgs: {feature-gates: A=true}", "A=true")]
     [InlineData("extraConfig: {featureGates: {Gone: true, Kept: true}}", "extraConfig: {featureGates: {Kept: true}}", "^(?!.*Gone).*Kept")]
-    public void Only_removals_and_feature_gates_go_ahead_of_the_config(string live, string wanted, string? pattern)
+    public void Only_removals_and_values_without_a_file_go_ahead_of_the_config(string live, string wanted, string? pattern)
     {
         var corrected = KubernetesFlags.Correct(Write(live), Write(wanted), [KubernetesPart.Kubelet]);
 

@@ -11,7 +11,7 @@ internal static class FindingsView
 {
     public static void Write(IAnsiConsole console, Plan plan)
     {
-        WriteWarnings(console, plan.Warnings);
+        WriteWarnings(console, plan, except: []);
         WriteAll(console, "unknown", plan.Unknown.Where(part => !HasReasonInWarning(plan, part)));
         WriteAll(console, "leftover", plan.Leftovers);
         WriteEdits(console, plan.Edits);
@@ -32,7 +32,17 @@ internal static class FindingsView
         : plan.Leftovers.Count > 0 ? "No changes. Leftovers that are not in the spec are not removed."
         : "No changes. The cluster matches the spec.";
 
-    public static void WriteWarnings(IAnsiConsole console, IReadOnlyList<string> warnings) => WriteAll(console, "warning", warnings);
+    /// <summary>Call this first: all other output may follow from an outdated spec.</summary>
+    public static void WriteSpecNotice(IAnsiConsole console, Plan plan)
+    {
+        if (plan.SpecNotice is { } notice)
+        {
+            WriteAll(console, "warning", [notice]);
+        }
+    }
+
+    public static void WriteWarnings(IAnsiConsole console, Plan plan, IEnumerable<string> except) =>
+        WriteAll(console, "warning", plan.Warnings.Except(except).Where(warning => warning != plan.SpecNotice));
 
     public static void WriteEdits(IAnsiConsole console, IReadOnlyList<ConfigChange> edits)
     {

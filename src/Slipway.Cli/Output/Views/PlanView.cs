@@ -22,9 +22,10 @@ internal static class PlanView
         WriteEnd(console, plan, unchanged);
     }
 
-    /// <summary>Prints the actions and the summary. Prints nothing for an empty plan.</summary>
+    /// <summary>Prints the actions and the summary. An empty plan has neither.</summary>
     public static void WriteChanges(IAnsiConsole console, Plan plan, bool details)
     {
+        FindingsView.WriteSpecNotice(console, plan);
         if (plan.IsEmpty)
         {
             return;

@@ -13,6 +13,7 @@ internal static class StatusView
     {
         var verdict = status.Judge();
         var matchesSpec = status.Converged || verdict.Findings.Count == 0;
+        FindingsView.WriteSpecNotice(console, status.Pending);
         console.Line($"[bold]{status.Cluster}[/]");
         foreach (var part in ClusterPart.List(status, verdict))
         {
@@ -59,7 +60,7 @@ internal static class StatusView
         }
 
         var told = status.Pending.ConditionWarnings.Where(verdict.Explains).Select(warning => warning.Text);
-        FindingsView.WriteWarnings(console, [.. status.Pending.Warnings.Except(told)]);
+        FindingsView.WriteWarnings(console, status.Pending, except: told);
         if (matchesSpec)
         {
             console.WriteLine(verdict.Findings.Count == 0 ? "The cluster matches the spec." : "The cluster matches the spec, but:");

@@ -1,3 +1,5 @@
+using Slipway.Core.Configs;
+
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>Chooses the disks for a validator's volumes.</summary>
@@ -30,6 +32,22 @@ internal static class DraftDataDisks
         }
 
         return assigned;
+    }
+
+    /// <summary>Finds disks for the node's volumes whose disks a new machine lacks. Leaves out a volume for which none remains.</summary>
+    public static IEnumerable<(string Volume, DiskObservation Disk)> Reassign(NodeSpec node, NodeObservation seen, MachineMarks marks)
+    {
+        var named = node.Disks.ToDictionary(volume => volume.Key, volume => InstallDisk.Find(volume.Value, seen.Disks));
+        var candidates = FindCandidates(seen, marks).FindAll(disk => !named.ContainsValue(disk));
+        foreach (var volume in s_volumes.Intersect(named.Keys).Union(named.Keys).Where(volume => named[volume] is null))
+        {
+            var disk = candidates.Find(other => other.Holds(volume)) ?? candidates.Find(other => IsEmpty(other, seen));
+            if (disk is not null)
+            {
+                candidates.Remove(disk);
+                yield return (volume, disk);
+            }
+        }
     }
 
     /// <summary>Finds the disks that would be suitable after a wipe. A running node may be using its data, so it has none.</summary>

@@ -56,6 +56,13 @@ public static class NodeDraft
             values.Add(("install", Flow([mark])));
         }
 
+        foreach (var (volume, dataDisk) in DraftDataDisks.Reassign(node, seen, marks))
+        {
+            var filesystem = node.Disks[volume].Filesystem;
+            (string, string)[] options = filesystem == new DataDiskSpec().Filesystem ? [] : [("filesystem", filesystem)];
+            values.Add(($"disks.{volume}", Flow([marks.Find(dataDisk)!.Value, .. options])));
+        }
+
         if (seen is { Mode: not NodeMode.Configured, Fingerprint: { } fingerprint })
         {
             values.Add(("maintenanceFingerprint", YamlScalars.Write(fingerprint)));

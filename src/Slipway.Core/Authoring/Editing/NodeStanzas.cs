@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.RegularExpressions;
 using Slipway.Core.Spec.Reading;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core.Events;
@@ -11,7 +12,7 @@ namespace Slipway.Core.Spec.Editing;
 /// text has a form that this does not know, the answer is null, and the operator has to edit it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class NodeStanzas
+public static partial class NodeStanzas
 {
     /// <summary>The text without these nodes. Comments beside them go with them; those above them stay.</summary>
     public static string? Without(string file, string text, IReadOnlyCollection<string> names)
@@ -19,17 +20,9 @@ public static class NodeStanzas
         var before = text;
         foreach (var name in names)
         {
-            if (Find(file, text, name) is not { } found || Dash(text, found.Places, found.Node) is not { } dash)
+            if (FindLines(file, text, name) is not var (start, end))
             {
                 return null;
-            }
-
-            var start = found.Places.LineStart(dash);
-            var column = dash - found.Places.LineStart(dash);
-            var end = found.Places.LineEnd(found.Places.End(found.Node));
-            while (end < text.Length && IsCommentBehind(text, end, column))
-            {
-                end = found.Places.LineEnd(end);
             }
 
             text = text.Remove(start, end - start);
@@ -76,6 +69,10 @@ public static class NodeStanzas
 
         return KeepsOthers(file, before, text, [name]) ? text : null;
     }
+
+    /// <summary>Returns the text without the comments in which 'init' or 'node add' has listed the disks of the node's machine.</summary>
+    internal static string WithoutDiskComments(string file, string text, string name) =>
+        FindLines(file, text, name) is var (start, end) ? text[..start] + DiskComment().Replace(text[start..end], "") + text[end..] : text;
 
     /// <summary>Returns the text with another value for a top-level key.</summary>
     /// <param name="value">YAML that fits into one line.</param>
@@ -141,6 +138,24 @@ public static class NodeStanzas
             ? (new YamlPlaces(text), found)
             : null;
 
+    /// <summary>Finds the lines of a node's entry, with the comments at its end.</summary>
+    private static (int Start, int End)? FindLines(string file, string text, string name)
+    {
+        if (Find(file, text, name) is not { } found || Dash(text, found.Places, found.Node) is not { } dash)
+        {
+            return null;
+        }
+
+        var start = found.Places.LineStart(dash);
+        var end = found.Places.LineEnd(found.Places.End(found.Node));
+        while (end < text.Length && IsCommentBehind(text, end, column: dash - start))
+        {
+            end = found.Places.LineEnd(end);
+        }
+
+        return (start, end);
+    }
+
     private static YamlSequenceNode? Nodes(string file, string text) =>
         YamlText.Load(file, text, new List<Diagnostic>()) is [YamlMappingNode root] ? root.Find("nodes") as YamlSequenceNode : null;
 
@@ -167,4 +182,11 @@ public static class NodeStanzas
 
         return at < text.Length && text[at] == '#' && at - start > column;
     }
+
+    /// <summary>Matches a disk that was not selected for Talos, and proposed data disks that are still commented out.</summary>
+    [GeneratedRegex(
+        @"^ *(# not selected: /dev/.*\n|(# To use these disks, .*\n( *# .*\n)? *)?#disks:\r?\n( *#  \w+: \{(serial|wwid): .*\n)+)",
+        RegexOptions.Multiline
+    )]
+    private static partial Regex DiskComment();
 }

@@ -137,8 +137,7 @@ public static class ChangeRefusals
             ]
             : [];
 
-    public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
-        Find(desired, observed).Select(ToWarning);
+    public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) => Find(desired, observed).Select(ToWarning);
 
     internal static string ToWarning(ChangeRefusal refusal) => $"{PlanWarning.RefusalPrefix}{refusal}; {refusal.Hint}";
 
@@ -315,6 +314,12 @@ public static class ChangeRefusals
         var runs = before.Kubernetes;
         if (runs.Count == 0 && ReleaseVersion.TryParse(observed.Cluster.NodeFor(node)?.KubeletVersion, out var kubelet))
         {
+            // Without an image, Talos runs its default kubelet. One that is too new for the API servers must be able to go back.
+            if (KubeletRefusals.IsAheadOfApiServers(kubelet, spec, observed))
+            {
+                return null;
+            }
+
             runs = new Dictionary<string, ReleaseVersion> { ["kubelet"] = kubelet };
         }
 

@@ -15,7 +15,7 @@ internal static class FirewallRefusals
     private static readonly PortRange[] s_etcd = [new(2379, 2380)];
 
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        FindClosed(desired, observed)
+        FindClosed(desired, observed, mayBeCutOff: false)
             .Where(closed => !closed.IsClosedNow)
             .Select(closed => new ChangeRefusal(
                 [closed.Node],
@@ -25,22 +25,29 @@ internal static class FirewallRefusals
                 closed.Peer.Step
             ));
 
-    /// <summary>A new cluster may have its firewall before anybody knows these addresses.</summary>
-    public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
-        FindClosed(desired, observed)
-            .Where(closed => closed.IsClosedNow)
-            .GroupBy(closed => closed.Peer, closed => closed.Node)
-            .Select(group =>
-                $"{group.First()}{(group.Skip(1).Any() ? $" and {group.Count() - 1} more nodes" : "")}: Talos' firewall is closed to "
-                + $"{group.Key.Description}; {group.Key.Step}"
-            );
+    public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
+    {
+        // A new cluster may have its firewall before anybody knows these addresses.
+        var closed = FindClosed(desired, observed, mayBeCutOff: false).Where(one => one.IsClosedNow);
+        var closing = FindClosed(desired, observed, mayBeCutOff: true).Where(one => !one.IsClosedNow);
+        return from one in closed.Concat(closing)
+            group one.Node by (one.Peer, Verb: one.IsClosedNow ? "is" : "will be") into nodes
+            let others = nodes.Skip(1).Any() ? $" and {nodes.Count() - 1} more nodes" : ""
+            let peer = nodes.Key.Peer
+            select $"{nodes.First()}{others}: Talos' firewall {nodes.Key.Verb} closed to {peer.Description}; {peer.Step}";
+    }
 
-    private static IEnumerable<(string Node, Peer Peer, bool IsClosedNow)> FindClosed(DesiredState desired, ObservedState observed)
+    private static IEnumerable<(string Node, Peer Peer, bool IsClosedNow)> FindClosed(
+        DesiredState desired,
+        ObservedState observed,
+        bool mayBeCutOff
+    )
     {
         var known = NodeAddresses.Collect(desired.Spec.Nodes).ToHashSet(StringComparer.Ordinal);
         var peers = desired
             .Spec.Nodes.SelectMany(node => Peers(desired, observed, node))
-            .Concat(ListUnlisted(desired.Spec, observed.Cluster))
+            .Concat(ListUnlisted(desired, observed.Cluster))
+            .Where(peer => peer.MayBeCutOff == mayBeCutOff)
             .Where(peer => Cidrs.Single(peer.Address) is { } range && !known.Contains(range))
             .ToList();
         foreach (var node in peers.Count > 0 ? desired.ActiveNodes : [])
@@ -63,7 +70,8 @@ internal static class FirewallRefusals
         var seen = observed.Nodes.GetValueOrDefault(node.Name);
         var registered = observed.Cluster.NodeFor(node);
         var isGone = registered is { IsLost: true } && seen is not { Mode: NodeMode.Configured };
-        if (isGone || NameRules.FindSecondMachine(node, observed) is not null)
+        var isForeign = seen is { Mode: NodeMode.Configured } && new NodeBinding(node, seen, observed.Cluster).ForeignNode is not null;
+        if (isGone || (isForeign && !DataLossRules.IsCalledOtherwise(node, seen)))
         {
             registered = null;
         }
@@ -90,20 +98,24 @@ internal static class FirewallRefusals
         ];
     }
 
-    /// <summary>Lists the Nodes and etcd members that the spec lacks, except those whose machines Kubernetes has lost.</summary>
-    private static IEnumerable<Peer> ListUnlisted(ClusterSpec spec, ClusterObservation cluster)
+    /// <summary>Lists the Nodes and etcd members that the spec lacks.</summary>
+    private static IEnumerable<Peer> ListUnlisted(DesiredState desired, ClusterObservation cluster)
     {
-        foreach (var leftover in Leftovers.Describe(spec, cluster).ExceptBy(cluster.LostNodes, leftover => leftover.Name))
+        foreach (var leftover in Leftovers.Describe(desired.Spec, cluster))
         {
+            var member = cluster.Etcd?.FirstOrDefault(member => member.Hostname == leftover.Name);
+
+            // The run that removes one of two dead members must be able to change the firewalls.
+            var mayBeCutOff = cluster.LostNodes.Contains(leftover.Name) && (member is null || desired.Steps is not null);
             var step = new NextStep($"the spec lacks {leftover.Name}: use the current spec").Or(leftover.Step, ", or ");
             foreach (var address in cluster.Nodes?.FirstOrDefault(node => node.Name == leftover.Name)?.InternalAddresses ?? [])
             {
-                yield return new(leftover.Name, address, IsEtcd: false, step);
+                yield return new(leftover.Name, address, IsEtcd: false, step) { MayBeCutOff = mayBeCutOff };
             }
 
-            foreach (var address in cluster.Etcd?.FirstOrDefault(member => member.Hostname == leftover.Name)?.PeerAddresses ?? [])
+            foreach (var address in member?.PeerAddresses ?? [])
             {
-                yield return new(leftover.Name, address, IsEtcd: true, step);
+                yield return new(leftover.Name, address, IsEtcd: true, step) { MayBeCutOff = mayBeCutOff };
             }
         }
     }
@@ -111,7 +123,7 @@ internal static class FirewallRefusals
     private static NextStep SuggestAddress(NodeSpec node, string address) =>
         NextStep.Do(
             new ManualStep.EditSpec(node.Name, "address", address),
-            $"correct the address of {node.Name} in the spec to {address}, or use the current spec"
+            $"if {node.Name} was replaced, use the current spec; otherwise correct the address of {node.Name} in the spec to {address}"
         );
 
     private static NextStep SuggestRule(string ports) =>
@@ -128,6 +140,9 @@ internal static class FirewallRefusals
 
     private sealed record Peer(string Name, string Address, bool IsEtcd, NextStep Step)
     {
+        /// <summary>True for a machine that is not in the spec and that Kubernetes has lost. The plan only warns about it.</summary>
+        public bool MayBeCutOff { get; init; }
+
         public string Description => $"{Name}, which has the address {Address} in {(IsEtcd ? "etcd" : "Kubernetes")}";
     }
 }

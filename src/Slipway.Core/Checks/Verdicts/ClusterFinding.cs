@@ -22,6 +22,10 @@ internal sealed record ClusterFinding(FindingKind Kind, string Subject, string P
     [JsonIgnore]
     public bool IsAboutValidator { get; init; }
 
+    /// <summary>True for the cause of an unreachable Kubernetes API, which most other repairs need.</summary>
+    [JsonIgnore]
+    public bool StopsKubernetes { get; init; }
+
     [JsonIgnore]
     public Urgency Urgency =>
         Kind switch

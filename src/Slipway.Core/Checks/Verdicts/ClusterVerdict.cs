@@ -1,7 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
 using Slipway.Core.Filter;
-using Slipway.Core.Refusals;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Validators;
 
@@ -23,6 +22,9 @@ internal sealed record VerdictFacts(string Cluster)
 
     /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
     public bool HasOtherKubernetesCa { get; init; }
+
+    /// <summary>Null for a view that knows only the refusals in <see cref="Pending"/>.</summary>
+    public AdviceCheck? AdviceCheck { get; init; }
 
     /// <summary>Says that the cluster has no Cilium; null when it has one, or that is not known.</summary>
     public Advice? MissingNetwork { get; init; }
@@ -85,7 +87,7 @@ internal sealed class ClusterVerdict
             .. FindInPlan(),
             .. FindEditsAndLeftovers(),
         ];
-        Findings = [.. Sort(all.Select(AvoidFailedImage).Select(AvoidRefusedUp))];
+        Findings = [.. Sort(all).Select(AvoidFailedImage).Select(AvoidRefusedCommands)];
     }
 
     /// <summary>Worst first; empty when all that was asked for is well.</summary>
@@ -105,9 +107,6 @@ internal sealed class ClusterVerdict
         && _away.Exists(node => node.Advice?.Step.Options is [{ Manual: ManualStep.RestoreSecrets }, ..]);
 
     public static ClusterVerdict Decide(VerdictFacts facts) => new(facts);
-
-    /// <summary>Returns the way out of a refusal, for an operator who has not run 'up' yet.</summary>
-    public static NextStep SuggestForRefusedUp(ChangeRefusal refusal) => refusal.Step.After($"'slipway up' would be refused: {refusal}");
 
     /// <summary>Tells whether a finding says what has become of the node, so that its errors would only repeat that.</summary>
     public bool ExplainsNode(string? name) => _away.Exists(node => node.Node.Name == name);
@@ -143,11 +142,13 @@ internal sealed class ClusterVerdict
     }
 
     /// <summary>
-    /// No advice can be followed without the secrets. A wrong address in the spec and a stale etcd member stop the repair of other nodes.
+    /// No advice can be followed without the secrets, and little without an API server. A wrong address in the spec and a stale etcd
+    /// member stop the repair of other nodes.
     /// </summary>
     private IEnumerable<ClusterFinding> Sort(IEnumerable<ClusterFinding> findings) =>
         findings
             .OrderByDescending(finding => finding.Step?.Manual is ManualStep.RestoreSecrets)
+            .ThenByDescending(finding => finding.StopsKubernetes)
             .ThenBy(GetRank)
             .ThenByDescending(finding => IsAboutNode(finding, NodeState.Moved))
             .ThenByDescending(finding => IsAboutNode(finding, NodeState.StaleMember));
@@ -222,17 +223,10 @@ internal sealed class ClusterVerdict
         return correctsImage ? finding : finding with { Step = ImageFixes.CorrectFirst(failed.Target, finding.Step) };
     }
 
-    /// <summary>Replaces a plain 'up' that would be refused. A refusal that asks to repeat the command needs that command first.</summary>
-    private ClusterFinding AvoidRefusedUp(ClusterFinding finding)
+    private ClusterFinding AvoidRefusedCommands(ClusterFinding finding)
     {
-        var suggestsUp = finding.Step?.Options is [{ Manual: null } only] && only.Command == AdvisedCommand.Up;
-        if (!suggestsUp || _facts.Pending.Refusals is not [var refusal, ..])
-        {
-            return finding;
-        }
-
-        var asksToRepeat = refusal.Step.Options.Any(option => option.Manual is ManualStep.Retry);
-        return asksToRepeat ? finding : finding with { Step = SuggestForRefusedUp(refusal) };
+        var check = _facts.AdviceCheck ?? AdviceCheck.ForPlan(_facts.Pending);
+        return finding.Step is null ? finding : finding with { Step = check.Correct(finding.Step) };
     }
 
     /// <summary>Where the daemon has planned a node's install, approving it is the way.</summary>
@@ -314,7 +308,7 @@ internal sealed class ClusterVerdict
             return "bring back the control planes first";
         }
 
-        return NextStep.Run(AdvisedCommand.Up).Append(", which shows the plan and asks");
+        return NextStep.Run(AdvisedCommand.Up).Explain(", which shows the plan and asks");
     }
 
     private IEnumerable<ClusterFinding> FindInPlan()

@@ -31,8 +31,16 @@ internal sealed record AdvisedCommand
     /// <summary>As a shell takes them. Names of nodes and validators need no quotes.</summary>
     public string Arguments { get; }
 
+    public bool IsUp => Arguments.Split(' ') is ["up", ..];
+
     /// <summary>True for an 'up' that is not limited to some nodes.</summary>
-    public bool IsFullUp => Arguments.Split(' ') is ["up", .. var options] && !options.Contains("--node");
+    public bool IsFullUp => IsUp && NamedNodes.Count == 0;
+
+    /// <summary>The nodes to which --node limits the command.</summary>
+    public IReadOnlyList<string> NamedNodes => ListValues("--node");
+
+    /// <summary>The nodes whose fingerprints the command confirms.</summary>
+    public IReadOnlyList<string> TrustedNodes => [.. ListValues("--trust-fingerprint").Select(value => value.Split('=')[0])];
 
     public static AdvisedCommand Doctor(string? node) => new("doctor", Option("--node", node), "--brief");
 
@@ -83,6 +91,12 @@ internal sealed record AdvisedCommand
     public AdvisedCommand Trusting(string node) => new(Arguments, Trust(node));
 
     public override string ToString() => $"slipway {Arguments}";
+
+    private List<string> ListValues(string option)
+    {
+        var words = Arguments.Split(' ');
+        return [.. words.Skip(1).Where((_, index) => words[index] == option)];
+    }
 
     private static string? Option(string name, string? value) => value is null ? null : $"{name} {value}";
 

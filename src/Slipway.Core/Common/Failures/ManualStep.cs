@@ -16,6 +16,9 @@ internal abstract record ManualStep
     /// <summary>Check the machine's console, and start the machine if it is off.</summary>
     public sealed record PowerOn(string Node) : ManualStep;
 
+    /// <summary>Switch off the machine at an address, and keep it off.</summary>
+    public sealed record SwitchOff(string Address) : ManualStep;
+
     /// <summary>Boot the node's blank machine from an image of the spec's Talos version.</summary>
     public sealed record BootImage(string Node) : ManualStep;
 

@@ -27,6 +27,15 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
 
     private NextStep? Second { get; init; }
 
+    /// <summary>The text that follows <see cref="First"/>: the separator of a choice, or a remark.</summary>
+    private string Joint { get; init; } = "";
+
+    /// <summary>True if <see cref="Joint"/> is a remark about the command of <see cref="First"/>.</summary>
+    private bool ExplainsCommand { get; init; }
+
+    /// <summary>The remarks at the start of <see cref="Text"/>.</summary>
+    private string Preface { get; init; } = "";
+
     public static implicit operator NextStep(string text) => new(text);
 
     public static NextStep? FromText(string? text) => text is null ? null : new NextStep(text);
@@ -42,21 +51,48 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
     public static NextStep Do(ManualStep manual, string text, AdvisedCommand? command = null) => new(text, command) { Manual = manual };
 
     /// <summary>Returns the same step with a remark before it.</summary>
-    public NextStep After(string remark) => this with { Text = $"{remark}; {Text}" };
+    public NextStep After(string remark) => WithPreface($"{remark}; ");
 
     /// <summary>Returns the same step with a remark after it. The remark includes its leading punctuation.</summary>
-    public NextStep Append(string remark) => new($"{this}{remark}") { First = this };
+    public NextStep Append(string remark) => new($"{this}{remark}") { First = this, Joint = remark };
+
+    /// <summary>Like <see cref="Append"/>, for a remark that <see cref="Map"/> drops if it replaces the command.</summary>
+    public NextStep Explain(string remark) => Append(remark) with { ExplainsCommand = true };
 
     /// <summary>Returns a choice between this step and another one.</summary>
     public NextStep Or(NextStep other, string separator = "; ")
     {
         var hasCommand = Options.Any(option => option.Command is not null);
         var choice = hasCommand ? new NextStep($"{this}{separator}{other}") : new NextStep($"{this}{separator}{other.Text}", other.Command);
-        return choice with { First = this, Second = other };
+        return choice with { First = this, Second = other, Joint = separator };
+    }
+
+    /// <summary>Returns the same advice with each of its <see cref="Options"/> replaced.</summary>
+    public NextStep Map(Func<NextStep, NextStep> replace)
+    {
+        if (First is null)
+        {
+            return Options.Count == 0 ? this : replace(this with { Text = Text[Preface.Length..], Preface = "" }).WithPreface(Preface);
+        }
+
+        var first = First.Map(replace);
+        if (Second is not null)
+        {
+            return first.Or(Second.Map(replace), Joint).WithPreface(Preface);
+        }
+
+        if (first == First)
+        {
+            return this;
+        }
+
+        return (ExplainsCommand ? first : first.Append(Joint)).WithPreface(Preface);
     }
 
     /// <summary>Returns null if the step is only text, for a caller that prints that text elsewhere.</summary>
     public NextStep? UnlessOnlyText() => Options.Count > 0 ? this : null;
 
     public override string ToString() => Command is null ? Text : $"{Text} '{Command}'";
+
+    private NextStep WithPreface(string preface) => this with { Text = preface + Text, Preface = preface + Preface };
 }

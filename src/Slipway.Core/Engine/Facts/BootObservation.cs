@@ -31,6 +31,9 @@ public sealed record BootObservation
     /// </summary>
     public string? Entry { get; init; }
 
+    /// <summary>The entry that systemd-boot and kexec boot next. Null for GRUB, and where the node does not report it.</summary>
+    internal string? DefaultEntry { get; init; }
+
     /// <summary>
     /// True while Talos is being written to the disk or waits for the reboot into it: what the node runs then is what it was
     /// started from, not what it is installed with.

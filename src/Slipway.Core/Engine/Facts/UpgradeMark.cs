@@ -171,11 +171,11 @@ internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, N
     /// <summary>The image was written, and the node came back without it.</summary>
     public bool HasFallenBack => Progress == UpgradeProgress.RunsFormer && Mark is { IsWritten: true, New: null };
 
-    /// <summary>
-    /// The node runs the former system, and nobody has seen how it got there. Its other entry may be half written. After a choice in the
-    /// boot menu, the new image is still the default: Talos does not tell.
-    /// </summary>
-    public bool HasUnknownDefault => Progress == UpgradeProgress.RunsFormer && Mark is { New: null, IsLeft: false };
+    /// <summary>The node runs the previous system, and nobody has seen how it got there. Its other entry may be half written.</summary>
+    public bool HasNeverBooted => Progress == UpgradeProgress.RunsFormer && Mark is { New: null, IsLeft: false };
+
+    /// <summary>After a choice in the boot menu, the new image is still the default. A node with GRUB does not report that.</summary>
+    public bool HasUnknownDefault => HasNeverBooted && Seen.Boot?.DefaultEntry is null;
 
     public UpgradeRecord Record =>
         Progress switch

@@ -44,48 +44,94 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
         }
     }
 
+    /// <summary>
+    /// Returns a refusal if the node is called dead because its address in the spec is unreachable, while the cluster has it at another
+    /// address. That machine may have replaced the one in the spec, and may only be down for a moment.
+    /// </summary>
+    public static ChangeRefusal? FindRefusalForDead(ClusterSpec spec, NodeSpec node, ClusterObservation cluster)
+    {
+        var registered = cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
+        var member = cluster.Etcd?.FirstOrDefault(known => known.Hostname == node.Name);
+        List<string> addresses = [.. registered?.InternalAddresses ?? [], .. member?.PeerAddresses ?? []];
+        var inSpec = spec.Nodes.SelectMany(NodeAddresses.List).ToList();
+
+        // Behind a NAT or a tunnel, the cluster knows no node by its address in the spec.
+        var usesSpecAddresses = cluster.Nodes?.Any(known => known.InternalAddresses.Intersect(inSpec).Any()) == true;
+        var isElsewhere = addresses.Count > 0 && usesSpecAddresses && !addresses.Intersect(inSpec).Any();
+        if (!isElsewhere || NameRules.HasSameUuid(registered, node, seen: null) == true)
+        {
+            return null;
+        }
+
+        return new(
+            [node.Name],
+            $"the cluster has {node.Name} at {addresses[0]}, and not on the machine at {node.Address} that the spec names",
+            $"{node.Name} at {node.Address}",
+            $"{node.Name} at {addresses[0]}",
+            NextStep.Do(
+                new ManualStep.EditSpec(node.Name, "address", addresses[0]),
+                $"if {node.Name} was replaced, use the current spec; otherwise set its address to {addresses[0]} in the spec"
+            )
+        );
+    }
+
     /// <summary>Returns a refusal if a drain, or the deletion of the Node or the member, would affect another machine.</summary>
     public ChangeRefusal? FindRefusal()
     {
         if (ForeignMember is { } member)
         {
-            return new(
-                [node.Name],
-                $"the etcd member {node.Name} is at {member.PeerUrls[0]}, and does not belong to the machine at {node.Address}",
-                $"{node.Name} at {node.Address}",
-                $"{node.Name} at {member.PeerUrls[0]}",
-                $"if {node.Name} was replaced, use the current spec, and switch off the machine at {node.Address}. Only if no machine runs "
-                    + $"that member, remove it with 'talosctl -n CONTROL_PLANE etcd remove-member {member.Id}', and run this command again"
-            );
+            return Refuse(member);
         }
 
-        // A successor keeps the private address, and some boards have no UUID. So one sign is enough for a Node that is Ready,
-        // if its boot ID confirms that another machine reports it.
-        var hasForeignSign = HasSameUuid == false || (HasSameUuid is null && HasOtherAddresses);
-        var isOtherBoot = machine.BootId is not null && Registered?.BootId is { } boot && boot != machine.BootId;
-        if (Registered is { Ready: true } ready && hasForeignSign && isOtherBoot)
-        {
-            return Refuse(ready);
-        }
-
-        return ForeignNode is { } foreign ? Refuse(foreign) : null;
+        return FindSecondMachine() ?? (ForeignNode is { } foreign ? Refuse(foreign) : null);
     }
 
+    /// <summary>
+    /// Returns a refusal if a restore would wipe this machine and leave the member with the node's name running elsewhere. Another ID at
+    /// the same address is accepted, because an interrupted restore leaves that.
+    /// </summary>
+    public ChangeRefusal? FindRefusalForRestore() =>
+        ForeignMember is { } member && !ListMachineAddresses().Any(member.IsAt) ? Refuse(member) : null;
+
     /// <summary>Returns a refusal if two running machines have the node's name. Their kubelets then take turns at one Node.</summary>
-    public ChangeRefusal? FindSecondMachine() => ForeignNode is { Ready: true } foreign ? Refuse(foreign) : null;
+    public ChangeRefusal? FindSecondMachine()
+    {
+        if (Registered is not { Ready: true } ready)
+        {
+            return null;
+        }
+
+        // A successor keeps the private address, and some boards have no UUID. So one sign is enough, if the Node's boot ID confirms
+        // that another machine reports it.
+        var hasForeignSign = HasSameUuid == false || (HasSameUuid is null && HasOtherAddresses);
+        var isOtherBoot = machine.BootId is not null && ready.BootId is not null && ready.BootId != machine.BootId;
+        return ForeignNode is not null || (hasForeignSign && isOtherBoot) ? Refuse(ready) : null;
+    }
+
+    private ChangeRefusal Refuse(EtcdMember foreign) =>
+        new(
+            [node.Name],
+            $"the etcd member {node.Name} is at {foreign.PeerUrls[0]}, and does not belong to the machine at {node.Address}",
+            $"{node.Name} at {node.Address}",
+            $"{node.Name} at {foreign.PeerUrls[0]}",
+            $"if {node.Name} was replaced, use the current spec, and switch off the machine at {node.Address}. Only if no machine runs "
+                + $"that member, remove it with 'talosctl -n CONTROL_PLANE etcd remove-member {foreign.Id}', and run this command again"
+        );
 
     private ChangeRefusal Refuse(KubernetesNode foreign)
     {
         var other = HasOtherAddresses ? $"at {foreign.InternalAddresses[0]}" : $"with the UUID {foreign.SystemUuid}";
         var release = foreign.Ready
-            ? $"switch off the machine {other}, and wipe its system disk before it starts again"
-            : $"keep the machine {other} off, and run 'kubectl delete node {node.Name}'";
+            ? $"if the spec is current, switch off the machine {other}, and wipe its system disk before it starts again"
+            : $"if the spec is current, keep the machine {other} off, and run 'kubectl delete node {node.Name}'";
+        var step =
+            foreign.Ready && HasOtherAddresses ? NextStep.Do(new ManualStep.SwitchOff(foreign.InternalAddresses[0]), release) : release;
         return new(
             [node.Name],
             $"a second machine {other} has the Kubernetes Node {node.Name}, besides the machine in the spec at {node.Address}",
             $"{node.Name} at {node.Address}",
             $"{node.Name} on the machine {other}",
-            $"if the spec is current, {release}. Otherwise use the current spec, and switch off the machine at {node.Address}"
+            step.Append($". Otherwise use the current spec, and switch off the machine at {node.Address}")
         );
     }
 

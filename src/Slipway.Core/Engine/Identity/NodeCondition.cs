@@ -143,6 +143,12 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             return ForElsewhere(node, address, foreignMark, observed, fixes);
         }
 
+        if (FindSwappedBlank(spec, node, observed) is { } owner)
+        {
+            var cause = $"the machine of {node.Name} is in maintenance mode at {owner.Address}, the address of {owner.Name} in the spec";
+            return Create(node, NodeState.Moved, cause, fixes.SwapAddresses(owner));
+        }
+
         if (foreignMark is not null)
         {
             return ForOtherMachine(machine, foreignMark, fixes);
@@ -161,6 +167,16 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
         return Create(node, NodeState.Unknown, machine.Failure!.Message, "check the machine's console, its address and the secrets file");
     }
+
+    /// <summary>Like <see cref="FindSwapped"/>, for a wiped machine. It has no hostname, so only its identity shows whose it is.</summary>
+    private static NodeSpec? FindSwappedBlank(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
+        spec.Nodes.FirstOrDefault(other =>
+            !node.Identity.IsEmpty
+            && other.Address != node.Address
+            && observed.Nodes.GetValueOrDefault(other.Name)?.Machine is { IsBlank: true } machine
+            && NodeIdentityCheck.Mismatches(node, machine).Count == 0
+            && NodeIdentityCheck.Mismatches(other, machine).Count > 0
+        );
 
     /// <summary>Another hostname alone proves nothing, because a machine may have joined under a name of its own.</summary>
     private static bool RunsAsOtherNode(ClusterSpec spec, NodeSpec node, NodeObservation machine, ClusterObservation cluster)
@@ -300,11 +316,11 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         // A machine that is only slow may be NotReady too, but its kubelet still reports.
         var isLost = registered is { IsLost: true } && (!hasTimedOut || registered.IsKubeletSilent);
         var mayBeBooting = observed.Local.IsDayZero || observed.Local.InProgress.Contains(node.Name);
+        var sinceUpgrade = fixes.UnfinishedUpgrade is { } upgrade ? $"; its upgrade to Talos {upgrade.Talos} has not finished" : null;
         if (isLost && !mayBeBooting)
         {
-            var cause =
-                $"{node.Name} is down: it does not respond at {node.Address}, and Kubernetes has lost contact with it"
-                + (registered!.IsCordonedByUs ? " since a run drained it" : "");
+            var since = sinceUpgrade ?? (registered!.IsCordonedByUs ? " since a run drained it" : "");
+            var cause = $"{node.Name} is down: it does not respond at {node.Address}, and Kubernetes has lost contact with it{since}";
             return Create(
                 node,
                 NodeState.Dead,
@@ -318,7 +334,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         return Create(
             node,
             NodeState.Unknown,
-            $"{node.Name} does not respond at {node.Address}",
+            $"{node.Name} does not respond at {node.Address}{sinceUpgrade}",
             LockOut.AddChecks(step, fixes.Spec, observed)
         );
     }

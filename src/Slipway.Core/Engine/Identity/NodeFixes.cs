@@ -16,6 +16,18 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     private ManualStep.EditSpec CorrectAddress => new(Node.Name, "address", Value: null);
 
+    /// <summary>The upgrade that the node has not been seen to come back from; null if there is none.</summary>
+    public UpgradeMark? UnfinishedUpgrade
+    {
+        get
+        {
+            // A later run would have uncordoned a node that came back with its previous system.
+            var isDrained = Observed.Cluster.NodeFor(Node)?.IsCordonedByUs ?? true;
+            var marks = Observed.Nodes.GetValueOrDefault(Node.Name) is { } seen ? Observed.Local.FindMarks(seen) : [];
+            return isDrained && marks.MaxBy(mark => mark.Revision) is { IsWritten: true, New: null, IsLeft: false } last ? last : null;
+        }
+    }
+
     private bool MayVote => NameRules.MayVote(Node, Observed);
 
     /// <summary>For a control plane without which etcd has no quorum.</summary>
@@ -97,7 +109,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
         const string Slow = "if the machine is only slow, try again with a larger --request-timeout";
         var check = $"check the console and the network of {Node.Name}";
         // Without a quorum, Kubernetes will never report the node as lost.
-        var step = hasCluster && (LacksQuorum || IsUnlisted) ? BringBack(check) : PowerOn(check);
+        var step = hasCluster && (LacksQuorum || IsUnlisted || UnfinishedUpgrade is not null) ? BringBack(check) : PowerOn(check);
         return step.Append($"; {Slow}");
     }
 
@@ -133,6 +145,14 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     /// <param name="powerOn">The words that ask the operator to bring the machine back.</param>
     public NextStep BringBack(string powerOn)
     {
+        if (UnfinishedUpgrade is { } upgrade && !IsUnlisted)
+        {
+            var chooseEntry =
+                $"check the console of {Node.Name}. If the image of its last upgrade does not boot, choose the previous system "
+                + $"(Talos {upgrade.Former.Talos}) in the boot menu, and run 'slipway status' again";
+            return PowerOn(chooseEntry).Or(LacksQuorum ? RestoreEtcd : WayOut);
+        }
+
         if (LacksQuorum)
         {
             return RestoreEtcd;
@@ -163,8 +183,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             edit += $"; set endpoint to {endpoint}";
         }
 
-        var next = Observed.Cluster.ApiReady ? AdvisedCommand.Up : AdvisedCommand.Status;
-        return NextStep.Do(new ManualStep.SwapAddresses(Node.Name, other.Name, endpoint), $"{edit}, then run", next);
+        return NextStep.Do(new ManualStep.SwapAddresses(Node.Name, other.Name, endpoint), $"{edit}, then run", AdvisedCommand.Status);
     }
 
     private NextStep Replace(string condition, string? address) =>

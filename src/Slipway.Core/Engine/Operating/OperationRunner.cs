@@ -47,9 +47,20 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// <summary>Serializes the approved plan for plan.json in the run's directory.</summary>
     public Func<Plan, string> PlanJson { get; init; } = plan => JsonSerializer.Serialize(plan, RunJson.Default.Plan);
 
+    /// <summary>Checks an error's advice against the cluster, given a context for the whole spec; null leaves advice unchecked.</summary>
+    internal Func<RunContext, SlipwayException, CancellationToken, Task<SlipwayException>>? CheckAdvice { get; init; }
+
     /// <summary>Performs a dry run: returns the proposal, including any refusal. Takes no lock and changes nothing.</summary>
-    public Task<Proposal> PlanAsync(Operation operation, CancellationToken cancellationToken) =>
-        ProposeAsync(operation, isDryRun: true, cancellationToken);
+    public async Task<Proposal> PlanAsync(Operation operation, CancellationToken cancellationToken)
+    {
+        var proposal = await ProposeAsync(operation, isDryRun: true, cancellationToken);
+        return proposal switch
+        {
+            { Refusal: { } refusal } => proposal with { Refusal = await CorrectAdviceAsync(refusal, approved: null, cancellationToken) },
+            { Ending: { } ending } => proposal with { Ending = await CorrectAdviceAsync(ending, approved: null, cancellationToken) },
+            _ => proposal,
+        };
+    }
 
     /// <summary>
     /// Plans the operation and makes the approved changes. If the run finds further changes, for example on a node that was unreachable
@@ -63,15 +74,26 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         var isLocked = HoldsLock || folderLock is not null;
         for (var plans = 1; ; plans++)
         {
-            var proposal = await ProposeAsync(operation, isDryRun: false, cancellationToken);
-            proposal = await ApproveAsync(proposal, cancellationToken);
+            Proposal? approved = null;
             try
             {
-                return await ExecuteAsync(proposal, isLocked, cancellationToken);
+                var proposal = await ProposeAsync(operation, isDryRun: false, cancellationToken);
+                approved = await ApproveAsync(proposal, cancellationToken);
+                return await ExecuteAsync(approved, isLocked, cancellationToken);
             }
-            catch (SlipwayException error) when (error.Reason == FailureReason.NotApproved && plans < MaxPlans)
+            catch (SlipwayException error) when (approved is not null && IsStopForNewPlan(error) && plans < MaxPlans)
             {
                 Warn($"{error.Message}. The new plan:");
+            }
+            catch (SlipwayException error) when (CheckAdvice is not null)
+            {
+                var corrected = await CorrectAdviceAsync(error, approved, cancellationToken);
+                if (corrected == error)
+                {
+                    throw;
+                }
+
+                throw corrected;
             }
         }
     }
@@ -109,6 +131,29 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
 
     internal RunContext ReadOnlyContext() =>
         CreateContext(Desired, new ReadOnlyJournal(Folder.Path), new CompositeReporter(), approved: null);
+
+    /// <param name="approved">The proposal whose run has failed; null if no run has begun.</param>
+    private async Task<SlipwayException> CorrectAdviceAsync(
+        SlipwayException error,
+        Proposal? approved,
+        CancellationToken cancellationToken
+    ) =>
+        CheckAdvice is not null && FindWholeSpec(approved, error) is { } whole
+            ? await CheckAdvice(ReadOnlyContext().For(whole), error, cancellationToken)
+            : error;
+
+    /// <summary>Returns the spec that the next command will read, without this run's limits; null if unknown, or in a rescue.</summary>
+    private DesiredState? FindWholeSpec(Proposal? approved, SlipwayException error)
+    {
+        var desired = Desired;
+        if (approved?.Plan.Actions.Any(action => action.Phase == PhaseIds.Spec) == true)
+        {
+            var afterEdit = approved.Phases.All.SkipWhile(phase => phase.Id != PhaseIds.Spec).Skip(1);
+            desired = afterEdit.Any(phase => phase.Id == error.Phase) ? approved.Desired : null;
+        }
+
+        return desired is { Configs.Count: > 0, LeftOut.Count: 0 } && !IsRescue ? desired with { Scope = null, Steps = null } : null;
+    }
 
     private RunLock? LockFolder() => IsRescue ? RunLock.TryAcquire(Folder) : RunLock.Acquire(Folder);
 

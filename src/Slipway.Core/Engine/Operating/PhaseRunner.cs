@@ -67,12 +67,14 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         }
 
         var daemon = DaemonNotice.For(run, phases);
+        var history = phases.IsUp || phases.Work?.AppliesSpec == true ? SpecHistoryStore.For(run) : null;
         run.Effects.BeforeEach = async () =>
         {
             // A run without the lease either cannot reach Kubernetes or changes only local files.
-            if (daemon is not null && run.Lock.IsHeld)
+            if (run.Lock.IsHeld)
             {
-                await daemon.BeginAsync(cancellationToken);
+                await (daemon?.BeginAsync(cancellationToken) ?? Task.CompletedTask);
+                await (history?.RecordAsync(changesCluster: true, cancellationToken) ?? Task.CompletedTask);
             }
         };
         phases.Begin?.Invoke(run.Effects);
@@ -89,6 +91,12 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         if (daemon is not null)
         {
             await daemon.EndAsync(hasChanged: !run.Effects.Done.IsEmpty, run.Wanted, cancellationToken);
+        }
+
+        if (history is not null && run.Facts.Cluster.ApiReady)
+        {
+            var hasChangedCluster = run.Effects.Done.Any(action => action.TargetKind != TargetKind.File);
+            await history.RecordAsync(hasChangedCluster, cancellationToken);
         }
 
         ThrowIfNodesWereSkipped();
@@ -239,6 +247,10 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     private Exception ExplainInterruption(Exception error, CancellationToken cancellationToken)
     {
         var changes = run.Effects.Done.Count == 1 ? "1 change" : $"{run.Effects.Done.Count} changes";
+        if (run.Effects.Unfinished.LastOrDefault() is { } unfinished)
+        {
+            changes += $" and during another ({unfinished.Target}: {unfinished.Summary})";
+        }
 
         // A cancelled call may throw its own error instead of OperationCanceledException.
         if (cancellationToken.IsCancellationRequested && error is (OperationCanceledException or SlipwayException))

@@ -92,7 +92,8 @@ public sealed record DesiredState
     internal DesiredState LimitTo(IReadOnlySet<(string Phase, string Target)> steps) =>
         this with
         {
-            Scope = steps.Select(step => step.Target).ToHashSet(),
+            // A node whose firewall is only opened gets nothing else from the spec.
+            Scope = steps.Where(step => step.Phase != PhaseIds.Firewalls).Select(step => step.Target).ToHashSet(),
             Steps = steps,
         };
 

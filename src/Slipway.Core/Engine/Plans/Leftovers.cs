@@ -76,7 +76,7 @@ public static class Leftovers
 
         // An older spec shows a colleague's new node as a leftover.
         var state = node.Ready ? "is Ready" : "runs";
-        return remove.Append($" (it {state}, and that command wipes its machine: first check that the spec is the current one)");
+        return remove.Explain($" (it {state}, and that command wipes its machine: first check that the spec is the current one)");
     }
 
     internal static NextStep SuggestRemoval(ClusterSpec spec, EtcdMember member) =>

@@ -29,9 +29,12 @@ public static class PhaseIds
     public const string Verify = "verify";
 
     internal const string Installers = "installers";
+    internal const string ApiServers = "api-servers";
+    internal const string BootEntries = "boot-entries";
     internal const string KeptNetwork = "kept-network";
     internal const string InstallWorkers = "install-workers";
     internal const string UpgradeWorkers = "upgrade-workers";
+    internal const string Spec = "spec";
     internal const string Reset = "reset";
     internal const string Restore = "restore";
     internal const string Drain = "drain";

@@ -1,6 +1,6 @@
-using Slipway.Core.Refusals;
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Planning;
 
@@ -40,6 +40,9 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 
     /// <summary>The reasons why 'up' would refuse this plan. Each is also one of the <see cref="Warnings"/>.</summary>
     internal IReadOnlyList<ChangeRefusal> Refusals { get; init; } = [];
+
+    /// <summary>The first of the <see cref="Warnings"/> if the spec may be out of date. Views print it before anything else.</summary>
+    internal string? SpecNotice { get; init; }
 
     /// <summary>True when no node could be checked, so that the lack of actions says nothing.</summary>
     internal bool SawNoNode { get; init; }

@@ -87,6 +87,9 @@ public interface ITalosNode : INodeServices
     /// <summary>Kubernetes' control plane on this node; empty on workers, and while etcd does not run here.</summary>
     Task<IReadOnlyList<ControlPlanePod>> ControlPlanePodsAsync(CancellationToken cancellationToken);
 
+    /// <summary>The names of the inline and downloaded manifests that a control plane has in its config, and has not applied.</summary>
+    Task<IReadOnlyList<string>> PendingManifestsAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+
     /// <summary>
     /// Gets an installer image onto the node, which disturbs nobody. Up to Talos 1.12 that is a part of the upgrade itself, and nothing is
     /// done.

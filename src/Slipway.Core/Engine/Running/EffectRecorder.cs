@@ -27,6 +27,9 @@ internal sealed class EffectRecorder(
     /// <summary>Every effect that the run has had so far, in the order in which they were done.</summary>
     public ConcurrentQueue<PlannedAction> Done { get; } = new();
 
+    /// <summary>The effects that began and did not finish. Their steps may have changed the cluster.</summary>
+    public ConcurrentQueue<PlannedAction> Unfinished { get; } = new();
+
     /// <inheritdoc cref="IJournal.Folder"/>
     public string Folder => journal.Folder;
 
@@ -57,6 +60,7 @@ internal sealed class EffectRecorder(
         }
         catch (Exception error)
         {
+            Unfinished.Enqueue(action);
             log.Report(new ActionFinished(action, Succeeded: false, started.Age, Describe(error)) { Time = time.GetUtcNow() });
             throw;
         }

@@ -67,7 +67,12 @@ public static class DeparturePlanner
         ) with
         {
             Cost = ActionCost.Reboot,
-            Consequences = [.. skippedDrain, .. WipedNetwork.Consequences(state)],
+            Consequences =
+            [
+                .. skippedDrain,
+                .. WipedNetwork.Consequences(state),
+                .. DefaultBootEntry.DescribeReboot(machine, observed.Local),
+            ],
             Disks = machine is null ? null : PlannedDisk.Find(departure.Node, machine),
             Loss = machine is { Disks.Count: > 0 }
                 ? null

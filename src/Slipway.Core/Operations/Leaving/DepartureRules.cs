@@ -30,6 +30,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
         ?? EtcdClustersConflict()
         ?? DeadBeforeBootstrap()
         ?? CalledDeadButResponds()
+        ?? CalledDeadButElsewhere()
         ?? CalledDeadButReady()
         ?? BlankButRunsElsewhere()
         ?? NameBelongsToOtherMachine()
@@ -107,6 +108,18 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
         );
     }
 
+    /// <summary>Does not apply if the operator has already written the new machine into the spec.</summary>
+    private ChangeRefusal? CalledDeadButElsewhere()
+    {
+        if (!Departure.IsDead || state.HasRejoined || spec.Nodes.FirstOrDefault(known => known.Name == Node.Name) is not { } inSpec)
+        {
+            return null;
+        }
+
+        var hasNewMachineInSpec = state.IsBlank && inSpec.Address == Node.Address;
+        return hasNewMachineInSpec ? null : NodeBinding.FindRefusalForDead(spec, inSpec, state.Cluster);
+    }
+
     /// <summary>The node's pods may still run although its Talos API is unreachable from here.</summary>
     private ChangeRefusal? CalledDeadButReady()
     {
@@ -123,7 +136,8 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
             NextStep.Do(
                 new ManualStep.Wait(),
                 $"Kubernetes notices a dead machine after a minute. If {Node.Name} stays Ready, find its machine with 'kubectl get node "
-                    + $"{Node.Name} -o wide', switch that one off, and run the same command again"
+                    + $"{Node.Name} -o wide'. If it has replaced the machine in your spec, use the current spec. Otherwise switch it off, "
+                    + "and run the same command again"
             )
         );
     }

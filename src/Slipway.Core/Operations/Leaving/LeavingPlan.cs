@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Access;
+using Slipway.Core.Configs;
 using Slipway.Core.Refusals;
 using Slipway.Core.Upgrades;
 using Slipway.Core.Validators;
@@ -71,11 +72,19 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             // A run that is limited to some nodes changes no validator.
             var actions = Planner.Plan(desired, _predicted).Actions.Where(action => action.Phase != PhaseIds.ValidatorRestart).ToList();
 
-            // PlanBuilds selects the installers that this run needs.
-            actions.RemoveAll(action => action.Phase == PhaseIds.Installers);
-            var included = actions.Where(action => BelongsToThisRun(action, pending));
+            // PlanBuilds and PlanFirewalls select those that this run needs.
+            actions.RemoveAll(action => action.Phase is PhaseIds.Installers or PhaseIds.Firewalls);
+            var included = actions.FindAll(action => BelongsToThisRun(action, pending));
             var deferred = actions.Where(action => !BelongsToThisRun(action, pending));
-            return new([.. included], [.. deferred.Select(action => action.Target).Distinct()]);
+            return new([.. PlanFirewalls(included), .. included], [.. deferred.Select(action => action.Target).Distinct()]);
+        }
+
+        /// <summary>A node whose config is left to the next 'up' must still let the nodes of this run in.</summary>
+        private IEnumerable<PlannedAction> PlanFirewalls(List<PlannedAction> included)
+        {
+            var scope = included.Select(action => action.TargetKey).Concat(_returning).ToHashSet();
+            var actions = _returning.Count > 0 ? FirewallPlanner.Plan(desired with { Scope = scope }, _predicted) : [];
+            return actions.Select(action => action with { Phase = PhaseIds.Firewalls });
         }
 
         public List<PlannedAction> PlanActions(FollowUp followUp)
@@ -151,8 +160,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         {
             var isReturningNode = _returning.Contains(action.TargetKey);
             var hadNoPendingChange = !pendingTargets.Contains(action.TargetKey);
-            var onlyAddsFirewallAddresses = action.Phase == PhaseIds.Firewalls;
-            return isReturningNode || hadNoPendingChange || onlyAddsFirewallAddresses || IsAccessChangeOfThisRun(action);
+            return isReturningNode || hadNoPendingChange || IsAccessChangeOfThisRun(action);
         }
 
         private bool IsAccessChangeOfThisRun(PlannedAction action)

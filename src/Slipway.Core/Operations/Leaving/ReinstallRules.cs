@@ -76,8 +76,8 @@ internal static class ReinstallRules
     )
     {
         var steps = actions.Select(action => (action.Phase, action.TargetKey)).ToHashSet();
-        var afterWipe = desired with { Scope = steps.Select(step => step.TargetKey).Concat(returning).ToHashSet(), Steps = steps };
-        return ChangeRefusals.Find(afterWipe, predicted);
+        var afterWipe = desired.LimitTo(steps);
+        return ChangeRefusals.Find(afterWipe with { Scope = afterWipe.Scope!.Union(returning).ToHashSet() }, predicted);
     }
 
     /// <summary>

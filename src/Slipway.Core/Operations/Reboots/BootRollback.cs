@@ -8,8 +8,15 @@ internal static class BootRollback
 {
     /// <param name="journaled">The version before the last upgrade in this machine's journals, for a node without a mark.</param>
     /// <exception cref="SlipwayException">Unsafe: the entry cannot be booted safely.</exception>
-    public static OtherBootEntry FindOther(NodeSpec node, LastUpgrade? last, ReleaseVersion? journaled)
+    public static OtherBootEntry FindOther(NodeSpec node, NodeObservation seen, LocalObservation local, ReleaseVersion? journaled)
     {
+        if (DefaultBootEntry.FindOther(seen, local) is not null)
+        {
+            return new(seen.Talos) { System = BootedSystem.From(seen), IsRunning = true };
+        }
+
+        var last = LastUpgrade.Find(seen, local);
+
         // Up to 1.12 a node reboots as a part of its upgrade, so nothing waits for a reboot.
         var waits = last?.Progress == UpgradeProgress.AwaitsReboot && last.Seen.Talos!.IsAtLeast(1, 13);
         if (waits && !last!.Mark.IsWritten)
@@ -30,17 +37,18 @@ internal static class BootRollback
             waits || last?.Progress == UpgradeProgress.RunsNew ? last!.Mark.Former
             : last?.Progress == UpgradeProgress.RunsFormer ? last.Mark.New
             : null;
-        if (last?.HasUnknownDefault == true || system?.HasFailed == true)
+        if (last?.HasNeverBooted == true || system?.HasFailed == true)
         {
+            var afterMenu =
+                last?.HasUnknownDefault == true
+                    ? $". If you chose the running system in the boot menu, first run 'talosctl -n {node.Address} rollback' once"
+                    : "";
             throw Refuse(
                 node,
                 "its other boot entry holds an image that has failed on it, or whose installation was interrupted",
                 "a system that has worked",
                 system is null ? $"{last!.Mark.Image}, which did not boot" : $"Talos {system.Talos} from an upgrade that failed",
-                new NextStep("install the image of the spec with", AdvisedCommand.Up).Append(
-                    $". 'talosctl -n {node.Address} rollback' switches the default entry unchecked, "
-                        + "which is what to do after a choice in the boot menu"
-                )
+                new NextStep("install the image of the spec with", AdvisedCommand.Up).Append(afterMenu)
             );
         }
 

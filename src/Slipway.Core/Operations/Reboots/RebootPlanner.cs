@@ -32,18 +32,30 @@ internal static class RebootPlanner
                         ({ } other, true) => $"drain, and boot {other.Describe()}",
                         ({ } other, false) => $"boot {other.Describe()} without a drain",
                     },
-                    Consequences = [.. Consequences(node, entry, drains, observed.Nodes.GetValueOrDefault(node.Name))],
+                    Consequences = [.. Consequences(node, entry, drains, observed)],
                 }),
         ];
 
-    private static IEnumerable<string> Consequences(NodeSpec node, OtherBootEntry? entry, bool drains, NodeObservation? seen)
+    private static IEnumerable<string> Consequences(NodeSpec node, OtherBootEntry? entry, bool drains, ObservedState observed)
     {
+        var seen = observed.Nodes.GetValueOrDefault(node.Name);
         if (ValidatorNodes.Contains(node))
         {
             yield return "its validator is down until the node is back";
         }
 
-        if (entry is not null)
+        if (entry is null)
+        {
+            foreach (var consequence in DefaultBootEntry.DescribeReboot(seen, observed.Local))
+            {
+                yield return consequence;
+            }
+        }
+        else if (entry.IsRunning)
+        {
+            yield return "the running system becomes the default boot entry again";
+        }
+        else
         {
             yield return $"its machine config stays as it is; the node leaves Talos {seen?.Talos?.ToString() ?? "(unknown)"}, and the same "
                 + "command brings that back";
@@ -68,7 +80,7 @@ internal sealed record OtherBootEntry(ReleaseVersion? Talos)
     /// <summary>As the node's mark has it; null without one.</summary>
     public BootedSystem? System { get; init; }
 
-    /// <summary>True when a new image waits for the next boot: the other entry is then the system that runs.</summary>
+    /// <summary>True if the default entry is not the running system. The other entry is then the system that runs.</summary>
     public bool IsRunning { get; init; }
 
     public string Describe() => Talos is null ? "the system of its other boot entry" : $"Talos {Talos} again";

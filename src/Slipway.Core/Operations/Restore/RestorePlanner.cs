@@ -27,18 +27,23 @@ internal static class RestorePlanner
     private static List<PlannedAction> PlanWipesAndStart(RestoreRequest request, DesiredState desired, ObservedState observed)
     {
         var wiped = desired.ActiveControlPlanes.Where(node => request.Mode == RestoreMode.Full && !request.Installed.Contains(node.Name));
-        return [.. wiped.Select(node => PlanWipe(request, node, observed.Nodes[node.Name])), PlanStart(request)];
+        return [.. wiped.Select(node => PlanWipe(request, node, observed)), PlanStart(request)];
     }
 
-    private static PlannedAction PlanWipe(RestoreRequest request, NodeSpec node, NodeObservation seen)
+    private static PlannedAction PlanWipe(RestoreRequest request, NodeSpec node, ObservedState observed)
     {
+        var seen = observed.Nodes[node.Name];
         var isSaved = request.Survivors.Contains(node.Name) && !request.HadQuorum;
         string[] saving = isSaved ? ["its etcd data is saved in the state directory first"] : [];
         var wipe = Action(
             node.Name,
             ActionCost.Reboot,
             "delete etcd's data (the partition EPHEMERAL, and ETCD if there is one), and reboot",
-            [.. saving, "images, logs and emptyDir volumes on this node are lost too"]
+            [
+                .. saving,
+                "images, logs and emptyDir volumes on this node are lost too",
+                .. DefaultBootEntry.DescribeReboot(seen, observed.Local),
+            ]
         );
         return wipe with
         {

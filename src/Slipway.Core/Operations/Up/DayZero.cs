@@ -40,15 +40,17 @@ internal static class DayZero
         new(PhaseIds.Preflight, "Preflight", null, Preflight),
         new(PhaseIds.Installers, InstallerPhase.Title, InstallerPlanner.Plan, InstallerPhase.For) { ReachesOthers = true },
         new(PhaseIds.Secrets, "Secrets", SecretsPlanner.Plan, SecretsPhase.For),
+        new(PhaseIds.ApiServers, "Repair API servers that do not start", KubernetesPlanner.PlanRepairs, KubernetesPhase.ForRepairs),
+        new(PhaseIds.Firewalls, "Open the firewalls of other nodes", FirewallPlanner.Plan, FirewallsPhase.For) { ReachesOthers = true },
         new(PhaseIds.Registration, "Register nodes missing in Kubernetes", RegistrationPlanner.Plan, RegistrationPhase.For),
         new(PhaseIds.ValidatorSettings, "Change the settings of validators", ValidatorPlanner.Update, run =>
             ValidatorsPhase.For(run, ValidatorStage.BeforeNodes)
         ),
+        new(PhaseIds.BootEntries, "Repair default boot entries", BootEntryPlanner.Plan, BootEntryPhase.For),
         new(PhaseIds.Upgrade, "Upgrade installed nodes", UpgradePlanner.BeforeConfig, run =>
             UpgradePhase.For(run, UpgradeStage.BeforeConfig)
         ),
         new(PhaseIds.Kubernetes, "Upgrade Kubernetes", KubernetesPlanner.Plan, KubernetesPhase.For),
-        new(PhaseIds.Firewalls, "Open the firewalls of other nodes", FirewallPlanner.Plan, FirewallsPhase.For) { ReachesOthers = true },
         new(PhaseIds.ControlPlanes, "Configure control planes one at a time", ConfigPlanner.ControlPlanes, ControlPlanesPhase.For),
         new(PhaseIds.Workers, "Configure workers", ConfigPlanner.Workers, WorkersPhase.For),
         new(PhaseIds.Install, "Install and reboot", null, run => InstallPhase.For(run, isAfterBootstrap: false)),

@@ -45,6 +45,7 @@ public static class Planner
         ArrayRules.Warnings,
         ImageRefusals.Warnings,
         UpgradeWarnings.Find,
+        BootEntryPlanner.Warnings,
         EtcdVersions.Warnings,
         KubernetesFlags.Warnings,
         DeployedValidator.Warnings,
@@ -104,7 +105,7 @@ public static class Planner
                     result.Add(action with { Changes = remaining });
                 }
             }
-            else if (!IsValidatorUpdate(action))
+            else if (!IsValidatorUpdate(action) && !IsRepairedApiServer(action, actions))
             {
                 result.Add(action);
             }
@@ -112,6 +113,11 @@ public static class Planner
 
         return result;
     }
+
+    private static bool IsRepairedApiServer(PlannedAction action, List<PlannedAction> actions) =>
+        action.Phase == PhaseIds.Kubernetes
+        && KubernetesStep.ApiServers.Contains(action)
+        && actions.Exists(repair => repair.Phase == PhaseIds.ApiServers && repair.Target == action.Target);
 
     /// <summary>The phase <see cref="PhaseIds.ValidatorSettings"/> has already planned the updates of existing validators.</summary>
     private static bool IsValidatorUpdate(PlannedAction action) =>

@@ -194,19 +194,24 @@ internal sealed class DataGuard(
     /// <summary>Refuses a restore, or its plan, if the spec lacks an etcd member. That member would keep the previous data.</summary>
     public async Task CheckMembersAsync(EtcdHealth health, CancellationToken cancellationToken)
     {
-        var refusal = DataLossRules.FindUnknownMembers(spec, health.Members ?? [], latest.Nodes);
+        var running = spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
         if (health.Members is null)
         {
-            var running = spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
             var known = await InParallel.SelectAsync(
                 running,
                 (node, token) => fleet.Node(node).DiscoveredControlPlanesAsync(token),
                 cancellationToken
             );
-            refusal = DataLossRules.FindUnknownControlPlanes(spec, health, known.SelectMany(names => names));
+            ThrowIfRefused(DataLossRules.FindUnknownControlPlanes(spec, health, known.SelectMany(names => names)), NotDeleted);
+            return;
         }
 
-        ThrowIfRefused(refusal, NotDeleted);
+        ThrowIfRefused(DataLossRules.FindUnknownMembers(spec, health.Members, latest.Nodes), NotDeleted);
+        var cluster = latest.Cluster with { Etcd = health.Members };
+        foreach (var node in running)
+        {
+            ThrowIfRefused(new NodeBinding(node, latest.Nodes[node.Name], cluster).FindRefusalForRestore(), NotDeleted);
+        }
     }
 
     private async Task CheckNameAsync(NodeSpec node, CancellationToken cancellationToken)

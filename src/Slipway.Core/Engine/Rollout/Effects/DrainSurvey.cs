@@ -1,3 +1,6 @@
+using Slipway.Core.Guard;
+using Slipway.Core.Guard.Effects;
+
 namespace Slipway.Core.Draining.Effects;
 
 /// <summary>Looks at the pods of the nodes that a plan drains, before anybody approves it.</summary>
@@ -15,9 +18,7 @@ internal sealed class DrainSurvey(ICluster kubernetes, ClusterSpec spec, IFacts 
         var drains = plan.Actions.Where(action => hasApi && !skips && Drains(action, plan)).DistinctBy(action => action.Target).ToList();
         var nodes = drains.ConvertAll(drain => spec.Nodes.FirstOrDefault(node => node.Name == drain.Target));
         var pods = await InParallel.SelectAsync(nodes, ListLeavingAsync, cancellationToken);
-        var refusals = nodes.Zip(pods, (node, leaving) =>
-            node is null ? null : DrainRules.FindRefusal(node, leaving, options, "no node was changed")
-        );
+        var refusals = nodes.Zip(pods, (node, leaving) => node is null ? null : FindRefusal(node, leaving));
         return (plan with { Actions = [.. plan.Actions.Select(AddDataLoss)] }, refusals.FirstOrDefault(refusal => refusal is not null));
 
         PlannedAction AddDataLoss(PlannedAction action)
@@ -31,6 +32,14 @@ internal sealed class DrainSurvey(ICluster kubernetes, ClusterSpec spec, IFacts 
             var losing = pods[index].Where(DrainRules.LosesData).ToList();
             return losing.Count == 0 ? action : action with { Consequences = [.. action.Consequences, Describe(losing)] };
         }
+    }
+
+    private SlipwayException? FindRefusal(NodeSpec node, IReadOnlyList<NodePod> leaving)
+    {
+        const string State = "no node was changed";
+        return NameRules.FindSecondMachine(node, latest.Snapshot()) is { } second
+            ? DataGuard.Refuse(second, State)
+            : DrainRules.FindRefusal(node, leaving, options, State);
     }
 
     private static string Describe(List<NodePod> losing) =>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Slipway.Core.Cilium;
+using Slipway.Core.Diagnosis.Effects;
 
 namespace Slipway.Core.Daemon;
 
@@ -26,7 +27,7 @@ public sealed class ClusterWatches
         check.AwayNodes = _away;
         return IsKeyless
             ? KeylessCheck.JudgeAsync(check, cancellationToken)
-            : ClusterStatus.JudgeAsync(check, checkups: false, cancellationToken);
+            : CheckedAdvice.JudgeAsync(check, checkups: false, cancellationToken);
     }
 
     /// <param name="check">Has gathered its facts, which name the objects of helm's release.</param>

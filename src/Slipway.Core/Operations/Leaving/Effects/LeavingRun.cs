@@ -18,7 +18,7 @@ namespace Slipway.Core.Leaving.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn, SpecEdit? Edit = null)
 {
-    public const string SpecId = "spec";
+    public const string SpecId = PhaseIds.Spec;
 
     /// <summary>
     /// Finds a node in the spec, or else a node of a previous spec that is still in the cluster. The second case observes the whole

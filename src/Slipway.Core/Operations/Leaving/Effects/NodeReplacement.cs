@@ -170,7 +170,8 @@ internal sealed class NodeReplacement(
         var keys = NodeDraft
             .ForMachine(spec, node, machine.Address, machine.Seen)
             .Where(entry => entry.Key == "address" ? writesAddress : writesHardware);
-        var text = NodeStanzas.Changed(source.File, source.Text, name, [.. keys])
+        var before = writesHardware ? NodeStanzas.WithoutDiskComments(source.File, source.Text, name) : source.Text;
+        var text = NodeStanzas.Changed(source.File, before, name, [.. keys])
             ?? throw OperationInput.Invalid(
                 source.File,
                 $"could not change the machine of {name}",

@@ -26,7 +26,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         LocalFacts.For(run).Observe();
         await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
         var seen = run.Facts.Nodes[node.Name];
-        var other = BootRollback.FindOther(node, LastUpgrade.Find(seen, run.Facts.Local), FindPreviousTalos(run.Folder, node, seen));
+        var other = BootRollback.FindOther(node, seen, run.Facts.Local, FindPreviousTalos(run.Folder, node, seen));
         if (other.Talos is { } former)
         {
             if (BootRollback.HasOlderEtcd(node, seen, other) == true)

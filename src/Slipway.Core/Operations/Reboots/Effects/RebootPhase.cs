@@ -152,6 +152,12 @@ internal sealed class RebootPhase(
             return last.Mark with { IsLeft = true, New = BootedSystem.From(before) with { HasFailed = last.RunsFailed } };
         }
 
+        // After a choice in the boot menu, the mark still has to say that its image did not boot.
+        if (last.Progress == UpgradeProgress.RunsFormer && other.IsRunning)
+        {
+            return last.Mark;
+        }
+
         // An image that was never booted must not count as one that failed to boot.
         return last.Mark with
         {

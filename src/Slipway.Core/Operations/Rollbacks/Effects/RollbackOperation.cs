@@ -49,7 +49,7 @@ public static class RollbackOperation
             Unchanged =
                 warnings.Length > 0
                     ? "Nothing was undone: the changes above stay."
-                    : "Nothing to undo: the cluster is as it was before that run.",
+                    : "Nothing to undo: that run left no change that a rollback restores. 'slipway status' shows what else it left.",
         };
     }
 

@@ -101,6 +101,9 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.HasOtherKubernetesCa"/>
     internal bool HasOtherKubernetesCa { get; init; }
 
+    /// <inheritdoc cref="VerdictFacts.AdviceCheck"/>
+    internal AdviceCheck? AdviceCheck { get; init; }
+
     /// <summary>What is wrong, worst first.</summary>
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings => Judge().Findings;
@@ -116,6 +119,7 @@ public sealed record ClusterStatus
             UpgradeFindings = UpgradeFindings,
             MissingNetwork = MissingNetwork,
             HasOtherKubernetesCa = HasOtherKubernetesCa,
+            AdviceCheck = AdviceCheck,
             Validators = WantedValidators,
             Reports = Validators,
             Pending = Pending with { Actions = [.. Pending.Actions.Where(action => action.Phase != PhaseIds.Access), .. FileRenewals] },
@@ -145,6 +149,20 @@ public sealed record ClusterStatus
         {
             return this with { Daemon = new(null, [], []) { Unknown = LateAnswer.Describe(error) } };
         }
+    }
+
+    /// <summary>Adds a notice if the cluster differs from the spec, and this checkout has not seen the last applied spec.</summary>
+    internal async Task<ClusterStatus> WithSpecNoticeAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        if (!ApiReady || Pending.IsAsWanted || await SpecHistoryStore.For(run).DescribeUnseenAsync(cancellationToken) is not { } notice)
+        {
+            return this;
+        }
+
+        return this with
+        {
+            Pending = Pending with { SpecNotice = notice, Warnings = [notice, .. Pending.Warnings] },
+        };
     }
 
     /// <summary>Adds the facts that a verdict needs beyond the plan. Every command that prints a verdict calls this.</summary>
@@ -186,6 +204,7 @@ public sealed record ClusterStatus
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, bool checkups, CancellationToken cancellationToken)
     {
         var seen = await GatherAsync(run, cancellationToken);
+
         // Volumes are checked through Talos, so they depend neither on the Kubernetes API nor on pending changes.
         var volumes = await InParallel.SelectAsync(
             checkups ? MountedVolumes.For(run).Create() : [],

@@ -72,6 +72,7 @@ public static class UpOperation
     private static async Task<Proposal> ProposeAsync(RunContext readOnly, CancellationToken cancellationToken)
     {
         var status = await ClusterStatus.GatherAsync(readOnly, cancellationToken);
+        status = await status.WithSpecNoticeAsync(readOnly, cancellationToken);
         return Propose(readOnly, status.Pending);
     }
 

@@ -1,9 +1,12 @@
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Configs.Effects;
+using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Identity.Effects;
+using Slipway.Core.KubernetesUpgrades;
+using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Upgrades;
 using Slipway.Core.Validators.Effects;
@@ -16,6 +19,7 @@ namespace Slipway.Core.Doctor.Effects;
 /// </summary>
 internal sealed class VerifyPhase(
     FactGatherer facts,
+    KubernetesFacts kubernetes,
     EndpointCheck endpoint,
     ReplacedNetworking replaced,
     OwnerCheck owner,
@@ -23,6 +27,7 @@ internal sealed class VerifyPhase(
     FilterConditions filter,
     CheckupConditions checkups,
     MountedVolumes volumes,
+    CreatedManifests manifests,
     CriteriaHold criteria,
     NodesConnected connected,
     VoteConditions votes,
@@ -36,6 +41,7 @@ internal sealed class VerifyPhase(
     public static VerifyPhase For(RunContext run) =>
         new(
             DayZero.Gatherer(run),
+            KubernetesFacts.For(run),
             EndpointCheck.For(run),
             ReplacedNetworking.For(run),
             OwnerCheck.For(run),
@@ -43,6 +49,7 @@ internal sealed class VerifyPhase(
             FilterConditions.For(run),
             CheckupConditions.For(run),
             MountedVolumes.For(run),
+            CreatedManifests.For(run),
             CriteriaHold.For(run),
             NodesConnected.For(run),
             VoteConditions.For(run),
@@ -67,7 +74,10 @@ internal sealed class VerifyPhase(
         // Volumes are checked this late so that one broken disk does not delay etcd, Cilium or the network policies.
         var endpointsAndVolumes = new Verification([.. policies.CreateForAllEndpoints(), .. volumes.Create()], timeout);
         var nodeCheckups = checkups.CreateForAll();
-        var network = new Verification([.. criteria.Create(), .. connected.Create()], connected.Patience + timeout)
+        var network = new Verification(
+            [.. criteria.Create(), .. connected.Create(), .. CreateEffectsOfConfigs()],
+            connected.Patience + timeout
+        )
         {
             Then = votes.Verify(),
         };
@@ -76,11 +86,12 @@ internal sealed class VerifyPhase(
 
     /// <summary>Returns the conditions for a caller that has just gathered all facts, which are not gathered again.</summary>
     /// <param name="examine">False if the caller runs the node checkups itself.</param>
-    public Verification VerifyObserved(bool examine) =>
-        VerifyConverged(_ => Task.FromResult(EvaluateObserved())) with
-        {
-            Then = examine ? checkups.CreateForAll() : null,
-        };
+    public Verification VerifyObserved(bool examine)
+    {
+        var converged = VerifyConverged(_ => Task.FromResult(EvaluateObserved()));
+        var effectsOfConfigs = new Verification([.. CreateEffectsOfConfigs()], clock.Options.VerifyTimeout);
+        return converged with { Then = effectsOfConfigs with { Then = examine ? checkups.CreateForAll() : null } };
+    }
 
     /// <summary>Returns the conditions that must hold even while changes are pending.</summary>
     public Verification VerifyLive(Plan pending) =>
@@ -98,6 +109,21 @@ internal sealed class VerifyPhase(
             ],
             clock.Options.VerifyTimeout
         );
+
+    /// <summary>Checks settings that Talos accepts even if they have no effect. A run of chosen steps does not answer for them.</summary>
+    private IEnumerable<Condition> CreateEffectsOfConfigs() =>
+        desired.Steps is null ? manifests.Create().Prepend(new("the kubelets run the version of the spec", null, CheckKubeletsAsync)) : [];
+
+    private async Task<Verdict> CheckKubeletsAsync(CancellationToken cancellationToken)
+    {
+        // A kubelet that has just restarted may have been observed with its previous version.
+        if (KubeletVersions.Evaluate(desired, latest.Cluster).State == ConditionState.Waiting)
+        {
+            await kubernetes.ObserveAsync(cancellationToken);
+        }
+
+        return KubeletVersions.Evaluate(desired, latest.Cluster);
+    }
 
     private async Task<Verdict> ObserveAndEvaluateAsync(CancellationToken cancellationToken)
     {

@@ -30,6 +30,7 @@ public static class UncordonPlanner
     private static IEnumerable<string> GoingDown(DesiredState desired, ObservedState observed) =>
         from phase in new (string Id, IEnumerable<PlannedAction> Actions)[]
         {
+            (PhaseIds.BootEntries, BootEntryPlanner.Plan(desired, observed)),
             (PhaseIds.Upgrade, UpgradePlanner.BeforeConfig(desired, observed)),
             (PhaseIds.ControlPlanes, ConfigPlanner.ControlPlanes(desired, observed)),
             (PhaseIds.Workers, ConfigPlanner.Workers(desired, observed)),

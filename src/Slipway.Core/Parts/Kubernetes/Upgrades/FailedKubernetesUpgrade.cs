@@ -21,16 +21,18 @@ internal static class FailedKubernetesUpgrade
         && (previous.Major, previous.Minor + 1) == (failed.Major, failed.Minor)
         && CanRevert(spec, node, previous, observed);
 
-    /// <summary>True if the node's API server fails beside a working etcd, and all other components still have that version.</summary>
+    /// <summary>True if the node's API server is not ready although etcd works (Talos: machine_status.go, staticPodsCheck).</summary>
+    public static bool IsApiServerFailing(NodeSpec node, ObservedState observed)
+    {
+        var unmet = observed.Nodes.GetValueOrDefault(node.Name)?.Unmet ?? [];
+        return observed.Cluster.HasEtcdMembers
+            && unmet.Any(one => one.Name == "staticPods" && one.Reason.Contains(KubernetesPart.ApiServer.Name, StringComparison.Ordinal));
+    }
+
+    /// <summary>True if the node's API server fails, and all other components still have that version.</summary>
     private static bool CanRevert(ClusterSpec spec, NodeSpec node, ReleaseVersion previous, ObservedState observed)
     {
-        // Talos: controllers/runtime/machine_status.go, staticPodsCheck
-        var isFailing = observed
-            .Nodes[node.Name]
-            .Unmet.Any(unmet =>
-                unmet.Name == "staticPods" && unmet.Reason.Contains(KubernetesPart.ApiServer.Name, StringComparison.Ordinal)
-            );
-        return isFailing && observed.Cluster.HasEtcdMembers && spec.ControlPlanes.All(HasStayed);
+        return IsApiServerFailing(node, observed) && spec.ControlPlanes.All(HasStayed);
 
         bool HasStayed(NodeSpec controlPlane)
         {

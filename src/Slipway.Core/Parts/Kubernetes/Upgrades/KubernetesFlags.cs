@@ -31,8 +31,8 @@ internal static class KubernetesFlags
     }
 
     /// <summary>
-    /// Returns the live config without the flags that the wanted config removes from these components, and with its feature gates; null if
-    /// that changes nothing. Other changes are left out, because they may need a file that arrives with the rest of the config.
+    /// Returns the live config with the wanted values for the flags and feature gates that these components have, and without those that
+    /// were removed; null if that changes nothing. New flags and paths are left out, because they may need a file that arrives later.
     /// </summary>
     public static string? Correct(string live, string wanted, IEnumerable<KubernetesPart> parts)
     {
@@ -40,12 +40,41 @@ internal static class KubernetesFlags
         return CorrectInPlace(documents, wanted, parts).Count > 0 ? MachineConfigText.Write(documents) : null;
     }
 
+    /// <summary>
+    /// Returns the live config with all wanted settings of the API server, including its image; null if that changes nothing, or if the
+    /// two configs have these settings in different places. Only a failing API server can risk a setting whose file has not arrived.
+    /// </summary>
+    public static string? ReplaceApiServer(string live, string wanted)
+    {
+        var part = KubernetesPart.ApiServer;
+        var documents = KubernetesImages.Parse(live);
+        var wantedDocuments = KubernetesImages.Parse(wanted);
+        var hasSameForm = documents.Any(own => own.Kind == part.Kind) == wantedDocuments.Any(own => own.Kind == part.Kind);
+        if (!hasSameForm || part.FindSection(documents) is not { } section || part.FindSection(wantedDocuments) is not { } settings)
+        {
+            return null;
+        }
+
+        section.Children.Clear();
+        foreach (var (key, value) in settings.Children)
+        {
+            section.Put(key.KeyText(), value.Copy());
+        }
+
+        var replaced = MachineConfigText.Write(documents);
+        return ConfigDiff.Between(live, replaced).Count > 0 ? replaced : null;
+    }
+
     /// <summary>Lists the components that <see cref="Correct"/> would change.</summary>
     public static IReadOnlyList<KubernetesPart> FindOutdated(string live, string wanted) =>
         CorrectInPlace(KubernetesImages.Parse(live), wanted, KubernetesStep.All.SelectMany(step => step.Parts));
 
     /// <returns>The components that were changed.</returns>
-    private static List<KubernetesPart> CorrectInPlace(IReadOnlyList<ConfigDocument> documents, string wanted, IEnumerable<KubernetesPart> parts)
+    private static List<KubernetesPart> CorrectInPlace(
+        IReadOnlyList<ConfigDocument> documents,
+        string wanted,
+        IEnumerable<KubernetesPart> parts
+    )
     {
         var wantedDocuments = KubernetesImages.Parse(wanted);
         var corrected = new List<KubernetesPart>();
@@ -53,8 +82,8 @@ internal static class KubernetesFlags
         {
             var section = part.FindSection(documents);
             var wantedSection = part.FindSection(wantedDocuments);
-            var hasNewFlags = CorrectMap(section, wantedSection, Key, takesValue: name => name == FeatureGates);
-            var hasNewGates = CorrectMap(FindSettings(section), FindSettings(wantedSection), GatesKey, takesValue: _ => true);
+            var hasNewFlags = CorrectMap(section, wantedSection, Key);
+            var hasNewGates = CorrectMap(FindSettings(section), FindSettings(wantedSection), GatesKey);
             if (hasNewFlags || hasNewGates)
             {
                 corrected.Add(part);
@@ -64,9 +93,8 @@ internal static class KubernetesFlags
         return corrected;
     }
 
-    /// <summary>Removes the entries under a key that the wanted section lacks. Returns true if anything has changed.</summary>
-    /// <param name="takesValue">Selects the entries that also get their wanted value.</param>
-    private static bool CorrectMap(YamlMappingNode? section, YamlMappingNode? wantedSection, string key, Func<string, bool> takesValue)
+    /// <summary>Corrects the entries under a key. Returns true if anything has changed.</summary>
+    private static bool CorrectMap(YamlMappingNode? section, YamlMappingNode? wantedSection, string key)
     {
         if (section?.Find(key) is not YamlMappingNode entries)
         {
@@ -78,7 +106,9 @@ internal static class KubernetesFlags
         foreach (var name in entries.Children.Keys.Select(entry => entry.KeyText()).ToList())
         {
             var value = wantedEntries?.Find(name);
-            if (value is null || (takesValue(name) && value.Text() != entries.Find(name).Text()))
+            var hasNewValue = !ListValues(value).SequenceEqual(ListValues(entries.Find(name)));
+            var namesPath = ListValues(value).Any(text => text.StartsWith('/'));
+            if (value is null || (hasNewValue && !namesPath))
             {
                 entries.Put(name, value?.Copy());
                 isCorrected = true;
@@ -94,6 +124,10 @@ internal static class KubernetesFlags
         return isCorrected;
     }
 
+    /// <summary>From Talos 1.13 on, a flag may have a list of values.</summary>
+    private static IEnumerable<string> ListValues(YamlNode? value) =>
+        value is YamlSequenceNode list ? list.Select(item => item.Text() ?? "") : [value.Text() ?? ""];
+
     /// <summary>Finds the component's configuration file, which Talos calls extraConfig for the kubelet up to 1.13.</summary>
     private static YamlMappingNode? FindSettings(YamlMappingNode? section) =>
         (section?.Find("extraConfig") ?? section?.Find("config")) as YamlMappingNode;
@@ -107,7 +141,7 @@ internal static class KubernetesFlags
             foreach (var (name, value) in (section?.Find(Key) as YamlMappingNode ?? []).Children)
             {
                 var flag = name.KeyText();
-                var gates = (value.Text() ?? "").Split(',').Select(gate => gate.Split('=')[0].Trim());
+                var gates = ListValues(value).SelectMany(text => text.Split(',')).Select(gate => gate.Split('=')[0].Trim());
                 yield return flag == FeatureGates ? $"{part.Name} --{flag} ({string.Join(", ", gates)})" : $"{part.Name} --{flag}";
             }
 

@@ -28,6 +28,37 @@ public static class KubernetesPlanner
         ];
     }
 
+    /// <summary>
+    /// Plans to give each failing API server the settings of the spec, or the image that it had before. This comes before other changes,
+    /// because they need a working control plane.
+    /// </summary>
+    internal static IReadOnlyList<PlannedAction> PlanRepairs(DesiredState desired, ObservedState observed) =>
+        [
+            .. from node in desired.ActiveControlPlanes
+            where FailedKubernetesUpgrade.IsApiServerFailing(node, observed)
+            let changes = ListRepairs(desired, node, observed.Nodes[node.Name])
+            // An upgrade may need a newer Talos first.
+            where !changes.Any(change => change.IsMinorUpgrade)
+            let action = ForNode(desired.Spec, KubernetesStep.ApiServers, node, changes)
+            where action is not null
+            select action,
+        ];
+
+    /// <summary>Lists the change of a failing API server; empty if it has the settings of the spec.</summary>
+    internal static IReadOnlyList<KubernetesImageChange> ListRepairs(DesiredState desired, NodeSpec node, NodeObservation seen)
+    {
+        var part = KubernetesPart.ApiServer;
+        var wanted = desired.Configs[node.Name];
+        if (ConfigPlanner.Start(seen, wanted) is not { } live || KubernetesImages.FindImage(wanted.Reveal(), part) is not { } image)
+        {
+            return [];
+        }
+
+        return KubernetesFlags.ReplaceApiServer(live, wanted.Reveal()) is null
+            ? [.. ListChanges(desired, node, seen, correctsFlags: true).Where(change => change.Part == part)]
+            : [new(part, KubernetesImages.FindImage(live, part), image) { CorrectsFlags = true }];
+    }
+
     internal static IReadOnlyList<KubernetesImageChange> Changes(DesiredState desired, NodeSpec node, NodeObservation? seen) =>
         seen is { Mode: NodeMode.Configured } && ConfigPlanner.Start(seen, desired.Configs[node.Name]) is { } live
             ? KubernetesImages.Compare(live, desired.Configs[node.Name].Reveal())
@@ -91,9 +122,12 @@ public static class KubernetesPlanner
                     : null
             )
             .FirstOrDefault(found => found is not null);
+
+        // A rollback goes to another version than the spec has.
+        var version = downgrade is null ? spec.Kubernetes : Images.VersionOf(changes[0].After);
         var summary = changes.TrueForAll(change => change.Before == change.After)
-            ? $"restart the {step.Title} with the flags of the spec"
-            : $"{(downgrade is null ? "upgrade" : "downgrade")} the {step.Title} to Kubernetes {spec.Kubernetes}";
+            ? $"restart the {step.Title} with the settings of the spec"
+            : $"{(downgrade is null ? "upgrade" : "downgrade")} the {step.Title} to Kubernetes {version}";
         var action = PlannedAction.Update(node.Name, summary) with
         {
             Consequences =
@@ -107,7 +141,7 @@ public static class KubernetesPlanner
     }
 
     private static string DescribeFlags(KubernetesImageChange change) =>
-        $"{change.Part.Name} gets the feature gates of the spec in this step, and loses the flags that the spec removes";
+        $"{change.Part.Name} gets its changed settings from the spec in this step";
 
     private static ConfigChange Show(KubernetesImageChange change) =>
         new()
@@ -122,13 +156,15 @@ public static class KubernetesPlanner
     /// <summary>A new minor version of the API server writes objects that the old one cannot read.</summary>
     private static IEnumerable<string> Consequences(KubernetesImageChange change)
     {
-        if (
-            Images.VersionOf(change.Before) is { } before
-            && Images.VersionOf(change.After) is { } after
-            && !before.IsAtLeast(after.Major, after.Minor)
-        )
+        if (change.IsMinorUpgrade)
         {
-            yield return $"cannot be undone: Kubernetes {before} -> {after}; Kubernetes does not support downgrades";
+            var versions = $"{Images.VersionOf(change.Before)} -> {Images.VersionOf(change.After)}";
+            yield return $"cannot be undone: Kubernetes {versions}; Kubernetes does not support downgrades";
+        }
+        else if (Images.VersionOf(change.Before) is { } failed && failed.Line != Images.VersionOf(change.After)?.Line)
+        {
+            yield return $"is safe only if this API server has never started with {failed}, which Slipway cannot see; "
+                + "otherwise correct its settings, or restore etcd";
         }
     }
 }

@@ -195,7 +195,7 @@ public static class ConfigPlanner
             consequences.AddRange(DescribeFilterEffects(seen, config));
         }
 
-        consequences.AddRange(ApplyCost.DescribeLateEffects(node.Name, settings));
+        consequences.AddRange(SettingEffects.Describe(node.Name, settings));
         consequences.AddRange(TakenSpace(node, seen, volumes));
         if (cost == ActionCost.Live)
         {

@@ -23,15 +23,37 @@ public static class FirewallPlanner
 
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
         [
-            .. from node in Others(desired)
-            let seen = observed.Nodes.GetValueOrDefault(node.Name)
-            let opened = Open(desired, node, seen)
-            where opened is not null
-            select PlannedAction.Update(node.Name, $"let {Names(desired.NodesInScope)} in through Talos' firewall") with
+            .. from opening in FindOpenings(desired, observed)
+            let live = observed.Nodes[opening.Node.Name].Config!
+            select PlannedAction.Update(opening.Node.Name, $"let {Names(opening.Peers)} in through Talos' firewall") with
             {
-                Changes = ConfigDiff.Between(seen.Config!.Reveal(), opened.Reveal()),
+                Changes = ConfigDiff.Between(live.Reveal(), opening.Config.Reveal()),
             },
         ];
+
+    /// <summary>Lists the nodes whose rules are opened, each with the nodes that it lets in and its new config.</summary>
+    internal static IEnumerable<(NodeSpec Node, List<NodeSpec> Peers, Sensitive Config)> FindOpenings(
+        DesiredState desired,
+        ObservedState observed
+    )
+    {
+        var inScope = desired.NodesInScope.ToList();
+        var waiting = inScope.FindAll(node => WaitsToJoin(node, observed));
+        var candidates = Others(desired).Select(node => (Node: node, Peers: inScope));
+        if (waiting.Count > 0)
+        {
+            // Nodes in the scope get their rules with their configs, but those changes would wait for the nodes that cannot join.
+            candidates = candidates.Concat(inScope.Except(waiting).Select(node => (node, waiting)));
+        }
+
+        foreach (var (node, peers) in candidates)
+        {
+            if (Open(desired, node, observed.Nodes.GetValueOrDefault(node.Name), peers) is { } config)
+            {
+                yield return (node, peers, config);
+            }
+        }
+    }
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {
@@ -51,9 +73,7 @@ public static class FirewallPlanner
 
     /// <summary>The node's config with what its rules lack; null when they lack nothing, or are not known.</summary>
     public static Sensitive? Open(DesiredState desired, NodeSpec node, NodeObservation? seen) =>
-        seen is { Mode: NodeMode.Configured, ActiveConfig: null, Config: { } live } && NodeIdentityCheck.Mismatches(node, seen).Count == 0
-            ? Open(live, desired.Configs[node.Name], desired.NodesInScope)
-            : null;
+        Open(desired, node, seen, desired.NodesInScope);
 
     /// <summary>Adds the sources of another config's rules that let some nodes in; null when none is missing.</summary>
     public static Sensitive? Open(Sensitive config, Sensitive other, IEnumerable<NodeSpec> nodes)
@@ -75,6 +95,22 @@ public static class FirewallPlanner
         }
 
         return isOpened ? new Sensitive(MachineConfigText.Write(documents)) : null;
+    }
+
+    private static Sensitive? Open(DesiredState desired, NodeSpec node, NodeObservation? seen, IEnumerable<NodeSpec> peers) =>
+        seen is { Mode: NodeMode.Configured, ActiveConfig: null, Config: { } live }
+        && live.Reveal().Contains(Rule, StringComparison.Ordinal)
+        && NodeIdentityCheck.Mismatches(node, seen).Count == 0
+            ? Open(live, desired.Configs[node.Name], peers)
+            : null;
+
+    /// <summary>True for a running node that Kubernetes or etcd does not list.</summary>
+    private static bool WaitsToJoin(NodeSpec node, ObservedState observed)
+    {
+        var cluster = observed.Cluster;
+        var lacksNode = cluster.Nodes is not null && cluster.NodeFor(node) is null;
+        var lacksMember = node.Role == NodeRole.ControlPlane && cluster.Etcd?.Any(member => member.IsOn(node)) == false;
+        return (lacksNode || lacksMember) && observed.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured;
     }
 
     private static IReadOnlyList<ConfigDocument> Documents(Sensitive config) =>

@@ -1,3 +1,4 @@
+using Slipway.Core.Configs.Generation;
 using Slipway.Core.Configs.Rendering;
 using YamlDotNet.RepresentationModel;
 
@@ -36,6 +37,11 @@ internal static class KubernetesImages
             where image is not null
             select (part, image);
     }
+
+    /// <summary>Returns the part's image; null where the config leaves it to Talos.</summary>
+    public static string? FindImage(string config, KubernetesPart part) => part.ImageIn(Read(Parse(config)));
+
+    public static ReleaseVersion? FindVersion(string config, KubernetesPart part) => Images.VersionOf(FindImage(config, part));
 
     /// <summary>The live config with these images, and with nothing else changed.</summary>
     public static string Replace(string live, IReadOnlyCollection<KubernetesImageChange> changes)
@@ -83,6 +89,9 @@ internal sealed record KubernetesImageChange(KubernetesPart Part, string? Before
 {
     /// <summary>True if the part's flags change too, so that a new minor version never starts with the previous ones.</summary>
     public bool CorrectsFlags { get; init; }
+
+    public bool IsMinorUpgrade =>
+        Images.VersionOf(Before) is { } before && Images.VersionOf(After) is { } after && !before.IsAtLeast(after.Major, after.Minor);
 }
 
 /// <summary>A part of Kubernetes that Talos runs from an image, and where a machine config names that image.</summary>

@@ -1,4 +1,3 @@
-using Slipway.Core.Configs.Generation;
 using Slipway.Core.Etcd;
 using Slipway.Core.Reporting;
 
@@ -74,7 +73,7 @@ internal sealed class KubeletReturn(
             return "Kubernetes does not list the node";
         }
 
-        if (!MatchesImageVersion(image, now.KubeletVersion))
+        if (!KubeletVersions.MatchesImage(image, now.KubeletVersion))
         {
             return $"its kubelet still reports {now.KubeletVersion}";
         }
@@ -86,12 +85,4 @@ internal sealed class KubeletReturn(
 
         return null;
     }
-
-    /// <summary>Images of a kubelet may carry a suffix such as -fat, which the kubelet does not report.</summary>
-    private static bool MatchesImageVersion(string image, string reported) =>
-        Images.VersionOf(image) is not { } wanted
-        || (
-            ReleaseVersion.TryParse(reported, out var version)
-            && (version.Major, version.Minor, version.Patch) == (wanted.Major, wanted.Minor, wanted.Patch)
-        );
 }

@@ -12,7 +12,9 @@ namespace Slipway.Core.KubernetesUpgrades.Effects;
 /// Brings Kubernetes to another version as 'talosctl upgrade-k8s' does: first every node gets the images, then one node after the other
 /// runs from them, and each must serve before the next is touched.
 /// </summary>
+/// <param name="isRepair">True for the phase that changes only failing API servers.</param>
 internal sealed class KubernetesPhase(
+    bool isRepair,
     NodeConnector connector,
     ConfigSender sender,
     EtcdBackup backup,
@@ -29,8 +31,13 @@ internal sealed class KubernetesPhase(
     /// <summary>Decided before the first change, because the last node's images no longer show that the minor version changes.</summary>
     private bool _correctsFlags;
 
-    public static KubernetesPhase For(RunContext run) =>
+    public static KubernetesPhase For(RunContext run) => Create(run, isRepair: false);
+
+    public static KubernetesPhase ForRepairs(RunContext run) => Create(run, isRepair: true);
+
+    private static KubernetesPhase Create(RunContext run, bool isRepair) =>
         new(
+            isRepair,
             NodeConnector.For(run),
             ConfigSender.For(run),
             EtcdBackup.For(run),
@@ -47,7 +54,9 @@ internal sealed class KubernetesPhase(
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         // Another run may have done some of it. Where nothing is to be done, nodes are not asked again.
-        var targets = KubernetesPlanner.Plan(desired, latest.Snapshot()).Select(action => action.Target).ToHashSet();
+        var observed = latest.Snapshot();
+        var actions = isRepair ? KubernetesPlanner.PlanRepairs(desired, observed) : KubernetesPlanner.Plan(desired, observed);
+        var targets = actions.Select(action => action.Target).ToHashSet();
         return targets.Count == 0
             ? Task.CompletedTask
             : connector.ReachAsync(desired.ActiveNodes.Where(node => targets.Contains(node.Name)), cancellationToken);
@@ -114,10 +123,10 @@ internal sealed class KubernetesPhase(
     )
     {
         var seen = await connector.ReachAsync(node, cancellationToken);
-        var changes = KubernetesPlanner
-            .ListChanges(desired, node, seen, _correctsFlags)
-            .Where(change => step.Parts.Contains(change.Part))
-            .ToList();
+        var pending = isRepair
+            ? KubernetesPlanner.ListRepairs(desired, node, seen)
+            : KubernetesPlanner.ListChanges(desired, node, seen, _correctsFlags);
+        var changes = pending.Where(change => step.Parts.Contains(change.Part)).ToList();
         if (changes.Count == 0)
         {
             log.Notice($"{node.Name}: the {step.Title} was already upgraded by someone else; skipping it");
@@ -127,6 +136,11 @@ internal sealed class KubernetesPhase(
         var config = KubernetesImages.Replace(ConfigPlanner.Start(seen, desired.Configs[node.Name])!, changes);
         var corrected = changes.Where(change => change.CorrectsFlags).Select(change => change.Part);
         config = KubernetesFlags.Correct(config, desired.Configs[node.Name].Reveal(), corrected) ?? config;
+        if (isRepair)
+        {
+            config = KubernetesFlags.ReplaceApiServer(config, desired.Configs[node.Name].Reveal()) ?? config;
+        }
+
         FormerFiles.KeepConfig(effects, desired, seen);
         effects.Keep($"configs/{node.Name}.kubernetes.yaml", ConfigRedactor.Redact(config));
         await effects.EffectAsync(action, async () =>
@@ -134,6 +148,11 @@ internal sealed class KubernetesPhase(
             await sender.SendAsync(node, new Sensitive(config), seen.Mode, ApplyMode.NoReboot, cancellationToken);
             await settled();
         });
+        if (isRepair)
+        {
+            // The later phases must not plan this change again.
+            await connector.ReachAsync(node, cancellationToken);
+        }
     }
 
     /// <summary>

@@ -42,6 +42,22 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         return [.. actions.OrderByDescending(action => broken.Contains(action.Target))];
     }
 
+    /// <summary>Returns why the node's API server keeps exiting, with the end of its log; null if it is not known to.</summary>
+    public async Task<string?> FindApiServerFailureAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var pods = await fleet.Node(node).ControlPlanePodsAsync(cancellationToken);
+            return pods.FirstOrDefault(pod => pod.Name == KubernetesPart.ApiServer.Name) is { Fails: true } server
+                ? await QuoteLogAsync(node, server.Name, server.Problem(redefined: false)!, cancellationToken)
+                : null;
+        }
+        catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Waits until every other control plane serves, unless this one does not serve itself.</summary>
     /// <returns>This one's pods, for <see cref="AwaitNewSettingsAsync"/>.</returns>
     /// <exception cref="SlipwayException">Unsafe: another one stays away.</exception>
@@ -66,7 +82,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                     Node = other.Name,
                     Expected = "running API server, controller manager and scheduler on every other control plane",
                     Found = reason,
-                    Hint = $"correct or revert the settings of {other.Name}, then run the same command again; {SuggestLogs(other)}",
+                    Step = SuggestCorrection(other),
                 },
                 cancellationToken
             );
@@ -111,17 +127,20 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                 Node = node.Name,
                 Expected = "running API server, controller manager and scheduler with the new settings",
                 Found = reason,
-                Hint =
-                    $"no other control plane was changed; correct or revert the settings, then run the same command again; "
-                    + SuggestLogs(node),
+                Step = SuggestCorrection(node).After("no other control plane was changed"),
             },
             cancellationToken
         );
     }
 
-    private static string SuggestLogs(NodeSpec node) =>
-        $"to see why, find the container's ID with 'talosctl -n {node.Address} containers -k', and run "
-        + $"'talosctl -n {node.Address} logs -k ID'";
+    public static NextStep SuggestCorrection(NodeSpec node) =>
+        NextStep.Do(
+            new ManualStep.EditSpec(Node: null, "patches.controlPlane", Value: null),
+            $"to see why, find the container's ID with 'talosctl -n {node.Address} containers -k', and run "
+                + $"'talosctl -n {node.Address} logs -k ID'; correct the config patches of {node.Name} in the spec, "
+                + "or revert your last change, then run",
+            AdvisedCommand.Up
+        );
 
     private Task UntilServesAsync(
         NodeSpec node,

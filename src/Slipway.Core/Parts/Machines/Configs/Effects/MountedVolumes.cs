@@ -52,12 +52,13 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
             }
 
             var verdict = staysFailed ? Verdict.Failed(reason, cause: FailureReason.Unfit) : Verdict.Waiting(reason);
-            return verdict with { Step = SuggestStep(node) };
+            var unmounted = names.Where(name => UserVolumes.FindProblem(name, volumes) is not null);
+            return verdict with { Step = SuggestStep(node, unmounted) };
         }
     }
 
     /// <summary>Returns null if neither the disks nor a pending change explain why a volume is not mounted.</summary>
-    private NextStep? SuggestStep(NodeSpec node)
+    private NextStep? SuggestStep(NodeSpec node, IEnumerable<string> unmounted)
     {
         if (latest.Nodes.GetValueOrDefault(node.Name) is not { Disks.Count: > 0 } seen)
         {
@@ -82,6 +83,17 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
         }
 
         var pending = PendingVolumes.ForChange(seen, desired.Configs.GetValueOrDefault(node.Name), reboots: false);
-        return pending.Count > 0 ? NextStep.Run(AdvisedCommand.Up) : null;
+        if (pending.Count > 0)
+        {
+            return NextStep.Run(AdvisedCommand.Up);
+        }
+
+        // Only a config patch can put a volume on the system disk.
+        return unmounted.Except(node.Disks.Keys).Any()
+            ? new(
+                "if the volume is meant for the system disk, limit EPHEMERAL with a VolumeConfig, which takes effect only with the wipe of",
+                AdvisedCommand.Reprovision(node.Name, needsFingerprint: false)
+            )
+            : null;
     }
 }

@@ -56,14 +56,14 @@ internal static partial class KubernetesRules
         foreach (var part in KubernetesStep.All.SelectMany(step => step.Parts).Where(part => IsImageUsed(config, part)))
         {
             var image = FindImage(config, part);
-            if (part == KubernetesPart.Kubelet && image.Node is null)
+            if (image.Node is null && (config.IsControlPlane || part == KubernetesPart.Kubelet))
             {
                 config.Warning(
                     at: null,
-                    "machine.kubelet.image",
-                    "the kubelet has no image, so it runs Talos' default version and does not follow kubernetes.version",
+                    $"{part.Field}.image",
+                    $"the {part.Name} has no image, so it runs Talos' default version and does not follow kubernetes.version",
                     $"an image with the tag {wanted}",
-                    "set machine.kubelet.image in the patch that removes KubeletConfig, and change it with each Kubernetes upgrade"
+                    $"set {part.Field}.image in the patch that removes the image, and change it with each Kubernetes upgrade"
                 );
             }
 

@@ -156,28 +156,38 @@ internal sealed partial class NodeUpgrader(
         var node = upgrade.Node;
         var seen = upgrade.Running;
         var mark = upgrade.Mark with { BootId = upgrade.Running.BootId };
-        if (LastUpgrade.Find(seen, latest.Local) is { } last)
+        if (FindUnapprovedLoss(upgrade, mark) is { } loss)
         {
-            var unapproved = upgrade.Action.LosesWayBack ? null : WayBack.FindLoss(mark, last, latest.Local);
-            if ((WayBack.FindRefusal(upgrade.Image.Name, mark, last, latest.Local)?.Message ?? unapproved) is { } harm)
+            throw new SlipwayException(FailureReason.Unsafe, $"{node.Name} ({node.Address}): the upgrade would make a rollback impossible")
             {
-                throw new SlipwayException(
-                    FailureReason.Unsafe,
-                    $"{node.Name} ({node.Address}): the upgrade would make a rollback impossible"
-                )
-                {
-                    Node = node.Name,
-                    Expected = "the previous system is kept, as the plan showed",
-                    Found = harm,
-                    Step = NextStep.Retry("the node was not upgraded; run the same command again for a new plan"),
-                };
-            }
+                Node = node.Name,
+                Expected = "the previous system is kept, as the plan showed",
+                Found = loss,
+                Step = NextStep.Retry("the node was not upgraded; run the same command again for a new plan"),
+            };
         }
 
         await marks.MarkAsync(node, mark, seen, cancellationToken);
         upgrade.MayBeWritten = upgrade.Pulled.DoesTheRest;
         await fleet.Node(node).UpgradeAsync(upgrade.Pulled, Progress(node), cancellationToken);
         await marks.UpdateAsync(node, mark with { IsWritten = true }, seen, cancellationToken);
+    }
+
+    /// <summary>Describes how the installer would overwrite a working system without the plan saying so; null if it would not.</summary>
+    private string? FindUnapprovedLoss(Upgrade upgrade, UpgradeMark mark)
+    {
+        if (DefaultBootEntry.FindOther(upgrade.Running, latest.Local) is { } entry)
+        {
+            return $"the installer would keep the default entry {entry}, and overwrite the running system";
+        }
+
+        if (LastUpgrade.Find(upgrade.Running, latest.Local) is not { } last)
+        {
+            return null;
+        }
+
+        var refusal = WayBack.FindRefusal(upgrade.Image.Name, mark, last, latest.Local);
+        return refusal?.Message ?? (upgrade.Action.LosesWayBack ? null : WayBack.FindLoss(mark, last, latest.Local));
     }
 
     private async Task BootAsync(Upgrade upgrade, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Diagnosis.Effects;
 using Slipway.Core.Verdicts;
 
 namespace Slipway.Core.Doctor.Effects;
@@ -12,14 +13,14 @@ public static class ClusterExaminer
     /// <summary>Checks the cluster. Before etcd is bootstrapped, only the endpoint is checked.</summary>
     public static async Task<IReadOnlyList<CheckLine>> ExamineAsync(RunContext run, CancellationToken cancellationToken)
     {
-        var seen = await ClusterStatus.JudgeAsync(run, checkups: false, cancellationToken);
+        var seen = await CheckedAdvice.JudgeAsync(run, checkups: false, cancellationToken);
         return ListLines(run, seen, seen.Judge());
     }
 
     /// <summary>Adds the cluster's lines, the validators' lines and the verdict to the checkups of all nodes.</summary>
     internal static async Task<DoctorReport> CompleteAsync(RunContext run, DoctorReport report, CancellationToken cancellationToken)
     {
-        var seen = await ClusterStatus.JudgeAsync(run, checkups: false, cancellationToken);
+        var seen = await CheckedAdvice.JudgeAsync(run, checkups: false, cancellationToken);
         seen = await seen.CompleteAsync(run, cancellationToken);
         var problems = seen.Pending.Problems.Concat(ListFailures(report));
         var verdict = (seen with { Pending = seen.Pending with { Problems = [.. problems] } }).Judge();
@@ -143,12 +144,8 @@ public static class ClusterExaminer
     {
         var changes = seen.Pending.Actions.Select(action => $"{action.Target}: {action.Summary}").ToList();
         var found = $"{changes.Count} pending: {string.Join("; ", changes.Take(3))}";
-        var fix = seen switch
-        {
-            { HasOtherKubernetesCa: true } => CaRotation.WayOn,
-            { Pending.Refusals: [var refusal, ..] } => ClusterVerdict.SuggestForRefusedUp(refusal).ToString(),
-            _ => "'slipway plan' shows all changes; 'slipway up' applies them",
-        };
+        var apply = new NextStep("'slipway plan' shows all changes; apply them with", AdvisedCommand.Up);
+        var fix = seen.HasOtherKubernetesCa ? CaRotation.WayOn : seen.AdviceCheck!.Correct(apply).ToString();
         var line = Line("cluster.plan", Verdict.Warn("nothing to change", found, fix));
         return line with { IsExplained = verdict.Findings.All(finding => finding.Kind != FindingKind.Pending) };
     }

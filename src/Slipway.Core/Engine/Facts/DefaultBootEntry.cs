@@ -1,0 +1,54 @@
+namespace Slipway.Core.Observing;
+
+/// <summary>
+/// Finds nodes that would boot another system than they run. A choice in the boot menu lasts for one boot, so an image that does not boot
+/// stays the default. The installer would then keep that image and overwrite the working system.
+/// </summary>
+internal static class DefaultBootEntry
+{
+    /// <summary>Returns the default entry if a recorded upgrade has written it and the node runs the previous system; else null.</summary>
+    public static string? FindOther(NodeObservation? seen, LocalObservation local) =>
+        FindReported(seen) is { } next && LastUpgrade.Find(seen, local) is { } last && RunsPreviousEntry(last) ? next : null;
+
+    /// <summary>
+    /// Returns a default entry of another version that no recorded upgrade explains; else null. The variable may be left over from an
+    /// earlier installation, and Talos ignores it if its file is missing (bootloader/sdboot, ProbeWithCallback).
+    /// </summary>
+    public static string? FindUnexplained(NodeObservation? seen, LocalObservation local) =>
+        FindReported(seen) is { } next && !HasVersion(next, seen!.Talos!) && FindOther(seen, local) is null ? next : null;
+
+    /// <summary>Returns the consequence of a reboot for a node with another default entry; empty for any other node.</summary>
+    public static IEnumerable<string> DescribeReboot(NodeObservation? seen, LocalObservation local)
+    {
+        if (FindOther(seen, local) is { } entry)
+        {
+            yield return $"boots {entry}, which is not the running system and may not start; "
+                + $"to keep the running system, first run 'slipway rollback --boot {seen!.Name}'";
+        }
+        else if (FindUnexplained(seen, local) is { } unexplained)
+        {
+            yield return $"boots {unexplained} instead of the running system, if the disk has that default entry";
+        }
+    }
+
+    private static string? FindReported(NodeObservation? seen)
+    {
+        if (seen is not { Mode: NodeMode.Configured, Talos: { } talos, Boot: { Entry: { } booted, DefaultEntry: { } next } })
+        {
+            return null;
+        }
+
+        // After a kexec, Talos may still report the entry that the firmware booted (controllers/runtime/booted_entry.go).
+        var isOutdated = !HasVersion(booted, talos);
+        return isOutdated || next.Equals(booted, StringComparison.OrdinalIgnoreCase) ? null : next;
+    }
+
+    private static bool RunsPreviousEntry(LastUpgrade last) =>
+        last.Progress is UpgradeProgress.AwaitsReboot or UpgradeProgress.RunsFormer
+        && string.Equals(last.Seen.Boot!.Entry, last.Mark.Former.Entry, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Entries have names such as <c>Talos-v1.13.9.efi</c> and <c>Talos-v1.13.9~1.efi</c>.</summary>
+    private static bool HasVersion(string entry, ReleaseVersion talos) =>
+        entry.Equals($"Talos-{talos}.efi", StringComparison.OrdinalIgnoreCase)
+        || entry.StartsWith($"Talos-{talos}~", StringComparison.OrdinalIgnoreCase);
+}

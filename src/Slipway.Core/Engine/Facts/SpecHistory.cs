@@ -1,0 +1,58 @@
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Core.Observing;
+
+/// <summary>The specs that were applied to a cluster last, oldest first. Each checkout compares its own spec with them.</summary>
+internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
+{
+    private const int MaxRevisions = 20;
+
+    private const int MaxCheckouts = 20;
+
+    public static SpecHistory Empty { get; } = new([]);
+
+    /// <summary>Records that a run has applied a spec, or has found it applied.</summary>
+    /// <param name="revision">Names the run's own checkout.</param>
+    /// <param name="changesCluster">A run without changes cannot show that its spec is newer than the last one.</param>
+    public SpecHistory With(SpecRevision revision, bool changesCluster)
+    {
+        if (Revisions is [.., var last] && last.Checksum == revision.Checksum)
+        {
+            var checkouts = last.Checkouts.Union(revision.Checkouts).TakeLast(MaxCheckouts);
+            return new([.. Revisions.SkipLast(1), last with { Checkouts = [.. checkouts] }]);
+        }
+
+        return changesCluster || Revisions.Count == 0 ? new([.. Revisions.TakeLast(MaxRevisions - 1), revision]) : this;
+    }
+
+    /// <summary>Returns a notice if this checkout may not know the spec that was applied last, and otherwise null.</summary>
+    /// <param name="checksum">The checksum of the checkout's spec.</param>
+    public string? DescribeUnseen(string checksum, string checkout)
+    {
+        if (Revisions is not [.., var last] || last.Checksum == checksum)
+        {
+            return null;
+        }
+
+        const string Advice = "get the current spec before you change the cluster, unless you mean to undo those changes";
+        var applied = FormattableString.Invariant($"by {Excerpt.Clean(last.By, 100)} at {last.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
+        var checksums = Revisions.Select(revision => revision.Checksum).ToList();
+        if (checksums.IndexOf(checksum) > checksums.IndexOf(last.Checksum))
+        {
+            return $"an older spec than this one was applied again {applied}; find out whether that was intended";
+        }
+
+        if (checksums.Contains(checksum))
+        {
+            return $"this spec is out of date: a newer spec was applied {applied}; {Advice}";
+        }
+
+        return last.Checkouts.Contains(checkout)
+            ? null
+            : $"another spec was applied {applied}, and this checkout has not run it; if your spec lacks its changes, {Advice}";
+    }
+}
+
+/// <param name="By">user@machine of the first run.</param>
+/// <param name="Checkouts">The state directories from which it was run, each with the name of its machine.</param>
+internal sealed record SpecRevision(string Checksum, string By, DateTimeOffset Time, IReadOnlyList<string> Checkouts);

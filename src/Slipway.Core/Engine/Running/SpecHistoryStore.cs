@@ -1,0 +1,98 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Slipway.Core.Daemon;
+using Slipway.Core.Journal;
+
+namespace Slipway.Core.Running;
+
+/// <summary>
+/// Keeps the <see cref="SpecHistory"/> in a ConfigMap. The history only informs operators, so no command fails because of it.
+/// </summary>
+internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired, StateFolder folder, TimeProvider time)
+{
+    private const string Key = "history.json";
+
+    private bool _hasRecordedChange;
+
+    public static ManifestId Id { get; } = new("v1", "ConfigMap", "kube-system", "slipway-specs");
+
+    public static SpecHistoryStore For(RunContext run) => new(run.Kubernetes, run.Desired, run.Folder, run.Ports.Time);
+
+    /// <inheritdoc cref="SpecHistory.DescribeUnseen"/>
+    public async Task<string?> DescribeUnseenAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var history = await ReadAsync(cancellationToken);
+            return history.DescribeUnseen(SpecChecksum.ForAll(desired), folder.Location);
+        }
+        catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Records the run's spec. After the run's first change, further calls do nothing.</summary>
+    public async Task RecordAsync(bool changesCluster, CancellationToken cancellationToken)
+    {
+        if (_hasRecordedChange)
+        {
+            return;
+        }
+
+        try
+        {
+            var revision = new SpecRevision(SpecChecksum.ForAll(desired), DaemonRecords.User, time.GetUtcNow(), [folder.Location]);
+            var before = await ReadAsync(cancellationToken);
+            var text = Write(before.With(revision, changesCluster));
+            if (text != Write(before))
+            {
+                await kubernetes.ApplyAsync(CreateConfigMap(text), cancellationToken);
+            }
+
+            _hasRecordedChange = changesCluster;
+        }
+        catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The run tries again at its end.
+        }
+    }
+
+    private static string Write(SpecHistory history) => JsonSerializer.Serialize(history, SpecHistoryJson.Default.SpecHistory);
+
+    private static Manifest CreateConfigMap(string text) =>
+        Manifest.Read(
+            new JsonObject
+            {
+                ["apiVersion"] = Id.ApiVersion,
+                ["kind"] = Id.Kind,
+                ["metadata"] = new JsonObject { ["name"] = Id.Name, ["namespace"] = Id.Namespace },
+                ["data"] = new JsonObject { [Key] = text },
+            }
+        );
+
+    /// <summary>A damaged history counts as empty, and the next run replaces it.</summary>
+    private async Task<SpecHistory> ReadAsync(CancellationToken cancellationToken)
+    {
+        var live = await kubernetes.GetAsync(Id, cancellationToken);
+        try
+        {
+            var history = JsonSerializer.Deserialize($"{live?["data"]?[Key] ?? "null"}", SpecHistoryJson.Default.SpecHistory);
+            return history is not null && history.Revisions.All(revision => revision is not null) ? history : SpecHistory.Empty;
+        }
+        catch (JsonException)
+        {
+            return SpecHistory.Empty;
+        }
+    }
+}
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    WriteIndented = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(SpecHistory))]
+internal sealed partial class SpecHistoryJson : JsonSerializerContext;

@@ -1,0 +1,65 @@
+using Slipway.Core.Verdicts;
+
+namespace Slipway.Core.Diagnosis.Effects;
+
+/// <summary>Makes a status and an error suggest only commands that Slipway would accept.</summary>
+internal static class CheckedAdvice
+{
+    /// <summary>Like <see cref="ClusterStatus.JudgeAsync"/>, with failing API servers and with checked advice.</summary>
+    public static async Task<ClusterStatus> JudgeAsync(RunContext run, bool checkups, CancellationToken cancellationToken)
+    {
+        var seen = await ClusterStatus.JudgeAsync(run, checkups, cancellationToken);
+        return await AddAsync(run, seen, cancellationToken);
+    }
+
+    /// <summary>Checks the advice of an error against the cluster as the failed command has left it.</summary>
+    /// <param name="readOnly">A context without facts, for the whole spec.</param>
+    /// <returns>The same error if its advice holds, or if the cluster cannot be observed.</returns>
+    public static async Task<SlipwayException> CorrectAsync(
+        RunContext readOnly,
+        SlipwayException error,
+        CancellationToken cancellationToken
+    )
+    {
+        // The daemon checks the cluster again by itself.
+        if (!CommandRefusals.CanCheck(error.Step) || readOnly.Options.Supervisor is not null)
+        {
+            return error;
+        }
+
+        try
+        {
+            var seen = await ClusterStatus.GatherAsync(readOnly, cancellationToken);
+            seen = await AddAsync(readOnly, seen, cancellationToken);
+            var step = seen.AdviceCheck!.Correct(error.Step!);
+            return step.ToString() == error.Hint ? error : error.WithStep(step);
+        }
+        catch (Exception other) when (other is SlipwayException or OperationCanceledException)
+        {
+            return error;
+        }
+    }
+
+    private static async Task<ClusterStatus> AddAsync(RunContext run, ClusterStatus seen, CancellationToken cancellationToken)
+    {
+        var observed = run.Facts.Snapshot();
+        var apiServers = await FailingApiServers.FindAsync(run, observed, seen.Pending, cancellationToken);
+        var uncorrected = apiServers.Where(finding => finding.Step!.Manual is not null && StopsUp(finding, seen));
+        var refusals = new CommandRefusals(
+            run.Wanted,
+            observed,
+            seen.Pending,
+            [.. uncorrected.Select(finding => new Advice(finding.Problem, finding.Step!))]
+        );
+        return seen with { UpgradeFindings = [.. apiServers, .. seen.UpgradeFindings], AdviceCheck = new(refusals.Find) };
+    }
+
+    /// <summary>No control plane is changed while the API server of another one fails.</summary>
+    private static bool StopsUp(ClusterFinding apiServer, ClusterStatus seen)
+    {
+        var others = seen
+            .Conditions.Select(one => one.Node)
+            .Where(node => node.Role == NodeRole.ControlPlane && node.Name != apiServer.Subject);
+        return apiServer.StopsKubernetes || others.Any(node => seen.Pending.Actions.Any(action => action.Node == node.Name));
+    }
+}
