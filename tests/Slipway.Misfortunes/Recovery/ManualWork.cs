@@ -21,8 +21,7 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
     /// <summary>False if the option's condition does not hold, such as "if the machine is gone for good" for one that runs.</summary>
     public bool IsPossible(NextStep option)
     {
-        var words = option.Command?.Arguments.Split(' ') ?? [];
-        if (ListDead(words).Any(name => FindMachine(name) is { Runs: true }))
+        if (option.Command is { } command && ListDead(command).Any(name => FindMachine(name) is { Runs: true }))
         {
             return false;
         }
@@ -90,14 +89,14 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
     public string[] Prepare(AdvisedCommand command)
     {
         var words = command.Arguments.Split(' ');
-        foreach (var name in ListDead(words))
+        foreach (var name in ListDead(command))
         {
             Retire(FindMachine(name));
         }
 
         if (words is ["node", "replace", var node, ..])
         {
-            PrepareReplacement(node, words);
+            PrepareReplacement(node, command);
         }
 
         return Array.ConvertAll(words, word => Fill(word, words));
@@ -114,18 +113,15 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
                 : node
         );
 
-    private static IEnumerable<string> ListDead(string[] words) =>
-        words is ["node", "remove", ..] && words.Contains("--dead")
-            ? words.Skip(2).TakeWhile(word => !word.StartsWith('-'))
-            : ListValues(words, "--dead");
+    private static IEnumerable<string> ListDead(AdvisedCommand command) =>
+        command.Arguments.Split(' ') is ["node", "remove", .. var rest] && rest.Contains("--dead")
+            ? rest.TakeWhile(word => !word.StartsWith('-'))
+            : command.DeadNodes;
 
-    private static IEnumerable<string> ListValues(string[] words, string option) =>
-        words.Skip(1).Where((_, index) => words[index] == option);
-
-    private void PrepareReplacement(string name, string[] words)
+    private void PrepareReplacement(string name, AdvisedCommand command)
     {
         var old = FindMachine(name);
-        var replacement = ListValues(words, "--with").SingleOrDefault() switch
+        var replacement = command.ListValues("--with").SingleOrDefault() switch
         {
             Address when FindMeantMachine(name) is { Power: Power.On } running => running,
             Address => site.AddMachine(Spec.Talos),
@@ -137,7 +133,10 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
         }
 
         _replacements[name] = replacement;
-        if (old != replacement && (old is { Power: not Power.On } || words.Contains("--switched-off")))
+        if (
+            old != replacement
+            && (old is { Power: not Power.On } || command.Arguments.Contains("--switched-off", StringComparison.Ordinal))
+        )
         {
             Retire(old);
         }

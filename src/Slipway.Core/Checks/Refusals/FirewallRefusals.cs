@@ -15,7 +15,7 @@ internal static class FirewallRefusals
     private static readonly PortRange[] s_etcd = [new(2379, 2380)];
 
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        FindClosed(desired, observed, mayBeCutOff: false)
+        FindClosed(desired, observed, ListPeersOutsideSpec(desired, observed).FindAll(peer => !peer.MayBeCutOff))
             .Where(closed => !closed.IsClosedNow)
             .Select(closed => new ChangeRefusal(
                 [closed.Node],
@@ -27,9 +27,11 @@ internal static class FirewallRefusals
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {
+        var peers = ListPeersOutsideSpec(desired, observed);
+
         // A new cluster may have its firewall before anybody knows these addresses.
-        var closed = FindClosed(desired, observed, mayBeCutOff: false).Where(one => one.IsClosedNow);
-        var closing = FindClosed(desired, observed, mayBeCutOff: true).Where(one => !one.IsClosedNow);
+        var closed = FindClosed(desired, observed, peers.FindAll(peer => !peer.MayBeCutOff)).Where(one => one.IsClosedNow);
+        var closing = FindClosed(desired, observed, peers.FindAll(peer => peer.MayBeCutOff)).Where(one => !one.IsClosedNow);
         return from one in closed.Concat(closing)
             group one.Node by (one.Peer, Verb: one.IsClosedNow ? "is" : "will be") into nodes
             let others = nodes.Skip(1).Any() ? $" and {nodes.Count() - 1} more nodes" : ""
@@ -37,19 +39,20 @@ internal static class FirewallRefusals
             select $"{nodes.First()}{others}: Talos' firewall {nodes.Key.Verb} closed to {peer.Description}; {peer.Step}";
     }
 
+    /// <summary>Lists the addresses of kubelets and etcd members that no node has in the spec.</summary>
+    private static List<Peer> ListPeersOutsideSpec(DesiredState desired, ObservedState observed)
+    {
+        var known = NodeAddresses.Collect(desired.Spec.Nodes).ToHashSet(StringComparer.Ordinal);
+        var peers = desired.Spec.Nodes.SelectMany(node => Peers(desired, observed, node)).Concat(ListUnlisted(desired, observed.Cluster));
+        return [.. peers.Where(peer => Cidrs.Single(peer.Address) is { } range && !known.Contains(range))];
+    }
+
     private static IEnumerable<(string Node, Peer Peer, bool IsClosedNow)> FindClosed(
         DesiredState desired,
         ObservedState observed,
-        bool mayBeCutOff
+        List<Peer> peers
     )
     {
-        var known = NodeAddresses.Collect(desired.Spec.Nodes).ToHashSet(StringComparer.Ordinal);
-        var peers = desired
-            .Spec.Nodes.SelectMany(node => Peers(desired, observed, node))
-            .Concat(ListUnlisted(desired, observed.Cluster))
-            .Where(peer => peer.MayBeCutOff == mayBeCutOff)
-            .Where(peer => Cidrs.Single(peer.Address) is { } range && !known.Contains(range))
-            .ToList();
         foreach (var node in peers.Count > 0 ? desired.ActiveNodes : [])
         {
             var wanted = FirewallAccess.Read(desired, node);

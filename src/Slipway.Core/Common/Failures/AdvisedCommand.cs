@@ -42,6 +42,9 @@ internal sealed record AdvisedCommand
     /// <summary>The nodes whose fingerprints the command confirms.</summary>
     public IReadOnlyList<string> TrustedNodes => [.. ListValues("--trust-fingerprint").Select(value => value.Split('=')[0])];
 
+    /// <summary>The nodes that a restore leaves out.</summary>
+    public IReadOnlyList<string> DeadNodes => ListValues(Dead);
+
     public static AdvisedCommand Doctor(string? node) => new("doctor", Option("--node", node), "--brief");
 
     public static AdvisedCommand UpNode(string node) => new("up", Option("--node", node));
@@ -90,13 +93,13 @@ internal sealed record AdvisedCommand
     /// <summary>Returns the same command with a placeholder for the fingerprint of the node's machine.</summary>
     public AdvisedCommand Trusting(string node) => new(Arguments, Trust(node));
 
-    public override string ToString() => $"slipway {Arguments}";
-
-    private List<string> ListValues(string option)
+    public IReadOnlyList<string> ListValues(string option)
     {
         var words = Arguments.Split(' ');
         return [.. words.Skip(1).Where((_, index) => words[index] == option)];
     }
+
+    public override string ToString() => $"slipway {Arguments}";
 
     private static string? Option(string name, string? value) => value is null ? null : $"{name} {value}";
 

@@ -105,8 +105,7 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
 
     private IEnumerable<ChangeRefusal> FindForRestore(AdvisedCommand command)
     {
-        var dead = command.Arguments.Split(" --dead ").Skip(1).Select(rest => rest.Split(' ')[0]).ToList();
-        var others = desired.ActiveNodes.Where(node => !dead.Contains(node.Name)).Select(FindOtherRunningMachine);
+        var others = desired.ActiveNodes.Where(node => !command.DeadNodes.Contains(node.Name)).Select(FindOtherRunningMachine);
         var installs = FindForMachines(desired.ActiveNodes.Where(node => command.TrustedNodes.Contains(node.Name)));
         return others.OfType<ChangeRefusal>().Concat(installs);
     }
