@@ -287,7 +287,14 @@ internal sealed partial class Game
             {
                 Name = name,
             };
-        Edit($"{name}, {MachineOf(renamed)}, in the place of {node.Name}", With(node, renamed));
+
+        // After machines have swapped their addresses, another entry may have the address, and such a spec would be invalid.
+        var nodes = _spec.Nodes.ConvertAll(other =>
+            other == node ? renamed
+            : other.Address == renamed.Address ? other with { Address = node.Address }
+            : other
+        );
+        Edit($"{name}, {MachineOf(renamed)}, in the place of {node.Name}", _spec with { Nodes = nodes });
     }
 
     private void ChangeInstallDisk()

@@ -19,8 +19,15 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
     public Sheet Spec { get; set; } = new([]);
 
     /// <summary>False if the option's condition does not hold, such as "if the machine is gone for good" for one that runs.</summary>
-    public bool IsPossible(NextStep option)
+    /// <param name="advice">The choice that the option is part of.</param>
+    public bool IsPossible(NextStep option, NextStep advice)
     {
+        if (option.Command?.Arguments.Split(' ') is ["node", "remove", var removed] && FindMachine(removed) is { IsScrapped: true })
+        {
+            // An operator who has scrapped the machine takes the option for a machine that is gone, if there is one.
+            return advice.Options.All(other => other.Command != AdvisedCommand.RemoveDeadNode(removed, switchedOff: false));
+        }
+
         if (option.Command is { } command && ListDead(command).Any(name => FindMachine(name) is { Runs: true }))
         {
             return false;
@@ -30,7 +37,7 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
         {
             ManualStep.PowerOn step => FindMachine(step.Node) is { } machine && CanStart(machine),
             ManualStep.SwitchOff step => site.At(step.Address) is { } machine
-                && !Spec.Nodes.Exists(node => site.Owning(node.Install) == machine),
+                && (machine.IsLockedOut || !Spec.Nodes.Exists(node => site.Owning(node.Install) == machine)),
             ManualStep.EditSpec step => Edit(step) is not null,
             _ => true,
         };

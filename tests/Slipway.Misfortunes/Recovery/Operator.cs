@@ -120,7 +120,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
     /// <summary>Picks an option at random, except one that is impossible or that has already left this state unchanged.</summary>
     private NextStep? Choose(NextStep? advice)
     {
-        var options = advice?.Options.Where(option => _work.IsPossible(option) && !_taken.Contains(CreateKey(option))).ToList();
+        var options = advice?.Options.Where(option => _work.IsPossible(option, advice) && !_taken.Contains(CreateKey(option))).ToList();
         return options is [_, ..] ? random.Pick(options) : null;
     }
 

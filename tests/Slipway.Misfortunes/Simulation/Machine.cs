@@ -76,6 +76,9 @@ internal sealed class Machine(Site site, int number, string address, string imag
     /// <summary>True if the machine never starts again.</summary>
     public bool IsScrapped { get; set; }
 
+    /// <summary>True if its network config cuts it off from Slipway. Its kubelet may still reach the cluster.</summary>
+    public bool IsLockedOut => int.IsOddInteger(Active?.Resolver ?? 0);
+
     public Reach Reach { get; set; }
 
     /// <summary>Until this time Kubernetes has not noticed that its kubelet is silent.</summary>

@@ -34,10 +34,7 @@ internal sealed partial class TalosPort(NodeSpec spec, Site site, Referee refere
     public NodeSpec Spec { get; } = spec;
 
     private Machine? Answering =>
-        site.At(Spec.Address) is { Power: Power.On, Reach: not Simulation.Reach.None } machine
-        && int.IsEvenInteger(machine.Active?.Resolver ?? 0)
-            ? machine
-            : null;
+        site.At(Spec.Address) is { Power: Power.On, Reach: not Simulation.Reach.None, IsLockedOut: false } machine ? machine : null;
 
     public Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken) =>
         site.Reply.WithAsync(() => Observe(depth), killed, cancellationToken);

@@ -35,11 +35,11 @@ public sealed class OperationMisfortunesTests : MisfortunesTests
     private const string FailedBefore =
         "64 69 71 77 78 79 183 214 222 247 261 275 290 314 330 341 394 403 465 466 491 541 "
         + "546 569 703 742 753 798 885 918 997 1235 1290 1591 1647 1663 1813 "
-        + "61 82 103 110 195 258 386 397 425 475 767 790 957";
+        + "61 82 103 110 195 258 386 397 425 475 767 790 957 831 1083 1115 1181 1305 1361 1475 1642 1713";
 
     [Fact]
     public Task Nothing_is_hit_that_the_plan_did_not_name_and_the_advice_leads_back_to_a_healthy_cluster() =>
-        PlayAsync($"--seeds 32 --and {RareOperations} {FailedBefore}", "88 seeds, 0 failed");
+        PlayAsync($"--seeds 32 --and {RareOperations} {FailedBefore}", "97 seeds, 0 failed");
 
     /// <summary>Somebody edits one node while the daemon reboots another.</summary>
     [Fact]

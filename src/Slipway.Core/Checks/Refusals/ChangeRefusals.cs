@@ -397,7 +397,7 @@ public static class ChangeRefusals
                 $"{product} cannot be downgraded from {runs} to {wanted}: the older version may not read the newer data",
                 $"{runs} or later",
                 wanted.ToString(),
-                $"set {setting} to {runs} in the spec"
+                NextStep.Do(new ManualStep.EditSpec(Node: null, setting, $"{runs}"), $"set {setting} to {runs} in the spec")
             ),
             > 1 => new ChangeRefusal(
                 nodes,

@@ -35,6 +35,13 @@ public static class EtcdBootstrap
     internal static bool IsYetToCome(ClusterSpec spec, ObservedState observed) =>
         observed.Local.IsDayZero && HasHappened(spec, observed) != true;
 
+    /// <summary>True if no run has started the cluster, and all control planes are blank.</summary>
+    internal static bool HasNeverRun(ClusterSpec spec, ObservedState observed) =>
+        observed.Local.Bootstrap is null && HasHappened(spec, observed) == false;
+
+    /// <summary>True if 'up' would start a new etcd cluster.</summary>
+    internal static bool IsPending(ClusterSpec spec, ObservedState observed) => IsYetToCome(spec, observed) || HasNeverRun(spec, observed);
+
     /// <summary>True if this run found every control plane blank and has not installed Cilium yet, so no workload runs.</summary>
     /// <remarks>False for a resumed run, because someone else may have finished the cluster and started workloads.</remarks>
     /// <param name="blank">The machines that were blank when the run began.</param>

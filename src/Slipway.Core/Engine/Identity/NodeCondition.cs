@@ -252,6 +252,10 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             { IsBlank: true } => fixes.AcceptStranger,
             _ when HasOnlyOtherRole(node, machine) => fixes.KeepRole,
             _ when machine.Hostname == node.Name && HasSuccessor(node, observed.Cluster) => fixes.AcceptSuccessor(node.Address),
+            _ when machine.Hostname == node.Name && observed.Cluster.Nodes is null => fixes.CorrectEntry.Or(
+                fixes.AcceptSuccessor(node.Address),
+                $"; if that machine has replaced {node.Name}, "
+            ),
             _ when occupant is not null => fixes.CorrectEntry.Or(fixes.SwapAddresses(occupant), $"; if {occupant.Name} stays there, "),
             _ => fixes.CorrectEntry,
         };

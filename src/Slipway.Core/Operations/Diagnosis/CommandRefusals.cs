@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Slipway.Core.Etcd;
 using Slipway.Core.Guard;
 using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
@@ -160,13 +161,14 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
 
     private ChangeRefusal? FindForReturn(Departure departure, ObservedState facts)
     {
-        // Without etcd, a replacement only edits the spec, and its error names the next step.
+        var name = departure.Node.Name;
         if (departure.IsDead && !facts.Cluster.HasEtcdMembers)
         {
-            return null;
+            // Without etcd, a replacement either builds a new cluster, or only edits the spec and names the next step.
+            var others = desired.ActiveNodes.Where(node => node.Name != name);
+            return EtcdBootstrap.IsPending(Spec, facts) ? FindForMachines(others).FirstOrDefault() : null;
         }
 
-        var name = departure.Node.Name;
         var nodes = new Dictionary<string, NodeObservation>(facts.Nodes) { [name] = facts.Nodes[name].Machine };
         var wanted = desired.WithNode(departure.Node with { MaintenanceFingerprint = nodes[name].Fingerprint });
         return LeavingPlan.Create([departure], wanted, desired, facts with { Nodes = nodes }, goesOn: true).Refusal;

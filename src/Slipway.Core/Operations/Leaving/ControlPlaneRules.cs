@@ -76,12 +76,19 @@ internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, 
         }
 
         var names = string.Join(", ", missing);
+        var bringBack = new NextStep($"first bring back {names}: see how with", AdvisedCommand.Status);
+
+        // A dead member would keep the missing control planes from joining.
+        var removeDead = new NextStep(
+            $"if {Node.Name} is gone for good, run",
+            AdvisedCommand.RemoveDeadNode(Node.Name, switchedOff: false)
+        );
         return new(
             [Node.Name],
             $"{names} {(missing.Count == 1 ? "is" : "are")} not in etcd yet: one control plane after the other would be wiped",
             "every other control plane of the spec is a member of etcd",
             string.Join(", ", Members.Select(EtcdRemoval.Name)),
-            new NextStep($"first bring back {names}: see how with", AdvisedCommand.Status)
+            state is { IsUnexpectedlyUnreachable: true, Departure.IsRemoved: true } ? bringBack.Or(removeDead) : bringBack
         );
     }
 

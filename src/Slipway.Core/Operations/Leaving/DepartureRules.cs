@@ -123,22 +123,24 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
     /// <summary>The node's pods may still run although its Talos API is unreachable from here.</summary>
     private ChangeRefusal? CalledDeadButReady()
     {
-        if (!CountsAsDead || state.RegisteredNode is not { Ready: true })
+        if (!CountsAsDead || state.RegisteredNode is not { Ready: true } ready)
         {
             return null;
         }
 
+        var wait = NextStep.Do(
+            new ManualStep.Wait(),
+            $"Kubernetes notices a dead machine after a minute. If {Node.Name} stays Ready, find its machine with 'kubectl get node "
+                + $"{Node.Name} -o wide'. If it has replaced the machine in your spec, use the current spec"
+        );
+        var address = ready.InternalAddresses is [var first, ..] ? first : Node.Address;
+        var switchOff = NextStep.Do(new ManualStep.SwitchOff(address), "Otherwise switch it off, and run the same command again");
         return new(
             [Node.Name],
             "Kubernetes says that the node is Ready, so its machine runs and so do its pods",
             "a node that is NotReady",
             "Ready",
-            NextStep.Do(
-                new ManualStep.Wait(),
-                $"Kubernetes notices a dead machine after a minute. If {Node.Name} stays Ready, find its machine with 'kubectl get node "
-                    + $"{Node.Name} -o wide'. If it has replaced the machine in your spec, use the current spec. Otherwise switch it off, "
-                    + "and run the same command again"
-            )
+            wait.Or(switchOff, ". ")
         );
     }
 

@@ -101,12 +101,20 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
         }
 
         return observed.Cluster.ApiReady
-            ? Verdict.Fail(
-                expected,
-                $"only the control planes' own addresses respond; {silence.Reason}",
-                "check the load balancer or DNS record; for a virtual IP, its link in 'talosctl get operatorspecs' and the API servers"
-            )
+            ? Verdict.FailWithStep(expected, $"only the control planes' own addresses respond; {silence.Reason}", SuggestChecks(observed))
             : null;
+    }
+
+    private NextStep SuggestChecks(ObservedState observed)
+    {
+        var check = new NextStep(
+            "check the load balancer or DNS record; for a virtual IP, its link in 'talosctl get operatorspecs' and the API servers"
+        );
+
+        // Another machine may have taken the address of a control plane that is gone.
+        return FreeEndpoint.Find(desired, observed) is not null && NodeEndpoints.FindAlternative(desired.Spec, observed) is { } target
+            ? check.Or(NodeEndpoints.SuggestMove(target, "if the address was a control plane's, "))
+            : check;
     }
 
     private bool IsEndpoint(NodeSpec node) => NodeEndpoints.IsAddressOf(node, desired.Spec.Endpoint);

@@ -25,7 +25,7 @@ internal static class LeavingProposals
 
         // Planning has observed the cluster. The decisions below use those facts.
         var observed = after.Facts.Snapshot();
-        if (leaving.Departures.All(departure => departure.IsRemoved) && HasNeverRun(after.Desired.Spec, observed))
+        if (leaving.Departures.All(departure => departure.IsRemoved) && EtcdBootstrap.HasNeverRun(after.Desired.Spec, observed))
         {
             return leaving.ProposeEditAlone();
         }
@@ -64,8 +64,7 @@ internal static class LeavingProposals
 
         var up = await UpOperation.Create()(after, cancellationToken);
         var observed = after.Facts.Snapshot();
-        var isBeforeBootstrap = EtcdBootstrap.IsYetToCome(after.Desired.Spec, observed) || HasNeverRun(after.Desired.Spec, observed);
-        if (!isBeforeBootstrap)
+        if (!EtcdBootstrap.IsPending(after.Desired.Spec, observed))
         {
             return null;
         }
@@ -130,7 +129,10 @@ internal static class LeavingProposals
     private static SlipwayException? FindMissingCluster(ClusterSpec before, ClusterSpec after, ObservedState observed, Departure departure)
     {
         var node = departure.Node;
-        var isReplacement = departure.Returns && observed.Nodes[node.Name].IsBlank;
+        var machine = observed.Nodes[node.Name];
+        var isControlPlane = node.Role == NodeRole.ControlPlane;
+        var isRunningWorker = !isControlPlane && machine.Mode == NodeMode.Configured && !observed.Cluster.ApiReady;
+        var isReplacement = departure.Returns && (machine.IsBlank || isRunningWorker);
         if (!isReplacement || observed.Cluster.HasEtcdMembers)
         {
             return null;
@@ -138,9 +140,8 @@ internal static class LeavingProposals
 
         var hasSurvivor = before.ControlPlanes.Any(other => observed.Nodes.GetValueOrDefault(other.Name)?.Mode == NodeMode.Configured);
         var occupiesAddress = before.NodesWith(node.Address).Count > 0;
-        var isControlPlane = node.Role == NodeRole.ControlPlane;
         // A restore skips blank workers, but the first run of a cluster stops at any machine that differs from the spec.
-        var blocksRestore = isControlPlane && (!hasSurvivor || occupiesAddress);
+        var blocksRestore = isRunningWorker || (isControlPlane && (!hasSurvivor || occupiesAddress));
         var blocksFirstRun = occupiesAddress && !hasSurvivor && observed is { Local.Bootstrap: null, Cluster.ApiReady: false };
         if (!blocksRestore && !blocksFirstRun)
         {
@@ -155,10 +156,6 @@ internal static class LeavingProposals
             Step = isControlPlane ? new NodeFixes(after, node, observed).RestoreEtcd : new("see the next step with", AdvisedCommand.Status),
         };
     }
-
-    /// <summary>True if no run has started the cluster, and all control planes are blank.</summary>
-    private static bool HasNeverRun(ClusterSpec spec, ObservedState observed) =>
-        observed.Local.Bootstrap is null && EtcdBootstrap.HasHappened(spec, observed) == false;
 
     private static SlipwayException NotSwitchedOff(IReadOnlyList<string> validators) =>
         LeavingRun.Refuse(

@@ -4,20 +4,14 @@ using Slipway.Core.Upgrades.Effects;
 namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>Saves the data that a machine needs to rejoin, and that would be lost with its config and its Node.</summary>
-internal sealed class WipeRecovery(UpgradeMarks marks, ITalosFleet fleet, IFacts latest, EffectRecorder effects)
+internal sealed class WipeRecovery(UpgradeMarks marks, ITalosFleet fleet, EffectRecorder effects)
 {
-    public static WipeRecovery For(RunContext run) => new(UpgradeMarks.For(run), run.Ports.Fleet, run.Facts, run.Effects);
+    public static WipeRecovery For(RunContext run) => new(UpgradeMarks.For(run), run.Ports.Fleet, run.Effects);
 
     /// <summary>
     /// Saves the upgrade mark locally. The image survives the wipe, and only the mark records which archive it came from.
     /// </summary>
-    public void KeepUpgradeMark(NodeSpec node)
-    {
-        if (LastUpgrade.Find(latest.Nodes.GetValueOrDefault(node.Name), latest.Local) is { } last)
-        {
-            marks.Note(last.Mark, last.Seen);
-        }
-    }
+    public void KeepUpgradeMark(NodeSpec node) => marks.Keep(node);
 
     /// <summary>Writes the network config to the META partition, so that the wiped machine stays reachable.</summary>
     public async Task KeepNetworkAsync(NodeSpec node, NodeObservation running, CancellationToken cancellationToken)

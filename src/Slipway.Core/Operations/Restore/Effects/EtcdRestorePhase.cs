@@ -1,6 +1,7 @@
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Reporting;
+using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Core.Etcd.Effects;
 
@@ -17,6 +18,7 @@ internal sealed class EtcdRestorePhase(
     NodeWaiter waiter,
     RestoreSource source,
     RestoreProgress progress,
+    UpgradeMarks marks,
     IJournal journal,
     DownRequest request,
     EtcdStarter starter,
@@ -38,6 +40,7 @@ internal sealed class EtcdRestorePhase(
             NodeWaiter.For(run),
             RestoreSource.For(run),
             RestoreProgress.For(run),
+            UpgradeMarks.For(run),
             run.Journal,
             DownRequest.For(run),
             EtcdStarter.For(run),
@@ -60,6 +63,11 @@ internal sealed class EtcdRestorePhase(
         var planned = actions.ToLookup(action => action.Node);
         if (restore.Mode != RestoreMode.FinishOnly)
         {
+            if (restore.HadQuorum)
+            {
+                await marks.KeepAllAsync(desired.ActiveNodes, cancellationToken);
+            }
+
             NodeSpec[] wiped = [.. desired.ActiveControlPlanes.Where(node => planned.Contains(node.Name))];
             var snapshot = await source.PrepareAsync(restore, wiped, cancellationToken);
             await guard.CheckRestoreAsync(

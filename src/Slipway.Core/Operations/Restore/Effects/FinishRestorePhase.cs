@@ -1,3 +1,5 @@
+using Slipway.Core.Upgrades.Effects;
+
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
@@ -9,21 +11,36 @@ internal sealed class FinishRestorePhase(
     RestoreProgress progress,
     NodeFacts nodes,
     LocalFacts local,
-    ClusterSpec spec,
+    UpgradeMarks marks,
+    DesiredState desired,
     IFacts latest,
     RunClock clock
 ) : Phase
 {
     public static FinishRestorePhase For(RunContext run, bool acceptsOldData) =>
-        new(acceptsOldData, RestoreProgress.For(run), NodeFacts.For(run), LocalFacts.For(run), run.Desired.Spec, run.Facts, run.Clock);
+        new(
+            acceptsOldData,
+            RestoreProgress.For(run),
+            NodeFacts.For(run),
+            LocalFacts.For(run),
+            UpgradeMarks.For(run),
+            run.Wanted,
+            run.Facts,
+            run.Clock
+        );
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         await clock.RetryUntilAsync(clock.Options.CheckupTime, ObserveMembersAsync, CreateUnknownMembersError, cancellationToken);
         local.Observe();
-        if (!acceptsOldData && EtcdProblems.FindUndoneRestore(spec, latest.Snapshot()) is { } undone)
+        if (!acceptsOldData && EtcdProblems.FindUndoneRestore(desired.Spec, latest.Snapshot()) is { } undone)
         {
             throw new SlipwayException(FailureReason.Unsafe, undone.Cause) { Step = undone.Step };
+        }
+
+        foreach (var node in desired.ActiveNodes)
+        {
+            await marks.PublishAsync(node, cancellationToken);
         }
 
         progress.Finish(latest.Cluster.Etcd!);

@@ -1,4 +1,6 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.ControlPlane.Effects;
+using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
 
@@ -136,10 +138,20 @@ internal sealed class CiliumRestartPhase(
 }
 
 /// <summary>Waits until the nodes are Ready in Kubernetes, and Talos says that the control planes have finished their boot.</summary>
-internal sealed class RestoredNodesPhase(NodesPhase nodes, NodeFacts facts, DesiredState desired, IFacts latest, RunOptions options) : Phase
+internal sealed class RestoredNodesPhase(
+    NodesPhase nodes,
+    NodeFacts facts,
+    ControlPlanePods pods,
+    DesiredState desired,
+    IFacts latest,
+    RunLog log,
+    RunOptions options
+) : Phase
 {
+    private readonly HashSet<string> _failingApiServers = [];
+
     public static RestoredNodesPhase For(RunContext run) =>
-        new(NodesPhase.For(run), NodeFacts.For(run), run.Wanted, run.Facts, run.Options);
+        new(NodesPhase.For(run), NodeFacts.For(run), ControlPlanePods.For(run), run.Wanted, run.Facts, run.Log, run.Options);
 
     public override Verification Verify() =>
         nodes.Verify() with
@@ -150,8 +162,10 @@ internal sealed class RestoredNodesPhase(NodesPhase nodes, NodeFacts facts, Desi
     private async Task<Verdict> CheckBootedAsync(CancellationToken cancellationToken)
     {
         await facts.ObserveAsync(desired.ActiveControlPlanes, ObservationDepth.Full, cancellationToken);
+        await SkipFailingApiServersAsync(cancellationToken);
         var booting = desired
-            .ActiveControlPlanes.Select(node => latest.Nodes[node.Name])
+            .ActiveControlPlanes.Where(node => !_failingApiServers.Contains(node.Name))
+            .Select(node => latest.Nodes[node.Name])
             .Where(seen => seen is not { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true })
             .ToList();
         return booting.Count == 0
@@ -163,5 +177,18 @@ internal sealed class RestoredNodesPhase(NodesPhase nodes, NodeFacts facts, Desi
             {
                 Step = RestorePlanner.Resume.After("run 'slipway doctor'"),
             };
+    }
+
+    /// <summary>An API server that keeps exiting needs other settings, which a restore does not apply.</summary>
+    private async Task SkipFailingApiServersAsync(CancellationToken cancellationToken)
+    {
+        var observed = latest.Snapshot();
+        foreach (var node in desired.ActiveControlPlanes.Where(node => FailedKubernetesUpgrade.IsApiServerFailing(node, observed)))
+        {
+            if (await pods.FindApiServerFailureAsync(node, cancellationToken) is { } reason && _failingApiServers.Add(node.Name))
+            {
+                log.Notice($"{node.Name}: {reason}; after the restore, see the fix with 'slipway status'", warning: true);
+            }
+        }
     }
 }

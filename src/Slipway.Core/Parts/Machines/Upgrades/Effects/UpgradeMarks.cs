@@ -49,6 +49,33 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         }
     }
 
+    /// <summary>Copies the node's mark to the state folder, before a wipe or an etcd restore deletes it from the Node.</summary>
+    public void Keep(NodeSpec node)
+    {
+        if (LastUpgrade.Find(latest.Nodes.GetValueOrDefault(node.Name), latest.Local) is { } last)
+        {
+            Note(last.Mark, last.Seen);
+        }
+    }
+
+    /// <summary>Like <see cref="Keep"/>, with the marks that the Nodes have now. Does not wait for the Kubernetes API.</summary>
+    public async Task KeepAllAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
+    {
+        await api.ObserveAsync(cancellationToken);
+        foreach (var node in nodes)
+        {
+            Keep(node);
+        }
+    }
+
+    /// <summary>Writes the state folder's mark to a Node that an etcd restore has set back, so that other checkouts see it.</summary>
+    public Task PublishAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        LastUpgrade.Find(latest.Nodes.GetValueOrDefault(node.Name), latest.Local) is { } last
+        && latest.Cluster.NodeFor(node) is { } known
+        && known.Upgrade?.Revision != last.Mark.Revision
+            ? UpdateAsync(node, last.Mark, last.Seen, cancellationToken)
+            : Task.CompletedTask;
+
     /// <summary>Writes the mark to the state folder alone.</summary>
     public void Note(UpgradeMark mark, NodeObservation seen)
     {
