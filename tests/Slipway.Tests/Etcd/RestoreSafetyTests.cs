@@ -83,6 +83,18 @@ public sealed class RestoreSafetyTests : RunningEtcd
     }
 
     [Fact]
+    public async Task A_restore_is_not_finished_while_etcd_lists_no_members()
+    {
+        new RestoreFile(Fake.Folder).Write(new(RestoreStage.Wiped, Fake.Time.GetUtcNow(), "cp1", SnapshotPath, ""));
+        ControlPlanes.ForEach(node => node.ListsMembers = false);
+        var finish = FinishRestorePhase.For(await ObserveAsync(CreateContext()), acceptsOldData: false);
+
+        await AssertFailsAsync("unknown whether it still has the restored data", () => finish.ApplyAsync([], Cancel));
+
+        Assert.Equal(RestoreStage.Wiped, LastRestore?.Stage);
+    }
+
+    [Fact]
     public async Task A_resumed_restore_wipes_nothing_and_starts_no_cluster_beside_a_new_member()
     {
         var snapshot = await SnapshotFile.CheckAsync(SnapshotPath, Cancel);
