@@ -32,6 +32,11 @@ public sealed partial class PrintedCommandsTests : IDisposable
     [InlineData("etcd remove X")]
     public async Task A_wrong_command_is_noticed(string arguments) => Assert.NotNull(await FindUsageErrorAsync("talosctl", arguments));
 
+    /// <summary>Only a command that starts with its node gets the cluster's talosconfig. Any other one reaches the default nodes.</summary>
+    [Fact]
+    public void A_talosctl_command_that_reads_logs_or_changes_a_node_names_that_node_first() =>
+        Assert.DoesNotContain(ListCommands("talosctl", withComputedVerbs: true), NodeCommandWithoutNode().IsMatch);
+
     public void Dispose() => _home.Delete(recursive: true);
 
     private async Task AssertAcceptedAsync(string program)
@@ -51,7 +56,7 @@ public sealed partial class PrintedCommandsTests : IDisposable
     }
 
     /// <summary>Lists the arguments of each command, with X for each value. A command whose verb is a value cannot be checked.</summary>
-    private static IEnumerable<string> ListCommands(string program)
+    private static IEnumerable<string> ListCommands(string program, bool withComputedVerbs = false)
     {
         var sources = Path.Combine(SourceTree.Root, "src");
         return from file in SourceTree.Files(sources)
@@ -60,7 +65,7 @@ public sealed partial class PrintedCommandsTests : IDisposable
             from match in Command().Matches(text)
             where match.Groups["program"].Value == program
             let arguments = match.Groups["arguments"].Value.Trim()
-            where !ComputedVerb().IsMatch(arguments)
+            where withComputedVerbs || !ComputedVerb().IsMatch(arguments)
             select arguments;
     }
 
@@ -126,6 +131,9 @@ public sealed partial class PrintedCommandsTests : IDisposable
 
     [GeneratedRegex(@"^((-n|--\w+) \S+ ?)*(wipe )?(X|-n$|$)")]
     private static partial Regex ComputedVerb();
+
+    [GeneratedRegex("^(logs |(wipe|reset|reboot|edit|patch|service|upgrade) .*X)")]
+    private static partial Regex NodeCommandWithoutNode();
 
     [GeneratedRegex("unknown (command|flag|shorthand flag).*")]
     private static partial Regex UnknownWord();

@@ -82,6 +82,20 @@ public sealed class RestoreSafetyTests : RunningEtcd
         Assert.Equal(RestoreStage.Finished, LastRestore?.Stage);
     }
 
+    [Theory]
+    [InlineData(true, "the cluster has cp3 at 10.0.0.99")]
+    [InlineData(false, "the etcd member cp3 is at https://10.0.0.99:2380")]
+    public async Task An_older_spec_cannot_restore_while_the_successor_of_a_control_plane_is_a_member(bool isOff, string refusal)
+    {
+        ControlPlanes.ForEach(node => node.PeerUrls = [$"https://{node.Spec.Address}:2380"]);
+        Cp3.PeerUrls = ["https://10.0.0.99:2380"];
+        Cp3.StillListed = true;
+        Cp3.EtcdMember = false;
+        Cp3.IsDead = isOff;
+
+        await AssertFailsAsync(refusal, () => PlanRestoreAsync(isOff ? ["cp3"] : []));
+    }
+
     [Fact]
     public async Task A_restore_is_not_finished_while_etcd_lists_no_members()
     {

@@ -81,6 +81,18 @@ public sealed class SettingRisksTests
         Assert.DoesNotContain(value[..32], $"{setting}", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("{apiVersion: v1alpha1, kind: VolumeConfig, name: EPHEMERAL, mount: {secure: false}}", true)]
+    [InlineData("{apiVersion: v1alpha1, kind: UserVolumeConfig, name: data, encryption: {provider: luks2}}", false)]
+    public void A_setting_in_a_new_document_needs_a_reboot_if_its_volume_exists(string document, bool reboots)
+    {
+        var before = Config("sysctls: {}");
+
+        var action = Plan(before, $"{before}---\n{document}\n");
+
+        Assert.Equal(reboots, action.Settings.Any(setting => setting.Risks.HasFlag(Risks.Reboot)));
+    }
+
     private static string Config(string machine) => $"version: v1alpha1\nmachine: {{type: worker, {machine}}}\n";
 
     private static PlannedAction Plan(string before, string after) =>

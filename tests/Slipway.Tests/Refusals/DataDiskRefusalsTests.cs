@@ -70,7 +70,7 @@ public sealed class DataDiskRefusalsTests
         var refusal = Assert.Single(Find("D1", null, [System, Data with { Content = "" }, former]));
 
         Assert.EndsWith("/dev/nvme1n1 (serial D0) holds it, and Talos would go on using that", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("'talosctl wipe disk nvme1n1'", refusal.Hint, StringComparison.Ordinal);
+        Assert.Matches("'talosctl -n [0-9.]+ wipe disk nvme1n1'", refusal.Hint);
         Assert.Empty(Find("D0", null, [System, Data, former]));
         Assert.Empty(Find("D1", null, [System, Data, former with { Content = "u-accounts" }]));
     }

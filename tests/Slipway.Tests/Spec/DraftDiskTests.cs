@@ -19,7 +19,7 @@ public sealed class DraftDiskTests
         );
 
         Assert.Matches("nvme1n1.*lvm2-pv.*nvme2n1.*xfs", gap.Message);
-        Assert.Contains("'talosctl wipe disk nvme1n1 --insecure -n 10.0.0.101'", gap.Hint, StringComparison.Ordinal);
+        Assert.Contains("'talosctl -n 10.0.0.101 wipe disk nvme1n1 --insecure'", gap.Hint, StringComparison.Ordinal);
         Assert.DoesNotContain("sda", gap.Hint, StringComparison.Ordinal);
     }
 

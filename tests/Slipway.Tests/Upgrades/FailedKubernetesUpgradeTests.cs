@@ -100,6 +100,17 @@ public sealed class FailedKubernetesUpgradeTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_repair_adds_no_flag_whose_file_has_not_arrived()
+    {
+        const string Live = "version: v1alpha1\nmachine: {type: controlplane}\ncluster: {apiServer: {image: a}}\n";
+        const string Wanted =
+            "version: v1alpha1\nmachine: {type: controlplane, files: [{path: /var/auth.yaml, op: create}]}\n"
+            + "cluster: {apiServer: {image: a, extraArgs: {authentication-config: /var/auth.yaml}}}\n";
+
+        Assert.Null(KubernetesFlags.ReplaceApiServer(Live, Wanted));
+    }
+
+    [Fact]
     public async Task The_failed_API_server_does_not_let_a_kubelet_go_ahead_of_the_working_ones()
     {
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);

@@ -68,6 +68,6 @@ internal static class ChoiceRules
             node.Name,
             "GRUB would ignore the kernel arguments of the profile",
             "machine.install.grubUseUKICmdline: true, and no machine.install.extraKernelArgs",
-            $"change these fields with 'talosctl edit machineconfig -n {ShellText.Quote(node.Address)}', and import again"
+            $"change these fields with 'talosctl -n {ShellText.Quote(node.Address)} edit machineconfig', and import again"
         );
 }

@@ -129,6 +129,9 @@ public sealed record NodeSubject
     internal string SuggestServiceCommand(string service, string action) =>
         Spec is null ? $"talosctl -n {Node.Address} service {service} {action}" : $"slipway service {Node.Name} --{action} {service}";
 
+    /// <summary>The command that shows the log of Talos' controllers.</summary>
+    internal string ControllerLogCommand => $"talosctl -n {Node.Address} logs controller-runtime";
+
     /// <summary>Returns the command that reboots the node. Slipway's own command requires a spec.</summary>
     internal string SuggestReboot() => Spec is null ? $"talosctl -n {Node.Address} reboot" : $"slipway reboot {Node.Name}";
 

@@ -139,7 +139,7 @@ internal static class DataDiskRefusals
         $"set nodes.disks.{volume} of {node.Name} to the disk {holder.Device}; "
         + "or, for an empty volume on another disk, "
         + "remove the volume from the spec, run 'slipway up', delete the old data with "
-        + $"'talosctl wipe disk {ShellText.Quote(holder.Device.Split('/')[^1])}', and add the volume again";
+        + $"'talosctl -n {node.Address} wipe disk {ShellText.Quote(holder.Device.Split('/')[^1])}', and add the volume again";
 
     /// <summary>
     /// Checks new volumes only: an existing one is used at any size. A volume that only a patch defines may use any disk.

@@ -25,6 +25,10 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
         return changesCluster || Revisions.Count == 0 ? new([.. Revisions.TakeLast(MaxRevisions - 1), revision]) : this;
     }
 
+    /// <summary>True if the spec was applied, and another one after it.</summary>
+    public bool IsSuperseded(string checksum) =>
+        Revisions is [.., var last] && last.Checksum != checksum && Revisions.Any(revision => revision.Checksum == checksum);
+
     /// <summary>Returns a notice if this checkout may not know the spec that was applied last, and otherwise null.</summary>
     /// <param name="checksum">The checksum of the checkout's spec.</param>
     public string? DescribeUnseen(string checksum, string checkout)
@@ -42,7 +46,7 @@ internal sealed record SpecHistory(IReadOnlyList<SpecRevision> Revisions)
             return $"an older spec than this one was applied again {applied}; find out whether that was intended";
         }
 
-        if (checksums.Contains(checksum))
+        if (IsSuperseded(checksum))
         {
             return $"this spec is out of date: a newer spec was applied {applied}; {Advice}";
         }

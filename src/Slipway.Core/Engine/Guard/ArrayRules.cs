@@ -42,7 +42,7 @@ internal static partial class ArrayRules
             .Select(array => array.IsRaid ? (Kind: "md", Name: array.Device) : (Kind: "vg", Name: FindVolumeGroup(array)!))
             .Concat(disks.Select(disk => (Kind: "disk", Name: disk.Device.Split('/')[^1])))
             .Distinct()
-            .Select(wipe => $"'talosctl wipe {wipe.Kind} {ShellText.Quote(wipe.Name)}{insecure} -n {at}'");
+            .Select(wipe => $"'talosctl -n {at} wipe {wipe.Kind} {ShellText.Quote(wipe.Name)}{insecure}'");
         var instruction = $"run {string.Join(", then ", commands)}";
         return arrays.Count == 0 ? instruction : $"{instruction} with talosctl 1.14 or later, or {Rescue}";
     }

@@ -56,7 +56,9 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
         var inSpec = spec.Nodes.SelectMany(NodeAddresses.List).ToList();
 
         // Behind a NAT or a tunnel, the cluster knows no node by its address in the spec.
-        var usesSpecAddresses = cluster.Nodes?.Any(known => known.InternalAddresses.Intersect(inSpec).Any()) == true;
+        var ofKubelets = (cluster.Nodes ?? []).SelectMany(known => known.InternalAddresses);
+        var ofMembers = (cluster.Etcd ?? []).SelectMany(known => known.PeerAddresses);
+        var usesSpecAddresses = ofKubelets.Concat(ofMembers).Intersect(inSpec).Any();
         var isElsewhere = addresses.Count > 0 && usesSpecAddresses && !addresses.Intersect(inSpec).Any();
         if (!isElsewhere || NameRules.HasSameUuid(registered, node, seen: null) == true)
         {
@@ -75,6 +77,20 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
         );
     }
 
+    /// <summary>Returns a refusal if a restore would leave the member with a control plane's name running on another machine.</summary>
+    public static ChangeRefusal? FindRefusalForRestore(ClusterSpec spec, ObservedState observed)
+    {
+        return spec.ControlPlanes.Select(Find).FirstOrDefault(refusal => refusal is not null);
+
+        ChangeRefusal? Find(NodeSpec node) =>
+            observed.Nodes.GetValueOrDefault(node.Name) switch
+            {
+                { Mode: NodeMode.Configured } machine => new NodeBinding(node, machine, observed.Cluster).FindMemberElsewhere(),
+                { IsBlank: true } => null,
+                _ => observed.Cluster.HasEtcdMembers ? FindRefusalForDead(spec, node, observed.Cluster) : null,
+            };
+    }
+
     /// <summary>Returns a refusal if a drain, or the deletion of the Node or the member, would affect another machine.</summary>
     public ChangeRefusal? FindRefusal()
     {
@@ -85,13 +101,6 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
 
         return FindSecondMachine() ?? (ForeignNode is { } foreign ? Refuse(foreign) : null);
     }
-
-    /// <summary>
-    /// Returns a refusal if a restore would wipe this machine and leave the member with the node's name running elsewhere. Another ID at
-    /// the same address is accepted, because an interrupted restore leaves that.
-    /// </summary>
-    public ChangeRefusal? FindRefusalForRestore() =>
-        ForeignMember is { } member && !ListMachineAddresses().Any(member.IsAt) ? Refuse(member) : null;
 
     /// <summary>Returns a refusal if two running machines have the node's name. Their kubelets then take turns at one Node.</summary>
     public ChangeRefusal? FindSecondMachine()
@@ -107,6 +116,10 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
         var isOtherBoot = machine.BootId is not null && ready.BootId is not null && ready.BootId != machine.BootId;
         return ForeignNode is not null || (hasForeignSign && isOtherBoot) ? Refuse(ready) : null;
     }
+
+    /// <summary>Another ID at the machine's own address is accepted, because an interrupted restore leaves that.</summary>
+    private ChangeRefusal? FindMemberElsewhere() =>
+        ForeignMember is { } member && !ListMachineAddresses().Any(member.IsAt) ? Refuse(member) : null;
 
     private ChangeRefusal Refuse(EtcdMember foreign) =>
         new(

@@ -163,6 +163,12 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         var proposal = await operation(readOnly, cancellationToken);
         proposal = proposal with { Refusal = proposal.Refusal ?? MaintenanceGate.For(readOnly).FindRefusal(proposal.Plan) };
 
+        // 'up' adds the notice itself, because only it may run before there is a cluster to ask.
+        if (proposal is { Refusal: null, Plan.IsEmpty: false, Phases: { IsUp: false, Work.AppliesSpec: true } })
+        {
+            proposal = proposal with { Plan = await SpecHistoryStore.For(readOnly).AddNoticeAsync(proposal.Plan, cancellationToken) };
+        }
+
         // Without a prompt there is no need to predict a refusal, because the run's own checks follow immediately.
         var predictRefusal = isDryRun || (Approver.IsPerson && !proposal.Plan.IsEmpty);
         return await ProposalPreview.CompleteAsync(readOnly, proposal, predictRefusal, cancellationToken);

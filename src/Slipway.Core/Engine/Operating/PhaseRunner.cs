@@ -68,13 +68,14 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
 
         var daemon = DaemonNotice.For(run, phases);
         var history = phases.IsUp || phases.Work?.AppliesSpec == true ? SpecHistoryStore.For(run) : null;
+        var appliesAll = phases.IsUp && (run.Desired.Scope is null || run.Options.Supervisor is not null);
         run.Effects.BeforeEach = async () =>
         {
             // A run without the lease either cannot reach Kubernetes or changes only local files.
             if (run.Lock.IsHeld)
             {
                 await (daemon?.BeginAsync(cancellationToken) ?? Task.CompletedTask);
-                await (history?.RecordAsync(changesCluster: true, cancellationToken) ?? Task.CompletedTask);
+                await (history?.RecordAsync(changesCluster: true, appliesAll, cancellationToken) ?? Task.CompletedTask);
             }
         };
         phases.Begin?.Invoke(run.Effects);
@@ -96,7 +97,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         if (history is not null && run.Facts.Cluster.ApiReady)
         {
             var hasChangedCluster = run.Effects.Done.Any(action => action.TargetKind != TargetKind.File);
-            await history.RecordAsync(hasChangedCluster, cancellationToken);
+            await history.RecordAsync(hasChangedCluster, appliesAll, cancellationToken);
         }
 
         ThrowIfNodesWereSkipped();

@@ -57,6 +57,15 @@ public static class ApplyCost
         return reboots && (IsRefusedLive(change) || IsRegistryAuth(change)) || IsReadAtBoot(change);
     }
 
+    /// <summary>True for a setting that is read at boot, also if it comes or goes together with its map or its document.</summary>
+    internal static bool IsReadAtBoot(PlannedChange setting)
+    {
+        // A system volume exists without its document. Any other volume is created and removed with its document.
+        var change = setting.Shown;
+        var isWholeObject = change.Path.Length == 0 && change.DocumentKind != "VolumeConfig";
+        return !isWholeObject && !change.IsMoved && !IsNewModule(change) && SettingEffects.Find(setting.Path) == TakesEffect.AfterReboot;
+    }
+
     /// <summary>Up to Talos 1.13. Documents other than v1alpha1 are always accepted.</summary>
     private static bool IsRefusedLive(ConfigChange change) =>
         change.IsInLegacyDocument && !LivePaths.Any(path => ConfigPaths.IsBelow(change.Path, path));

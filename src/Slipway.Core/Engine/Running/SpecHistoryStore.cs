@@ -19,22 +19,24 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
 
     public static SpecHistoryStore For(RunContext run) => new(run.Kubernetes, run.Desired, run.Folder, run.Ports.Time);
 
-    /// <inheritdoc cref="SpecHistory.DescribeUnseen"/>
-    public async Task<string?> DescribeUnseenAsync(CancellationToken cancellationToken)
+    /// <summary>Adds a notice to the plan if this checkout may not know the spec that was applied last.</summary>
+    public async Task<Plan> AddNoticeAsync(Plan plan, CancellationToken cancellationToken)
     {
         try
         {
             var history = await ReadAsync(cancellationToken);
-            return history.DescribeUnseen(SpecChecksum.ForAll(desired), folder.Location);
+            var notice = history.DescribeUnseen(SpecChecksum.ForAll(desired), folder.Location);
+            return notice is null ? plan : plan with { SpecNotice = notice, Warnings = [notice, .. plan.Warnings] };
         }
         catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
         {
-            return null;
+            return plan;
         }
     }
 
     /// <summary>Records the run's spec. After the run's first change, further calls do nothing.</summary>
-    public async Task RecordAsync(bool changesCluster, CancellationToken cancellationToken)
+    /// <param name="appliesAll">Only a run that applies all of an outdated spec makes it the current one again.</param>
+    public async Task RecordAsync(bool changesCluster, bool appliesAll, CancellationToken cancellationToken)
     {
         if (_hasRecordedChange)
         {
@@ -45,7 +47,8 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
         {
             var revision = new SpecRevision(SpecChecksum.ForAll(desired), DaemonRecords.User, time.GetUtcNow(), [folder.Location]);
             var before = await ReadAsync(cancellationToken);
-            var text = Write(before.With(revision, changesCluster));
+            var becomesCurrent = changesCluster && (appliesAll || !before.IsSuperseded(revision.Checksum));
+            var text = Write(before.With(revision, becomesCurrent));
             if (text != Write(before))
             {
                 await kubernetes.ApplyAsync(CreateConfigMap(text), cancellationToken);
@@ -55,7 +58,7 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
         }
         catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The run tries again at its end.
+            // The run tries again before its next change, and at its end.
         }
     }
 

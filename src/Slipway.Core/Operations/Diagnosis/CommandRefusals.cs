@@ -108,7 +108,7 @@ internal sealed class CommandRefusals(DesiredState desired, ObservedState observ
     {
         var others = desired.ActiveNodes.Where(node => !command.DeadNodes.Contains(node.Name)).Select(FindOtherRunningMachine);
         var installs = FindForMachines(desired.ActiveNodes.Where(node => command.TrustedNodes.Contains(node.Name)));
-        return others.OfType<ChangeRefusal>().Concat(installs);
+        return others.Append(NodeBinding.FindRefusalForRestore(Spec, observed)).OfType<ChangeRefusal>().Concat(installs);
     }
 
     /// <summary>A restore checks the identity of every running machine, and the name of each one that it wipes.</summary>

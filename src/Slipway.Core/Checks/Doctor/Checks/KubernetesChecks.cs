@@ -66,7 +66,7 @@ internal static class KubernetesChecks
                 there,
                 $"{Profiles}/{profile}",
                 there ? "present" : "missing",
-                "Talos creates it from the machine config: check 'talosctl logs controller-runtime'",
+                $"Talos creates it from the machine config: check '{subject.ControllerLogCommand}'",
                 profile
             );
         }
@@ -167,7 +167,10 @@ internal static class KubernetesChecks
                 ReadPolicy(text) ?? "no policy: the file is damaged",
                 $"run '{subject.SuggestServiceCommand("kubelet", "restart")}'; if that does not help, '{subject.SuggestReboot()}'"
             )
-            : subject.Unread(CpuManagerState, Fail(wanted, "no state file from kubelet", "check 'talosctl logs kubelet'"));
+            : subject.Unread(
+                CpuManagerState,
+                Fail(wanted, "no state file from kubelet", $"check 'talosctl -n {subject.Node.Address} logs kubelet'")
+            );
     }
 
     private static string? ReadPolicy(string text) => JsonAnswer.Read(text, state => state["policyName"].Text);
@@ -183,7 +186,7 @@ internal static class KubernetesChecks
         var wanted = string.Create(CultureInfo.InvariantCulture, $"healthy, on port {port}");
         if (subject.Detail.KubePrism is not { } seen)
         {
-            return Fail(wanted, "not running", "search for 'KubePrism' in 'talosctl logs controller-runtime'");
+            return Fail(wanted, "not running", $"search for 'KubePrism' in '{subject.ControllerLogCommand}'");
         }
 
         var hasPort = seen.Host.EndsWith(string.Create(CultureInfo.InvariantCulture, $":{port}"), StringComparison.Ordinal);

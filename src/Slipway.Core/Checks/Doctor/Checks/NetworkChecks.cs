@@ -194,8 +194,10 @@ internal static class NetworkChecks
             }
 
             foreach (
-                var line in JudgeNumbers(name, "ring", link.Rings, live.Rings)
-                    .Concat(JudgeNumbers(name, "channel", link.Channels, live.Channels, DriverChecks.FindQueueRefusal(subject, name)))
+                var line in JudgeNumbers(subject, name, "ring", link.Rings, live.Rings)
+                    .Concat(
+                        JudgeNumbers(subject, name, "channel", link.Channels, live.Channels, DriverChecks.FindQueueRefusal(subject, name))
+                    )
             )
             {
                 yield return line;
@@ -203,12 +205,13 @@ internal static class NetworkChecks
 
             foreach (var feature in link.Features.Keys)
             {
-                yield return JudgeFeature(name, feature, link.Features, live.Features);
+                yield return JudgeFeature(subject, name, feature, link.Features, live.Features);
             }
         }
     }
 
     private static Verdict JudgeFeature(
+        NodeSubject subject,
         string nic,
         string feature,
         IReadOnlyDictionary<string, bool> wanted,
@@ -231,13 +234,14 @@ internal static class NetworkChecks
 
         var fix = got.Contains("fixed", StringComparison.Ordinal)
             ? "the NIC does not support changing it: remove it from the config"
-            : "it may depend on another offload; search for 'EthernetSpec' in 'talosctl logs controller-runtime'";
+            : $"it may depend on another offload; search for 'EthernetSpec' in '{subject.ControllerLogCommand}'";
         return PassIf(Is(feature, expected), expected, got, fix, of);
 
         bool Is(string name, string state) => live.GetValueOrDefault(name)?.Split(' ')[0] == state;
     }
 
     private static IEnumerable<Verdict> JudgeNumbers(
+        NodeSubject subject,
         string name,
         string what,
         IReadOnlyDictionary<string, int> wanted,
@@ -245,7 +249,7 @@ internal static class NetworkChecks
         NicRefusal? refusal = null
     )
     {
-        var fix = refusal is null ? "search for 'ethtool' in 'talosctl logs controller-runtime'" : $"{refusal.Reason}: {refusal.Fix}";
+        var fix = refusal is null ? $"search for 'ethtool' in '{subject.ControllerLogCommand}'" : $"{refusal.Reason}: {refusal.Fix}";
         foreach (var (key, number) in wanted)
         {
             var most = live.GetValueOrDefault($"{key}-max");
@@ -320,7 +324,7 @@ internal static class NetworkChecks
             got == Drop,
             $"the chain {Ingress} with the policy {Drop}",
             got is null ? "no such chain" : $"its policy is {got}",
-            "search for 'nftables' in 'talosctl logs controller-runtime'"
+            $"search for 'nftables' in '{subject.ControllerLogCommand}'"
         );
     }
 }

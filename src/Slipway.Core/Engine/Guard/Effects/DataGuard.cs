@@ -207,11 +207,8 @@ internal sealed class DataGuard(
         }
 
         ThrowIfRefused(DataLossRules.FindUnknownMembers(spec, health.Members, latest.Nodes), NotDeleted);
-        var cluster = latest.Cluster with { Etcd = health.Members };
-        foreach (var node in running)
-        {
-            ThrowIfRefused(new NodeBinding(node, latest.Nodes[node.Name], cluster).FindRefusalForRestore(), NotDeleted);
-        }
+        var observed = latest.Snapshot() with { Cluster = latest.Cluster with { Etcd = health.Members } };
+        ThrowIfRefused(NodeBinding.FindRefusalForRestore(spec, observed), NotDeleted);
     }
 
     private async Task CheckNameAsync(NodeSpec node, CancellationToken cancellationToken)

@@ -45,8 +45,8 @@ internal sealed class BootEnd(NodeWaiter waiter, DesiredState desired, IFacts la
                 Expected = "all services of the node are up",
                 Found = error.Found,
                 Hint =
-                    "Talos reboots the node 70 minutes after its start. 'talosctl services' shows what a service waits for. Add its "
-                    + "ExtensionServiceConfig or its kernel module as a patch, or drop its extension; then run "
+                    $"Talos reboots the node 70 minutes after its start. 'talosctl -n {node.Address} services' shows what a service waits "
+                    + "for. Add its ExtensionServiceConfig or its kernel module as a patch, or drop its extension; then run "
                     + $"'slipway up --node {node.Name}'",
             };
         }

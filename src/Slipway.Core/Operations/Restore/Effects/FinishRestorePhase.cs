@@ -12,6 +12,7 @@ internal sealed class FinishRestorePhase(
     NodeFacts nodes,
     LocalFacts local,
     UpgradeMarks marks,
+    SpecHistoryStore history,
     DesiredState desired,
     IFacts latest,
     RunClock clock
@@ -24,6 +25,7 @@ internal sealed class FinishRestorePhase(
             NodeFacts.For(run),
             LocalFacts.For(run),
             UpgradeMarks.For(run),
+            SpecHistoryStore.For(run),
             run.Wanted,
             run.Facts,
             run.Clock
@@ -38,6 +40,8 @@ internal sealed class FinishRestorePhase(
             throw new SlipwayException(FailureReason.Unsafe, undone.Cause) { Step = undone.Step };
         }
 
+        // These records went back to the time of the snapshot, but the machine configs and images did not.
+        await history.RecordAsync(changesCluster: true, appliesAll: false, cancellationToken);
         foreach (var node in desired.ActiveNodes)
         {
             await marks.PublishAsync(node, cancellationToken);

@@ -152,18 +152,13 @@ public sealed record ClusterStatus
     }
 
     /// <summary>Adds a notice if the cluster differs from the spec, and this checkout has not seen the last applied spec.</summary>
-    internal async Task<ClusterStatus> WithSpecNoticeAsync(RunContext run, CancellationToken cancellationToken)
-    {
-        if (!ApiReady || Pending.IsAsWanted || await SpecHistoryStore.For(run).DescribeUnseenAsync(cancellationToken) is not { } notice)
-        {
-            return this;
-        }
-
-        return this with
-        {
-            Pending = Pending with { SpecNotice = notice, Warnings = [notice, .. Pending.Warnings] },
-        };
-    }
+    internal async Task<ClusterStatus> WithSpecNoticeAsync(RunContext run, CancellationToken cancellationToken) =>
+        ApiReady && !Pending.IsAsWanted
+            ? this with
+            {
+                Pending = await SpecHistoryStore.For(run).AddNoticeAsync(Pending, cancellationToken),
+            }
+            : this;
 
     /// <summary>Adds the facts that a verdict needs beyond the plan. Every command that prints a verdict calls this.</summary>
     internal async Task<ClusterStatus> CompleteAsync(RunContext run, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using Slipway.Core.Configs;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.KubernetesUpgrades;
@@ -41,8 +42,8 @@ internal static class KubernetesFlags
     }
 
     /// <summary>
-    /// Returns the live config with all wanted settings of the API server, including its image; null if that changes nothing, or if the
-    /// two configs have these settings in different places. Only a failing API server can risk a setting whose file has not arrived.
+    /// Returns the live config with all wanted settings of the API server, including its image. Returns null if that changes nothing,
+    /// if the two configs have these settings in different places, or if the settings may need a file that arrives later.
     /// </summary>
     public static string? ReplaceApiServer(string live, string wanted)
     {
@@ -51,6 +52,11 @@ internal static class KubernetesFlags
         var wantedDocuments = KubernetesImages.Parse(wanted);
         var hasSameForm = documents.Any(own => own.Kind == part.Kind) == wantedDocuments.Any(own => own.Kind == part.Kind);
         if (!hasSameForm || part.FindSection(documents) is not { } section || part.FindSection(wantedDocuments) is not { } settings)
+        {
+            return null;
+        }
+
+        if (ConfigDiff.Between(live, wanted).Any(ChangesFile))
         {
             return null;
         }
@@ -68,6 +74,9 @@ internal static class KubernetesFlags
     /// <summary>Lists the components that <see cref="Correct"/> would change.</summary>
     public static IReadOnlyList<KubernetesPart> FindOutdated(string live, string wanted) =>
         CorrectInPlace(KubernetesImages.Parse(live), wanted, KubernetesStep.All.SelectMany(step => step.Parts));
+
+    private static bool ChangesFile(ConfigChange change) =>
+        change.Kind != ChangeKind.Removed && (ConfigPaths.IsBelow(change.Path, "machine.files") || change.DocumentKind == "EtcFileConfig");
 
     /// <returns>The components that were changed.</returns>
     private static List<KubernetesPart> CorrectInPlace(

@@ -52,7 +52,7 @@ internal static partial class SettingRisks
             select change with
             {
                 Risks =
-                    (rebooting.Contains(change.Shown) ? Risks.Reboot : Risks.None)
+                    (rebooting.Contains(change.Shown) || ApplyCost.IsReadAtBoot(change) ? Risks.Reboot : Risks.None)
                     | (Runtime().IsMatch(change.Path) ? Risks.Restart : Risks.None)
                     | FindHarm(change),
             },

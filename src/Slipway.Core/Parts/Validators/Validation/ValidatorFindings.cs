@@ -98,7 +98,7 @@ public static class ValidatorFindings
                 "disks.ledger",
                 $"{node.Name} has no data disk for the ledger",
                 "ledger: {serial: …} under 'disks' of the node",
-                $"'slipway init' proposes them after '#disks:'; 'talosctl get disks -n {node.Address}' lists those of a running node"
+                $"'slipway init' proposes them after '#disks:'; 'talosctl -n {node.Address} get disks' lists those of a running node"
             );
         }
         else if (!node.Disks.ContainsKey(ValidatorVolumes.Accounts))

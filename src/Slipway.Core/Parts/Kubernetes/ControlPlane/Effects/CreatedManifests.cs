@@ -39,8 +39,8 @@ internal sealed class CreatedManifests(ITalosFleet fleet, DesiredState desired, 
         return verdict with
         {
             Step = new(
-                $"find the error of a manifest controller in 'talosctl -n {node.Address} logs controller-runtime', "
-                    + "correct the manifest in its config patch, then run",
+                "one faulty manifest can hold up all others; find the error of a manifest controller in "
+                    + $"'talosctl -n {node.Address} logs controller-runtime', correct the manifest in its config patch, then run",
                 AdvisedCommand.Up
             ),
         };
