@@ -29,6 +29,17 @@ public sealed class AdviceCheckTests
     }
 
     [Fact]
+    public void A_way_out_that_two_options_share_is_printed_once()
+    {
+        var reset = AdvisedCommand.ResetNode("w1");
+        var advice = NextStep.Run(s_reprovision).Or(new("or run", reset));
+
+        var corrected = Refusing((s_reprovision, s_setDisk), (reset, s_setDisk)).Correct(advice);
+
+        Assert.Equal("'slipway reprovision w1' would be refused: harmful; set the disk, then run 'slipway up'", $"{corrected}");
+    }
+
+    [Fact]
     public void A_way_out_is_checked_too()
     {
         var check = Refusing((AdvisedCommand.Up, NextStep.Run(s_reprovision)), (s_reprovision, s_setDisk));

@@ -4,6 +4,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.MachineConfig;
@@ -93,12 +94,36 @@ public sealed class NodeBindingTests
         Register("w1", OtherAddress, OtherUuid);
         var facts = new FactStore { Cluster = _observed.Cluster };
         facts.Nodes["w1"] = _observed.Nodes["w1"];
-        var survey = new DrainSurvey(world.Context(new ReadOnlyJournal("")).Kubernetes, s_desired.Spec, facts, new());
+        var run = world.Context(new ReadOnlyJournal(""));
+        var survey = new DrainSurvey(run.Kubernetes, KubernetesFacts.For(run), s_desired.Spec, facts, new());
         var plan = new Plan([PlannedAction.Execute("w1", "drain and reboot", ActionCost.Reboot)], []);
 
         var (_, refusal) = await survey.DescribeAsync(plan, TestContext.Current.CancellationToken);
 
         Assert.Contains("a second machine", refusal?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_dry_run_of_a_reboot_reads_the_Nodes_that_the_drain_will_check()
+    {
+        using var world = new FakeCluster(controlPlanes: 1, workers: 2);
+        await world.UpAsync(TestContext.Current.CancellationToken);
+        var run = world.Context(new ReadOnlyJournal(""));
+        var proposal = await RebootOperation.Create([world.Nodes["w1"].Spec])(run, TestContext.Current.CancellationToken);
+
+        await ProposalPreview.CompleteAsync(run, proposal, predictRefusal: true, TestContext.Current.CancellationToken);
+
+        Assert.NotNull(run.Facts.Cluster.NodeFor(world.Nodes["w1"].Spec));
+    }
+
+    [Fact]
+    public void A_machine_that_was_given_the_hostname_of_another_node_stays_its_own_node()
+    {
+        var w1 = s_desired.Spec.Nodes[3];
+        ChangeMachine("w1", machine => machine with { Hostname = "w2" });
+        Register("w1", w1.Address, w1.Identity.Uuid!, isReady: false);
+
+        Assert.Equal(NodeState.Running, NodeCondition.Decide(s_desired, w1, _observed).State);
     }
 
     private void ChangeMachine(string name, Func<NodeObservation, NodeObservation> change) =>

@@ -284,6 +284,28 @@ public sealed class FirewallPlanTests
     }
 
     [Theory]
+    [InlineData(NodeRole.ControlPlane)]
+    [InlineData(NodeRole.Worker)]
+    public void An_older_spec_does_not_cut_off_a_successor_that_is_down_without_a_word(NodeRole role)
+    {
+        var spec = Spec(policies => policies with { HostFirewall = true });
+        var replaced = Sample.Desired(controlPlanes: 2, workers: 0).Spec.Nodes[1] with { Name = "replaced", Role = role };
+        var successor = replaced with { Address = "10.0.0.77" };
+        var seen = Register(Desired(spec with { Nodes = [.. spec.Nodes, successor] }), notReady: replaced.Name);
+        var off = new NodeObservation { Name = replaced.Name, Mode = NodeMode.Unreachable };
+        seen = seen with { Nodes = new Dictionary<string, NodeObservation>(seen.Nodes) { [replaced.Name] = off } };
+        var member = new EtcdMember("2", replaced.Name, ["https://10.0.0.77:2380"], IsLearner: false);
+        seen = seen with { Cluster = seen.Cluster with { Etcd = role == NodeRole.Worker ? [] : [member] } };
+        var older = Desired(spec with { Nodes = [.. spec.Nodes, replaced] });
+
+        var refusals = FirewallRefusals.Find(older, seen).Select(refusal => refusal.Message);
+        var warnings = FirewallRefusals.Warnings(older, seen);
+
+        const string Peer = "closed to replaced, which has the address 10.0.0.77";
+        Assert.Contains(role == NodeRole.Worker ? warnings : refusals, text => text.Contains(Peer, StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_typo_in_an_address_closes_no_firewall_whether_or_not_the_run_skips_that_node(bool isSkipped)

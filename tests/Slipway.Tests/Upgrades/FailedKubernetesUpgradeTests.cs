@@ -88,6 +88,25 @@ public sealed class FailedKubernetesUpgradeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_status_names_a_controller_manager_that_does_not_start()
+    {
+        var node = _world.Nodes["cp2"];
+        var server = ListPods(node)[0] with { Started = DateTimeOffset.UnixEpoch };
+        await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+        var manager = ListPods(_world.Nodes["cp1"])[0] with { Name = "kube-controller-manager" };
+        node.Pods = () => [server, manager];
+        node.Unmet = [new("staticPods", "kube-system/kube-controller-manager not ready")];
+
+        var status = await CheckedAdvice.JudgeAsync(
+            _world.Context(new Core.Journal.ReadOnlyJournal("")),
+            false,
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Contains(status.Findings, finding => finding.Problem == "cp2: kube-controller-manager does not run: CrashLoopBackOff");
+    }
+
+    [Fact]
     public async Task The_failed_API_server_is_repaired_before_any_other_change()
     {
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);

@@ -43,7 +43,9 @@ internal static class FirewallRefusals
     private static List<Peer> ListPeersOutsideSpec(DesiredState desired, ObservedState observed)
     {
         var known = NodeAddresses.Collect(desired.Spec.Nodes).ToHashSet(StringComparer.Ordinal);
-        var peers = desired.Spec.Nodes.SelectMany(node => Peers(desired, observed, node)).Concat(ListUnlisted(desired, observed.Cluster));
+        var peers = desired
+            .Spec.Nodes.SelectMany(node => Peers(desired, observed, node).Concat(ListRecorded(desired, observed.Cluster, node)))
+            .Concat(ListUnlisted(desired, observed.Cluster));
         return [.. peers.Where(peer => Cidrs.Single(peer.Address) is { } range && !known.Contains(range))];
     }
 
@@ -101,6 +103,25 @@ internal static class FirewallRefusals
         ];
     }
 
+    /// <summary>Lists where etcd and Kubernetes have the node. An older spec has the address of a replaced machine instead.</summary>
+    private static IEnumerable<Peer> ListRecorded(DesiredState desired, ClusterObservation cluster, NodeSpec node)
+    {
+        var registered = cluster.NodeFor(node);
+        var member = cluster.Etcd?.FirstOrDefault(member => member.Hostname == node.Name);
+
+        // The run that removes one of two dead members must be able to change the firewalls.
+        var mayCutOffMember = registered is { IsLost: true } && desired.Steps is not null;
+        foreach (var address in member?.PeerAddresses ?? [])
+        {
+            yield return new(node.Name, address, IsEtcd: true, SuggestAddress(node, address)) { MayBeCutOff = mayCutOffMember };
+        }
+
+        foreach (var address in registered is { IsLost: true } ? registered.InternalAddresses : [])
+        {
+            yield return new(node.Name, address, IsEtcd: false, SuggestAddress(node, address)) { MayBeCutOff = true };
+        }
+    }
+
     /// <summary>Lists the Nodes and etcd members that the spec lacks.</summary>
     private static IEnumerable<Peer> ListUnlisted(DesiredState desired, ClusterObservation cluster)
     {
@@ -143,7 +164,7 @@ internal static class FirewallRefusals
 
     private sealed record Peer(string Name, string Address, bool IsEtcd, NextStep Step)
     {
-        /// <summary>True for a machine that is not in the spec and that Kubernetes has lost. The plan only warns about it.</summary>
+        /// <summary>True for a machine that Kubernetes has lost. The plan only warns about it.</summary>
         public bool MayBeCutOff { get; init; }
 
         public string Description => $"{Name}, which has the address {Address} in {(IsEtcd ? "etcd" : "Kubernetes")}";

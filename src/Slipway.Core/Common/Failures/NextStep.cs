@@ -78,7 +78,10 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
         var first = First.Map(replace);
         if (Second is not null)
         {
-            return first.Or(Second.Map(replace), Joint).WithPreface(Preface);
+            // Two refused commands often have the same way out.
+            var second = Second.Map(replace);
+            var isRepeated = second != Second && second.ListWork().SequenceEqual(first.ListWork());
+            return (isRepeated ? first : first.Or(second, Joint)).WithPreface(Preface);
         }
 
         if (first == First)
@@ -93,6 +96,8 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
     public NextStep? UnlessOnlyText() => Options.Count > 0 ? this : null;
 
     public override string ToString() => Command is null ? Text : $"{Text} '{Command}'";
+
+    private IEnumerable<(ManualStep?, AdvisedCommand?)> ListWork() => Options.Select(option => (option.Manual, option.Command));
 
     private NextStep WithPreface(string preface) => this with { Text = preface + Text, Preface = preface + Preface };
 }

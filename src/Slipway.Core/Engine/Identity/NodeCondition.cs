@@ -181,9 +181,12 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     /// <summary>Another hostname alone proves nothing, because a machine may have joined under a name of its own.</summary>
     private static bool RunsAsOtherNode(ClusterSpec spec, NodeSpec node, NodeObservation machine, ClusterObservation cluster)
     {
-        if (spec.Nodes.Any(other => other.Name == machine.Hostname))
+        if (spec.Nodes.FirstOrDefault(other => other.Name == machine.Hostname) is { } namesake)
         {
-            return true;
+            // A hostname that was set by hand leaves the machine's identity, and the UUID in its own Node.
+            var ownNode = cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
+            var isOwnMachine = !node.Identity.IsEmpty && NameRules.HasSameUuid(ownNode, node, machine) == true;
+            return !isOwnMachine || NodeIdentityCheck.Mismatches(namesake, machine).Count == 0;
         }
 
         var areBothRegistered = IsRegistered(machine.Hostname) && IsRegistered(node.Name);

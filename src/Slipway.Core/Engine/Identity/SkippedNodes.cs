@@ -7,6 +7,9 @@ internal static class SkippedNodes
 {
     private const int MaxNames = 5;
 
+    /// <summary>A warning has no facts to check the node's fix against, so that fix might be refused.</summary>
+    private const string SeeFix = "see the fix with 'slipway status'";
+
     public static List<NodeCondition> Find(DesiredState desired, ObservedState observed) =>
         [.. NodeCondition.DecideAll(desired, observed).Where(condition => IsSkipped(desired, condition))];
 
@@ -29,7 +32,7 @@ internal static class SkippedNodes
         foreach (var condition in skipped)
         {
             var shown = observed.Nodes[condition.Node.Name].Fingerprint is { } fingerprint ? $" (fingerprint {fingerprint})" : "";
-            yield return new($"{Describe(condition)}{shown}; 'slipway up' continues without it; {condition.Fix}")
+            yield return new($"{Describe(condition)}{shown}; 'slipway up' continues without it; {SeeFix}")
             {
                 Node = condition.Node.Name,
                 Fix = condition.Fix,
@@ -50,7 +53,7 @@ internal static class SkippedNodes
 
     /// <summary>The warning about a skipped node, for a run that ends with another error than that of <see cref="CreateError"/>.</summary>
     public static PlanWarning CreateWarning(NodeCondition skipped) =>
-        new($"{skipped.Node.Name} was skipped: {skipped.Advice}") { Node = skipped.Node.Name, Fix = skipped.Fix };
+        new($"{skipped.Node.Name} was skipped: {skipped.Problem}; {SeeFix}") { Node = skipped.Node.Name, Fix = skipped.Fix };
 
     /// <summary>The error that ends a run which has done everything else.</summary>
     public static SlipwayException CreateError(

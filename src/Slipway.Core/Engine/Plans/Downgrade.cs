@@ -18,8 +18,7 @@ internal sealed record Downgrade(string Product, string Setting, ReleaseVersion 
             $"{ShortList.Names(targets, 5)} {(targets.Count == 1 ? "is" : "are")} ahead of the spec: {Product} {Runs}, not {Wanted}",
             NextStep
                 .Do(new ManualStep.EditSpec(null, Setting, $"{Runs}"), $"set {Setting} to {Runs} in the spec")
-                .Or(new("only to downgrade, run", AdvisedCommand.Up))
-                .Append(" with the spec as it is")
+                .Or(new NextStep("only to downgrade, run", AdvisedCommand.Up).Explain(" with the spec as it is"))
         );
     }
 }

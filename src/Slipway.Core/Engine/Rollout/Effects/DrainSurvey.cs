@@ -4,15 +4,22 @@ using Slipway.Core.Guard.Effects;
 namespace Slipway.Core.Draining.Effects;
 
 /// <summary>Looks at the pods of the nodes that a plan drains, before anybody approves it.</summary>
-internal sealed class DrainSurvey(ICluster kubernetes, ClusterSpec spec, IFacts latest, DrainOptions options)
+internal sealed class DrainSurvey(ICluster kubernetes, KubernetesFacts api, ClusterSpec spec, IFacts latest, DrainOptions options)
 {
     private const int MaxPods = 5;
 
-    public static DrainSurvey For(RunContext run) => new(run.Kubernetes, run.Desired.Spec, run.Facts, run.Options.Drain);
+    public static DrainSurvey For(RunContext run) =>
+        new(run.Kubernetes, KubernetesFacts.For(run), run.Desired.Spec, run.Facts, run.Options.Drain);
 
     /// <returns>The plan with the pods that lose data, and the refusal of a drain that would not begin.</returns>
     public async Task<(Plan Plan, SlipwayException? Refusal)> DescribeAsync(Plan plan, CancellationToken cancellationToken)
     {
+        var isUnobserved = latest.Cluster is { Nodes: null, Gaps.Kubernetes: null } && !latest.Local.IsDayZero;
+        if (isUnobserved && !options.Skip && plan.Actions.Any(action => Drains(action, plan)))
+        {
+            await api.ObserveAsync(cancellationToken);
+        }
+
         var hasApi = !latest.Local.IsDayZero && latest.Cluster.Gaps.Kubernetes is null;
         var skips = options.Skip || DrainRules.HasOnlyOneNode(spec, latest.Cluster);
         var drains = plan.Actions.Where(action => hasApi && !skips && Drains(action, plan)).DistinctBy(action => action.Target).ToList();

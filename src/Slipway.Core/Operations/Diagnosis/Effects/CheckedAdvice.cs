@@ -5,7 +5,7 @@ namespace Slipway.Core.Diagnosis.Effects;
 /// <summary>Makes a status and an error suggest only commands that Slipway would accept.</summary>
 internal static class CheckedAdvice
 {
-    /// <summary>Like <see cref="ClusterStatus.JudgeAsync"/>, with failing API servers and with checked advice.</summary>
+    /// <summary>Like <see cref="ClusterStatus.JudgeAsync"/>, with failing components and with checked advice.</summary>
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, bool checkups, CancellationToken cancellationToken)
     {
         var seen = await ClusterStatus.JudgeAsync(run, checkups, cancellationToken);
@@ -43,23 +43,23 @@ internal static class CheckedAdvice
     private static async Task<ClusterStatus> AddAsync(RunContext run, ClusterStatus seen, CancellationToken cancellationToken)
     {
         var observed = run.Facts.Snapshot();
-        var apiServers = await FailingApiServers.FindAsync(run, observed, seen.Pending, cancellationToken);
-        var uncorrected = apiServers.Where(finding => finding.Step!.Manual is not null && StopsUp(finding, seen));
+        var components = await FailingComponents.FindAsync(run, observed, seen.Pending, cancellationToken);
+        var uncorrected = components.Where(finding => finding.Step!.Manual is not null && StopsUp(finding, seen));
         var refusals = new CommandRefusals(
             run.Wanted,
             observed,
             seen.Pending,
             [.. uncorrected.Select(finding => new Advice(finding.Problem, finding.Step!))]
         );
-        return seen with { UpgradeFindings = [.. apiServers, .. seen.UpgradeFindings], AdviceCheck = new(refusals.Find) };
+        return seen with { UpgradeFindings = [.. components, .. seen.UpgradeFindings], AdviceCheck = new(refusals.Find) };
     }
 
-    /// <summary>No control plane is changed while the API server of another one fails.</summary>
-    private static bool StopsUp(ClusterFinding apiServer, ClusterStatus seen)
+    /// <summary>No control plane is changed while a component of another one fails.</summary>
+    private static bool StopsUp(ClusterFinding component, ClusterStatus seen)
     {
         var others = seen
             .Conditions.Select(one => one.Node)
-            .Where(node => node.Role == NodeRole.ControlPlane && node.Name != apiServer.Subject);
-        return apiServer.StopsKubernetes || others.Any(node => seen.Pending.Actions.Any(action => action.Node == node.Name));
+            .Where(node => node.Role == NodeRole.ControlPlane && node.Name != component.Subject);
+        return component.StopsKubernetes || others.Any(node => seen.Pending.Actions.Any(action => action.Node == node.Name));
     }
 }

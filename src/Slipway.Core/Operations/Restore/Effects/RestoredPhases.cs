@@ -148,7 +148,7 @@ internal sealed class RestoredNodesPhase(
     RunOptions options
 ) : Phase
 {
-    private readonly HashSet<string> _failingApiServers = [];
+    private readonly HashSet<string> _failingNodes = [];
 
     public static RestoredNodesPhase For(RunContext run) =>
         new(NodesPhase.For(run), NodeFacts.For(run), ControlPlanePods.For(run), run.Wanted, run.Facts, run.Log, run.Options);
@@ -162,9 +162,9 @@ internal sealed class RestoredNodesPhase(
     private async Task<Verdict> CheckBootedAsync(CancellationToken cancellationToken)
     {
         await facts.ObserveAsync(desired.ActiveControlPlanes, ObservationDepth.Full, cancellationToken);
-        await SkipFailingApiServersAsync(cancellationToken);
+        await SkipFailingComponentsAsync(cancellationToken);
         var booting = desired
-            .ActiveControlPlanes.Where(node => !_failingApiServers.Contains(node.Name))
+            .ActiveControlPlanes.Where(node => !_failingNodes.Contains(node.Name))
             .Select(node => latest.Nodes[node.Name])
             .Where(seen => seen is not { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true })
             .ToList();
@@ -179,13 +179,14 @@ internal sealed class RestoredNodesPhase(
             };
     }
 
-    /// <summary>An API server that keeps exiting needs other settings, which a restore does not apply.</summary>
-    private async Task SkipFailingApiServersAsync(CancellationToken cancellationToken)
+    /// <summary>A component that keeps exiting needs other settings, which a restore does not apply.</summary>
+    private async Task SkipFailingComponentsAsync(CancellationToken cancellationToken)
     {
         var observed = latest.Snapshot();
-        foreach (var node in desired.ActiveControlPlanes.Where(node => FailedKubernetesUpgrade.IsApiServerFailing(node, observed)))
+        var unready = desired.ActiveControlPlanes.Where(node => FailedKubernetesUpgrade.FindUnreadyPods(node, observed) is not null);
+        foreach (var node in unready)
         {
-            if (await pods.FindApiServerFailureAsync(node, cancellationToken) is { } reason && _failingApiServers.Add(node.Name))
+            if (await pods.FindFailureAsync(node, cancellationToken) is (_, var reason) && _failingNodes.Add(node.Name))
             {
                 log.Notice($"{node.Name}: {reason}; after the restore, see the fix with 'slipway status'", warning: true);
             }

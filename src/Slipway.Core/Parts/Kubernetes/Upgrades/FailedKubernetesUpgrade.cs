@@ -21,12 +21,17 @@ internal static class FailedKubernetesUpgrade
         && (previous.Major, previous.Minor + 1) == (failed.Major, failed.Minor)
         && CanRevert(spec, node, previous, observed);
 
-    /// <summary>True if the node's API server is not ready although etcd works (Talos: machine_status.go, staticPodsCheck).</summary>
-    public static bool IsApiServerFailing(NodeSpec node, ObservedState observed)
+    public static bool IsApiServerFailing(NodeSpec node, ObservedState observed) =>
+        FindUnreadyPods(node, observed)?.Contains(KubernetesPart.ApiServer.Name, StringComparison.Ordinal) == true;
+
+    /// <summary>
+    /// Returns Talos' text about the static pods that are not ready although etcd works; null if there are none (Talos: machine_status.go,
+    /// staticPodsCheck).
+    /// </summary>
+    public static string? FindUnreadyPods(NodeSpec node, ObservedState observed)
     {
         var unmet = observed.Nodes.GetValueOrDefault(node.Name)?.Unmet ?? [];
-        return observed.Cluster.HasEtcdMembers
-            && unmet.Any(one => one.Name == "staticPods" && one.Reason.Contains(KubernetesPart.ApiServer.Name, StringComparison.Ordinal));
+        return observed.Cluster.HasEtcdMembers ? unmet.FirstOrDefault(one => one.Name == "staticPods")?.Reason : null;
     }
 
     /// <summary>True if the node's API server fails, and all other components still have that version.</summary>

@@ -42,14 +42,15 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         return [.. actions.OrderByDescending(action => broken.Contains(action.Target))];
     }
 
-    /// <summary>Returns why the node's API server keeps exiting, with the end of its log; null if it is not known to.</summary>
-    public async Task<string?> FindApiServerFailureAsync(NodeSpec node, CancellationToken cancellationToken)
+    /// <summary>Finds a component that keeps exiting, and why, with the end of its log; null if none is known to.</summary>
+    public async Task<(string Pod, string Reason)?> FindFailureAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
         {
             var pods = await fleet.Node(node).ControlPlanePodsAsync(cancellationToken);
-            return pods.FirstOrDefault(pod => pod.Name == KubernetesPart.ApiServer.Name) is { Fails: true } server
-                ? await QuoteLogAsync(node, server.Name, server.Problem(redefined: false)!, cancellationToken)
+            var failing = pods.Where(pod => FailsByItself(pod, pods)).OrderByDescending(pod => pod.Name == KubernetesPart.ApiServer.Name);
+            return failing.FirstOrDefault() is { } first
+                ? (first.Name, await QuoteLogAsync(node, first.Name, first.Problem(redefined: false)!, cancellationToken))
                 : null;
         }
         catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
