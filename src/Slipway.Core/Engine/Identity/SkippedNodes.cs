@@ -5,10 +5,10 @@ namespace Slipway.Core.Identity;
 /// <summary>Finds the nodes that a run skips, and describes them before and after the run.</summary>
 internal static class SkippedNodes
 {
-    private const int MaxNames = 5;
+    /// <summary>Ends a warning about a node. Only 'status' and errors check whether the node's fix would be refused.</summary>
+    public const string SeeFix = "see the fix with 'slipway status'";
 
-    /// <summary>A warning has no facts to check the node's fix against, so that fix might be refused.</summary>
-    private const string SeeFix = "see the fix with 'slipway status'";
+    private const int MaxNames = 5;
 
     public static List<NodeCondition> Find(DesiredState desired, ObservedState observed) =>
         [.. NodeCondition.DecideAll(desired, observed).Where(condition => IsSkipped(desired, condition))];

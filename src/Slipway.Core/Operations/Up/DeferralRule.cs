@@ -1,6 +1,7 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Daemon;
 using Slipway.Core.Etcd;
+using Slipway.Core.Identity;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Refusals;
 
@@ -58,10 +59,16 @@ internal static class DeferralRule
             )
             : null;
 
-    public static string Warning(Deferral deferral, IReadOnlyList<PlannedAction> actions) =>
-        FindRefusal(deferral, actions) is { } refusal
-            ? $"{PlanWarning.RefusalPrefix}{refusal}; {refusal.Hint}"
-            : $"{deferral}; {deferral.Step}";
+    public static string Warning(Deferral deferral, IReadOnlyList<PlannedAction> actions)
+    {
+        if (FindRefusal(deferral, actions) is { } refusal)
+        {
+            return $"{PlanWarning.RefusalPrefix}{refusal}; {refusal.Hint}";
+        }
+
+        var hasCommand = deferral.Step.Options.Any(option => option.Command is not null);
+        return hasCommand ? $"{deferral}; {SkippedNodes.SeeFix}" : $"{deferral}; {deferral.Step}";
+    }
 
     private static Deferral? DeferUntilBack(NodeCondition member, List<string> nodes)
     {
