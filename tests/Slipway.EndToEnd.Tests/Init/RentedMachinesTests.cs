@@ -168,10 +168,10 @@ public sealed class RentedMachinesTests
     private static async Task WipeAsync(string hint)
     {
         foreach (
-            var command in Regex.Matches(hint, @"'talosctl wipe (md|disk) (\S+) --insecure -n (\S+)'").DistinctBy(match => match.Value)
+            var command in Regex.Matches(hint, @"'talosctl -n (\S+) wipe (md|disk) (\S+) --insecure'").DistinctBy(match => match.Value)
         )
         {
-            var (kind, device, address) = (command.Groups[1].Value, command.Groups[2].Value, command.Groups[3].Value);
+            var (address, kind, device) = (command.Groups[1].Value, command.Groups[2].Value, command.Groups[3].Value);
             using var connection = TalosChannelFactory
                 .Create(SlipwayProcess.RequestTimeout)
                 .Connect(new TalosTarget { Name = address, Host = address }, TalosCredentials.Maintenance(null));
