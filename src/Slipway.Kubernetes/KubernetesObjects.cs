@@ -43,6 +43,7 @@ internal static class KubernetesObjects
             Taints = [.. Items(node["spec"]?["taints"]).Select(Taint)],
             TaintKeysOfTalos = TaintKeysOfTalos(node),
             SystemUuid = (string?)node["status"]?["nodeInfo"]?["systemUUID"] is { Length: > 0 } uuid ? uuid : null,
+            OsImage = (string?)node["status"]?["nodeInfo"]?["osImage"] ?? "",
             BootId = (string?)node["status"]?["nodeInfo"]?["bootID"],
             MemoryMib = ValidatorMemory.ToBytes(node["status"]?["capacity"]?["memory"]?.ToString()) >> 20,
             IsCordoned = IsCordoned(node),

@@ -22,7 +22,8 @@ internal static partial class HarmlessText
         };
 
     /// <summary>A number, a boolean, an address or range, a size, a duration, a list of CPUs or ports, a version.</summary>
-    public static bool IsPlain(string text) => text.Length <= 64 && PlainPattern().IsMatch(text);
+    /// <remarks>URLs count if they have only an IP address and a port, because a DNS name or a path may contain a key.</remarks>
+    public static bool IsPlain(string text) => text.Length <= 64 && (PlainPattern().IsMatch(text) || AddressUrlsPattern().IsMatch(text));
 
     /// <summary>One word as types other than text have them.</summary>
     public static bool IsWord(string text) => text.Length <= 64 && WordPattern().IsMatch(text);
@@ -47,6 +48,12 @@ internal static partial class HarmlessText
         RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
     )]
     private static partial Regex PlainPattern();
+
+    [GeneratedRegex(
+        @"^(https?://(\d{1,3}(\.\d{1,3}){3}|\[[0-9a-f:]+\]|localhost)(:\d{1,5})?/?(,|\z))+\z",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex AddressUrlsPattern();
 
     [GeneratedRegex(@"^[\w.:+/%<>= -]+$", RegexOptions.CultureInvariant)]
     private static partial Regex WordPattern();

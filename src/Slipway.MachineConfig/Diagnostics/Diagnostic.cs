@@ -46,6 +46,9 @@ public sealed record Diagnostic
     /// <summary>The part of a cluster whose change this error stops, while all else goes on; null when the file cannot be used.</summary>
     internal string? Stops { get; init; }
 
+    /// <summary>True for a setting that is valid in the config format of Talos 1.13, but not next to a generated document.</summary>
+    internal bool IsOldForm { get; init; }
+
     internal bool ClosesFile => Severity == Severity.Error && Stops is null;
 
     /// <summary>An error about a whole file, or about something that has no lines.</summary>

@@ -58,14 +58,8 @@ internal static class OldAndNewFormRule
                 return;
             }
 
-            context.Error(
-                context.KeyOf(path),
-                path,
-                $"on Talos {context.Talos} this is {NewName(document, path)}",
-                hint: path.StartsWith("cluster.allowSchedulingOn", StringComparison.Ordinal)
-                    ? "write 'taints: {node-role.kubernetes.io/control-plane: {$patch: delete}}' into a KubeNodeConfig for control planes"
-                    : $"write it into a document of apiVersion v1alpha1 and kind {document.Kind}"
-            );
+            var message = $"on Talos {context.Talos} this is {NewName(document, path)}";
+            context.OldFormError(context.KeyOf(path), path, message, SuggestNewForm(document, old, path));
         }
         else
         {
@@ -77,6 +71,36 @@ internal static class OldAndNewFormRule
                 $"delete {path}, the older form, or the document"
             );
         }
+    }
+
+    private static string SuggestNewForm(ConfigDocument document, YamlNode old, string path)
+    {
+        if (path.StartsWith("cluster.allowSchedulingOn", StringComparison.Ordinal))
+        {
+            return "write 'taints: {node-role.kubernetes.io/control-plane: {$patch: delete}}' into a KubeNodeConfig for control planes";
+        }
+
+        return FindDroppedFields(document, old, path) is [_, ..] dropped
+            ? $"{document.Kind} has no field {string.Join(" or ", dropped)}, so remove that setting"
+            : $"write it into a document of apiVersion v1alpha1 and kind {document.Kind}";
+    }
+
+    /// <summary>Lists the fields of an old section that neither its document nor any other document has.</summary>
+    private static List<string> FindDroppedFields(ConfigDocument document, YamlNode old, string path)
+    {
+        var replacesSection = EarlierPlace.All.Contains(new EarlierPlace(document.Kind, null, path));
+        if (!replacesSection || old is not YamlMappingNode section || TalosTypes.Talos.OfKind(document.Kind) is not { } type)
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from key in section.Children.Keys
+            let name = key.KeyText()
+            where !type.Fields.ContainsKey(name) && EarlierPlace.Around($"{path}.{name}")?.Path == path
+            select name,
+        ];
     }
 
     /// <summary>Most fields kept their names when they moved.</summary>

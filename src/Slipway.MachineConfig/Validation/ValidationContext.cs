@@ -122,6 +122,10 @@ internal sealed class ValidationContext(
     internal void Fault(string stops, YamlNode? at, string path, string message, string? expected, string? hint = null) =>
         Add(Severity.Error, at, path, message, expected, hint, stops: stops);
 
+    /// <inheritdoc cref="Diagnostic.IsOldForm"/>
+    public void OldFormError(YamlNode? at, string path, string message, string hint) =>
+        Add(Severity.Error, at, path, message, null, hint, isOldForm: true);
+
     public void Warning(YamlNode? at, string path, string message, string? expected = null, string? hint = null) =>
         Add(Severity.Warning, at, path, message, expected, hint);
 
@@ -143,7 +147,8 @@ internal sealed class ValidationContext(
         string? expected,
         string? hint,
         bool isAdvice = false,
-        string? stops = null
+        string? stops = null,
+        bool isOldForm = false
     )
     {
         // Rules quote what they refuse, and findings go to terminals and logs: they show of a value what a diff shows.
@@ -163,6 +168,7 @@ internal sealed class ValidationContext(
                 Path = path,
                 IsAdvice = isAdvice,
                 Stops = stops,
+                IsOldForm = isOldForm,
             }
         );
     }

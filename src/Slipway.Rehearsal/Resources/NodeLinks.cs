@@ -141,11 +141,16 @@ internal static class NodeLinks
     /// <summary>An item with a selector counts once for each NIC that it finds.</summary>
     private static IEnumerable<(string Name, YamlNode Settings)> Interfaces(RehearsedNode node) =>
         from item in node.Active?.Main.ItemsAt("machine", "network", "interfaces") ?? []
-        from name in item.At("deviceSelector") is { } selector ? FindSelected(node, selector) : [item.TextAt("interface") ?? ""]
+        from name in item.At("deviceSelector") is { } selector
+            ? FindSelected(node, selector)
+            : [Resolve(node, item.TextAt("interface")) ?? ""]
         select (name, item);
 
     private static IReadOnlyList<string> OldMembers(RehearsedNode node, YamlNode? bond) =>
-        [.. bond.TextsAt("interfaces").Union(bond.ItemsAt("deviceSelectors").SelectMany(selector => FindSelected(node, selector)))];
+        [
+            .. Known(bond.TextsAt("interfaces").Select(link => Resolve(node, link)))
+                .Union(bond.ItemsAt("deviceSelectors").SelectMany(selector => FindSelected(node, selector))),
+        ];
 
     private static IReadOnlyList<HostedLink> Hosted(RehearsedNode node) => node.Active is null ? NodeAddressing.Blank(node) : [];
 

@@ -61,6 +61,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
 
         // The talosconfig often names a few control planes only.
         var others = (cluster.Nodes ?? [])
+            .Where(node => !node.RunsOtherSystem)
             .SelectMany(node => node.InternalAddresses.Take(1))
             .Where(address => first.All(node => !node.Seen.Links.Any(link => link.Addresses.Any(own => own.Split('/')[0] == address))))
             .Where(address => first.All(node => node.Address != address))

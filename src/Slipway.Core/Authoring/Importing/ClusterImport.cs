@@ -47,6 +47,7 @@ public static class ClusterImport
     private static ImportedSpec Create(LiveCluster cluster, SpecTree tree, ImportOutput output)
     {
         cluster.Unread.ToList().ForEach(output.LeaveOut);
+        ReportOtherSystems(cluster.Cluster, output);
         LiveCilium.Report(cluster.Cluster, output);
         ReportValidators(cluster.Cluster, output);
         var choices = new SpecChoices();
@@ -239,6 +240,17 @@ public static class ClusterImport
             output.LeaveOut(
                 $"the validator {sets.Key} on {places} is not imported, and keeps running. To manage it, add it under 'validators', and "
                     + "give its nodes their previous 'disks' and 'profile'; 'slipway plan' then shows what still differs"
+            );
+        }
+    }
+
+    private static void ReportOtherSystems(ClusterObservation cluster, ImportOutput output)
+    {
+        foreach (var node in (cluster.Nodes ?? []).Where(node => node.RunsOtherSystem))
+        {
+            output.Note(
+                $"{node.Name} does not run Talos ({node.OsImage}), so the spec does not list it. Cilium runs on that node too, with values "
+                    + "that are chosen for Talos"
             );
         }
     }

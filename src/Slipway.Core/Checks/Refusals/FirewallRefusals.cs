@@ -45,7 +45,8 @@ internal static class FirewallRefusals
         var known = NodeAddresses.Collect(desired.Spec.Nodes).ToHashSet(StringComparer.Ordinal);
         var peers = desired
             .Spec.Nodes.SelectMany(node => Peers(desired, observed, node).Concat(ListRecorded(desired, observed.Cluster, node)))
-            .Concat(ListUnlisted(desired, observed.Cluster));
+            .Concat(ListUnlisted(desired, observed.Cluster))
+            .Concat(ListOtherSystems(desired, observed.Cluster));
         return [.. peers.Where(peer => Cidrs.Single(peer.Address) is { } range && !known.Contains(range))];
     }
 
@@ -143,6 +144,14 @@ internal static class FirewallRefusals
             }
         }
     }
+
+    private static IEnumerable<Peer> ListOtherSystems(DesiredState desired, ClusterObservation cluster) =>
+        from node in (cluster.Nodes ?? []).Where(node => node.RunsOtherSystem)
+        where desired.Spec.Nodes.All(listed => listed.Name != node.Name)
+        from address in node.InternalAddresses
+        let step = $"{node.Name} does not run Talos, so the spec cannot list it: open its ports with a NetworkRuleConfig in patches.all "
+            + "(4240 and 10250/tcp, and the tunnel's UDP port if there is one), or set policies.hostFirewall: false"
+        select new Peer(node.Name, address, IsEtcd: false, step) { MayBeCutOff = node.IsLost };
 
     private static NextStep SuggestAddress(NodeSpec node, string address) =>
         NextStep.Do(

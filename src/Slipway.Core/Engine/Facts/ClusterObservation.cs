@@ -178,6 +178,12 @@ public sealed record KubernetesNode(
     /// <summary>The SMBIOS UUID that its kubelet has reported; null when it has not.</summary>
     public string? SystemUuid { get; init; }
 
+    /// <summary>The operating system that its kubelet reports, such as <c>Talos (v1.13.9)</c>; empty if it has reported none.</summary>
+    internal string OsImage { get; init; } = "";
+
+    /// <summary>True for a node that runs another operating system than Talos. A spec cannot list such a node.</summary>
+    internal bool RunsOtherSystem => OsImage.Length > 0 && !OsImage.Contains("Talos", StringComparison.Ordinal);
+
     /// <summary>The boot in which its kubelet runs; null if it has not reported one.</summary>
     internal string? BootId { get; init; }
 

@@ -13,7 +13,8 @@ public static class Leftovers
     internal static IEnumerable<Leftover> Describe(ClusterSpec spec, ClusterObservation seen)
     {
         var members = Members(spec, seen).ToList();
-        var nodes = (seen.Nodes ?? []).Except(spec.Nodes.Select(seen.NodeFor)).OfType<KubernetesNode>().ToList();
+        var talosNodes = (seen.Nodes ?? []).Where(node => !node.RunsOtherSystem);
+        var nodes = talosNodes.Except(spec.Nodes.Select(seen.NodeFor)).OfType<KubernetesNode>().ToList();
         // A Node whose name the spec has is no leftover: its address there is wrong.
         foreach (var node in nodes.ExceptBy(spec.Nodes.Select(node => node.Name), node => node.Name))
         {

@@ -61,6 +61,19 @@ public static partial class SecretsYaml
             return (null, findings);
         }
 
+        if (s_known.Select(path => SecretField.At(root, path)).FirstOrDefault(IsReference) is { } reference)
+        {
+            var fill = $"(umask 077; envsubst < {ShellText.Quote(file)} > filled-secrets.yaml)";
+            reader.Error(
+                reference.Node,
+                reference.Path,
+                "the file has variables or references to a password manager, which Slipway does not resolve in a secrets file",
+                "the secrets themselves, in plain text or encrypted with SOPS",
+                $"write a copy with the values, and set 'secrets' in the spec to that copy; for exported variables, run {fill}"
+            );
+            return (null, findings);
+        }
+
         FindUnknown(reader, root, "");
         var bundle = reader.Read(path => SecretField.At(root, path));
         return (findings.Count == 0 ? bundle : null, findings);
@@ -141,6 +154,8 @@ public static partial class SecretsYaml
         }
     }
 
+    private static bool IsReference(SecretField field) => Reference().IsMatch(field.Node.Text() ?? "");
+
     private static bool IsChild(string known, string prefix) =>
         prefix.Length == 0
             ? !known.Contains('.', StringComparison.Ordinal)
@@ -148,4 +163,8 @@ public static partial class SecretsYaml
 
     [GeneratedRegex("^[A-Za-z]{1,32}$", RegexOptions.CultureInvariant)]
     private static partial Regex PlainWord();
+
+    /// <summary>Matches $NAME, ${NAME}, a template, and URLs such as op://. No token or base64 text begins that way.</summary>
+    [GeneratedRegex(@"^(\$[{\w]|\{\{|[a-z+]+://)", RegexOptions.CultureInvariant)]
+    private static partial Regex Reference();
 }

@@ -39,6 +39,7 @@ internal sealed record ToolConversion(string FileName, string Text, IToolFolder 
         ToolNetwork.ReportPlugins(spec, isTopf ? null : read.Map("cniConfig").Text("name"), draft);
         draft.LeaveOutRest(read);
         draft.NoteLeftPlain(spec.Find("secrets").TextOrNothing());
+        ToolVersions.KeepConfigFormat(spec);
         ToolNetwork.Complete(spec, draft);
         var patches = new ToolPatches(spec, draft);
         if (MovesOptionalSettings)

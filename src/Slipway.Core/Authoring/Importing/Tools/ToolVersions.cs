@@ -24,6 +24,16 @@ internal static class ToolVersions
             ? Tree.Text($"{DraftVersions.ChooseCilium(kubernetes, talos)}")
             : null;
 
+    /// <summary>Sets configs.contract for files of Talos 1.13 or earlier, so that their patches stay valid after an upgrade.</summary>
+    public static void KeepConfigFormat(YamlMappingNode spec)
+    {
+        var versions = spec.Find("nodes").Maps().Prepend(spec).Select(owner => owner.FindPath("talos.version").Text());
+        if (!versions.Any(version => version is not null && ToolDraft.IsAtLeast(version, 14)))
+        {
+            spec.Put("configs", Tree.Map(("contract", Tree.Text("v1.13"))));
+        }
+    }
+
     /// <summary>Removes the component images that only repeat kubernetes.version from the patches, and reports the others.</summary>
     public static void RemovePins(YamlMappingNode spec, ToolPatches patches, ImportOutput output)
     {

@@ -71,8 +71,22 @@ internal static class FinalConfigCheck
         }
 
         var mistakes = findings.Where(finding => finding.Severity == Severity.Error).ToList();
-        var others = ConfigValidator.Check(file, documents, request.Spec.Talos, sources, shared);
+        var others = ConfigValidator
+            .Check(file, documents, request.Spec.Talos, sources, shared)
+            .Select(finding => SuggestContract(finding, request));
         return [.. findings, .. others.Where(finding => !mistakes.Exists(mistake => IsBehind(finding, mistake)))];
+    }
+
+    /// <summary>The contract decides the format of a generated base config only.</summary>
+    private static Diagnostic SuggestContract(Diagnostic finding, RenderRequest request)
+    {
+        var hasNewFormat = request is { BaseConfig: null, Spec.Configs.Contract: null } && request.Spec.Talos.IsAtLeast(1, 14);
+        return finding.IsOldForm && hasNewFormat
+            ? finding with
+            {
+                Hint = $"{finding.Hint}, or keep the format of Talos 1.13 with 'configs: {{contract: v1.13}}' in the spec",
+            }
+            : finding;
     }
 
     /// <summary>

@@ -51,6 +51,11 @@ internal static class BaseConfigRules
             };
         }
 
+        foreach (var replaced in FindReplacedNetwork(file, config, request.Spec))
+        {
+            yield return replaced;
+        }
+
         if (request.BaseConfig is null && !request.Spec.Talos.IsAtLeast(VersionContract.First.Major, VersionContract.First.Minor))
         {
             yield return Diagnostic.At(
@@ -60,6 +65,44 @@ internal static class BaseConfigRules
                 $"no config can be generated for Talos {request.Spec.Talos}",
                 $"{VersionContract.First.Line} or later"
             );
+        }
+    }
+
+    /// <summary>Warns about network settings that are replaced by the default of a key that the spec does not set.</summary>
+    private static IEnumerable<Diagnostic> FindReplacedNetwork(string file, BaseConfig config, ClusterSpec spec)
+    {
+        var network = spec.Network;
+        var defaults = new NetworkSpec();
+        (string Field, string Key, IReadOnlyList<string> Wanted, IReadOnlyList<string> Default)[] settings =
+        [
+            ("dnsDomain", "network.dnsDomain", [network.DnsDomain], [defaults.DnsDomain]),
+            ("podSubnets", "network.podCIDRs", network.PodCidrs, defaults.PodCidrs),
+            ("serviceSubnets", "network.serviceCIDRs", network.ServiceCidrs, defaults.ServiceCidrs),
+        ];
+        var unset = settings.Where(setting => setting.Wanted.SequenceEqual(setting.Default) && !spec.Places.ContainsKey(setting.Key));
+        foreach (var (field, key, wanted, _) in unset)
+        {
+            var inDocument = config.Find("KubeNetworkConfig", field);
+            var node = inDocument ?? config.Find(ConfigDocument.LegacyKind, $"cluster.network.{field}");
+            List<string> found = node.Text() is { Length: > 0 } text ? [text] : node.Texts();
+            if (found.Count == 0 || found.SequenceEqual(wanted))
+            {
+                continue;
+            }
+
+            var path = inDocument is null ? $"cluster.network.{field}" : $"KubeNetworkConfig.{field}";
+            var message = $"{string.Join(", ", found)} is replaced by {string.Join(", ", wanted)}, the default of {key}";
+            var finding = Diagnostic.At(
+                file,
+                node,
+                path,
+                message,
+                hint: $"set {key} in the spec to the value that the cluster should have"
+            );
+            yield return finding with
+            {
+                Severity = Severity.Warning,
+            };
         }
     }
 
