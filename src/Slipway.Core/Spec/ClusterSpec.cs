@@ -55,6 +55,9 @@ public sealed record ClusterSpec
     /// <summary>The image factory's installers for SecureBoot.</summary>
     public bool SecureBoot { get; init; }
 
+    /// <summary>The reboot mode of nodes that do not set their own.</summary>
+    internal RebootMode RebootMode { get; init; }
+
     /// <summary>System extensions on every node, as <c>vendor/name</c>.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 

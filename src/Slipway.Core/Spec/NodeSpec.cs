@@ -52,6 +52,9 @@ public sealed record NodeSpec
     /// <summary>Whether it boots with Secure Boot; null for the cluster's setting.</summary>
     public bool? SecureBoot { get; init; }
 
+    /// <summary>How the node reboots. A spec that was read has the cluster's setting here if the node has none of its own.</summary>
+    internal RebootMode? RebootMode { get; init; }
+
     /// <summary>The Talos platform of the installers that Slipway chooses or builds for it.</summary>
     internal string Platform { get; init; } = TalosPlatforms.Metal;
 
@@ -152,4 +155,14 @@ public sealed record DataDiskSpec : DiskMark
 
     /// <summary>xfs or ext4.</summary>
     public string Filesystem { get; init; } = "xfs";
+}
+
+/// <summary>The modes of <c>talosctl reboot --mode</c>.</summary>
+internal enum RebootMode
+{
+    /// <summary>Talos starts the next kernel with kexec if it can.</summary>
+    Default,
+
+    /// <summary>The machine restarts through its firmware.</summary>
+    Powercycle,
 }

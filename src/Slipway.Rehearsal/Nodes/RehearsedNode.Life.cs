@@ -14,6 +14,7 @@ internal sealed partial class RehearsedNode
 
     private ITimer? _bootLimit;
     private bool _rebootRequested;
+    private bool _powerCycles;
 
     /// <summary>Switches the machine on. It is in maintenance at once when its disk holds no config.</summary>
     public void PowerOn()
@@ -69,12 +70,12 @@ internal sealed partial class RehearsedNode
     }
 
     /// <returns>The actor id that the events of the reboot carry.</returns>
-    public string Reboot()
+    public string Reboot(bool powerCycle = false)
     {
         lock (_simulation.Gate)
         {
             var actor = NewActor("reboot");
-            BeginReboot("reboot", "asked for", actor);
+            BeginReboot("reboot", "asked for", actor, powerCycle);
             return actor;
         }
     }
@@ -92,7 +93,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    private void BeginReboot(string sequence, string reason, string actor)
+    private void BeginReboot(string sequence, string reason, string actor, bool powerCycle = false)
     {
         if (_rebootRequested)
         {
@@ -100,9 +101,10 @@ internal sealed partial class RehearsedNode
         }
 
         _rebootRequested = true;
+        _powerCycles = powerCycle;
         PublishSequence(sequence, SequenceEvent.Types.Action.Start, actor);
         SetStage(MachineStage.Rebooting, actor);
-        After(Takes(3, 8, "stop"), () => GoDown(reason, Takes(30, 120, "firmware")));
+        After(Takes(3, 8, "stop"), () => GoDown(powerCycle ? $"{reason}, by power cycle" : reason, Takes(30, 120, "firmware")));
     }
 
     /// <param name="back">How long until Talos runs again; null for never.</param>
@@ -134,7 +136,7 @@ internal sealed partial class RehearsedNode
     private void Boot()
     {
         _boots++;
-        var isKexec = _rebootRequested;
+        var isKexec = _rebootRequested && !_powerCycles;
         _rebootRequested = false;
         _cutOff = false;
         _services.Clear();

@@ -109,7 +109,7 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>The upgrade that does everything by itself; unless forced, a control plane needs an etcd, and not of two members.</summary>
-    public string UpgradeLegacy(string image, bool stage, bool force)
+    public string UpgradeLegacy(string image, bool stage, bool force, bool powerCycle = false)
     {
         lock (_simulation.Gate)
         {
@@ -143,7 +143,7 @@ internal sealed partial class RehearsedNode
             {
                 if (TrySwitchImage(image, _active))
                 {
-                    BeginReboot("upgrade", "upgrade", actor);
+                    BeginReboot("upgrade", "upgrade", actor, powerCycle);
                 }
             });
             return actor;

@@ -8,10 +8,11 @@ namespace Slipway.Rehearsal.Services;
 /// <content>Reboot, reset, upgrade, metadata.</content>
 internal sealed partial class MachineApi
 {
-    public override Task<RebootResponse> Reboot(RebootRequest request, ServerCallContext context) =>
-        Task.FromResult(
-            new RebootResponse { Messages = { new Reboot { ActorId = Begin(context, node => node.Reboot(), isReboot: true) } } }
-        );
+    public override Task<RebootResponse> Reboot(RebootRequest request, ServerCallContext context)
+    {
+        var actor = Begin(context, node => node.Reboot(request.Mode == RebootRequest.Types.Mode.Powercycle), isReboot: true);
+        return Task.FromResult(new RebootResponse { Messages = { new Reboot { ActorId = actor } } });
+    }
 
     public override Task<ShutdownResponse> Shutdown(ShutdownRequest request, ServerCallContext context) =>
         Task.FromResult(new ShutdownResponse { Messages = { new Shutdown { ActorId = Begin(context, node => node.Shutdown()) } } });
@@ -41,7 +42,12 @@ internal sealed partial class MachineApi
     {
         // From 1.12 on, preserve skips the check of etcd as force does.
         var actor = Begin(context, node =>
-            node.UpgradeLegacy(request.Image, request.Stage, request.Force || (request.Preserve && node.Traits.Version.IsAtLeast(1, 12)))
+            node.UpgradeLegacy(
+                request.Image,
+                request.Stage,
+                force: request.Force || (request.Preserve && node.Traits.Version.IsAtLeast(1, 12)),
+                powerCycle: request.RebootMode == UpgradeRequest.Types.RebootMode.Powercycle
+            )
         );
         return Task.FromResult(
             new UpgradeResponse

@@ -54,6 +54,9 @@ public sealed class TalosFleet : ITalosFleet
     /// <summary>All that decides which machine a node's calls reach. At a lease its marks count too.</summary>
     private sealed record Machine(string Name, string Address, int Port, string? Fingerprint, (string, NodeIdentity, InstallSpec)? Lease)
     {
+        /// <summary>A client reboots its node in the mode of the spec that it was created with.</summary>
+        public RebootMode RebootMode { get; init; }
+
         public static Machine From(NodeSpec node) =>
             new(
                 node.Name,
@@ -61,6 +64,9 @@ public sealed class TalosFleet : ITalosFleet
                 node.Port,
                 node.MaintenanceFingerprint,
                 node.MaintenanceAddress is { } lease ? (lease, node.Identity, node.Install) : null
-            );
+            )
+            {
+                RebootMode = node.RebootMode ?? RebootMode.Default,
+            };
     }
 }

@@ -18,6 +18,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
 {
     public NodeSpec Spec { get; } = spec;
 
+    private bool PowerCycles => Spec.RebootMode == RebootMode.Powercycle;
+
     public void Disconnect() => connections.Close();
 
     public async Task<ApplyOutcome> ApplyConfigurationAsync(ApplyRequest request, CancellationToken cancellationToken)
@@ -165,7 +167,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
     public Task RebootAsync(CancellationToken cancellationToken) =>
         CallAsync(
             maintenance: false,
-            connection => new LifecycleApi(connection).RebootAsync(powerCycle: false, cancellationToken),
+            connection => new LifecycleApi(connection).RebootAsync(PowerCycles, cancellationToken),
             cancellationToken
         );
 
@@ -277,6 +279,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
                         image.Reference,
                         stage: false,
                         force: isOutsideEtcd,
+                        PowerCycles,
                         cancellationToken
                     );
                 }

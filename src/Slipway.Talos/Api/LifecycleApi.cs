@@ -60,7 +60,16 @@ public sealed class LifecycleApi(TalosConnection connection)
     /// <summary>Up to 1.12: checks etcd, drains, installs and reboots the node.</summary>
     /// <param name="force">Skips the checks of etcd.</param>
     /// <returns>The actor id of the events that follow.</returns>
-    public async Task<string> LegacyUpgradeAsync(string image, bool stage, bool force, CancellationToken cancellationToken)
+    public Task<string> LegacyUpgradeAsync(string image, bool stage, bool force, CancellationToken cancellationToken) =>
+        LegacyUpgradeAsync(image, stage, force, powerCycle: false, cancellationToken);
+
+    internal async Task<string> LegacyUpgradeAsync(
+        string image,
+        bool stage,
+        bool force,
+        bool powerCycle,
+        CancellationToken cancellationToken
+    )
     {
         // Not Preserve: an upgrade always keeps the data, and from 1.12 on that field skips the checks of etcd (v1alpha1_server.go).
         var request = new Wire.Machine.UpgradeRequest
@@ -68,6 +77,9 @@ public sealed class LifecycleApi(TalosConnection connection)
             Image = image,
             Stage = stage,
             Force = force,
+            RebootMode = powerCycle
+                ? Wire.Machine.UpgradeRequest.Types.RebootMode.Powercycle
+                : Wire.Machine.UpgradeRequest.Types.RebootMode.Default,
         };
         return (await _machine.UpgradeAsync(request, cancellationToken: cancellationToken)).Messages.Only(connection, "Upgrade").ActorId;
     }

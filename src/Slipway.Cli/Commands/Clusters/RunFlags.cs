@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Slipway.Cli.Composition;
 using Slipway.Core.Draining;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
 namespace Slipway.Cli.Commands.Clusters;
@@ -116,6 +118,25 @@ internal sealed class WindowFlag
     public Option<bool> Option { get; } = new("--ignore-windows") { Description = "proceed even outside the maintenance windows" };
 
     public RunOptions Into(RunOptions options, CommandContext context) => options with { KeepsWindows = !context.Get(Option) };
+}
+
+/// <summary>Option of the commands that reboot nodes; named as in talosctl upgrade.</summary>
+internal sealed class RebootModeFlag
+{
+    public Option<RebootMode?> Option { get; } =
+        Choice.Optional<RebootMode>(
+            "--reboot-mode",
+            "how nodes reboot: default uses kexec, and powercycle restarts them through their firmware (default: talos.rebootMode)"
+        );
+
+    public SpecInput Into(SpecInput input, CommandContext context) =>
+        context.Get(Option) is { } mode ? input with { Place = spec => Apply(input.Place(spec), mode) } : input;
+
+    private static ClusterSpec Apply(ClusterSpec spec, RebootMode mode) =>
+        spec with
+        {
+            Nodes = [.. spec.Nodes.Select(node => node with { RebootMode = mode })],
+        };
 }
 
 /// <summary>Option of the commands that can give a running node another network.</summary>

@@ -48,6 +48,8 @@ public sealed class UpCommand : SlipwayCommand
 
     private readonly RolloutFlags _rollout = new();
 
+    private readonly RebootModeFlag _rebootMode = new();
+
     private readonly TrustedFingerprints _trusted = new();
 
     private readonly IdentityOption _identity = new();
@@ -57,7 +59,7 @@ public sealed class UpCommand : SlipwayCommand
     {
         _renamedUntested = new RenamedFlag("--yes-i-may-lose-it", _untested);
         AddOptions([_dryRun, _identity, _untested, _renamedUntested, _outage, _bootstrap, _nodes, _trusted.Option]);
-        AddOptions([.. _drain.All, _trialTime, .. _rollout.All]);
+        AddOptions([.. _drain.All, _trialTime, .. _rollout.All, _rebootMode.Option]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -98,7 +100,8 @@ public sealed class UpCommand : SlipwayCommand
             await folder.MakeSafeToCommitAsync(context, cancellationToken);
         }
 
-        await using var whole = ClusterSession.Open(context, input with { Read = read, Place = spec => _trusted.Into(spec, context) });
+        var trusted = input with { Read = read, Place = spec => _trusted.Into(spec, context) };
+        await using var whole = ClusterSession.Open(context, _rebootMode.Into(trusted, context));
         var session = await _identity.AddKeysAsync(context, _nodes.Limit(context, whole), cancellationToken);
         session = session with { Desired = session.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
         var drain = _drain.Read(context);
@@ -113,7 +116,7 @@ public sealed class UpCommand : SlipwayCommand
         );
         TalosconfigWarnings.Print(context, session);
         var operations = session.Operations(context);
-        var up = EndpointMove.AddTo(UpOperation.Create(context.Get(_bootstrap)), ClusterSession.Source(context, input));
+        var up = EndpointMove.AddTo(UpOperation.Create(context.Get(_bootstrap)), ClusterSession.Source(context, _rebootMode.Into(input, context)));
         if (isDryRun)
         {
             OperationCommand.Print(context, await operations.PlanAsync(up, cancellationToken));

@@ -12,6 +12,8 @@ internal sealed class RebootCommand : OperationCommand
 
     private readonly WindowFlag _windows = new();
 
+    private readonly RebootModeFlag _mode = new();
+
     public RebootCommand()
         : base(
             "reboot",
@@ -20,7 +22,9 @@ internal sealed class RebootCommand : OperationCommand
         )
     {
         _nodes = NodeChoice.Disturbing(this);
-        AddOptions([.. _drain.All, _windows.Option]);
+        // The name in 'talosctl reboot'.
+        _mode.Option.Aliases.Add("--mode");
+        AddOptions([.. _drain.All, _windows.Option, _mode.Option]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -31,7 +35,8 @@ internal sealed class RebootCommand : OperationCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        await using var session = ClusterSession.Open(context, _mode.Into(input, context));
         session.Options = _windows.Into(session.Options with { Drain = _drain.Read(context) }, context);
         await RunAsync(context, session, RebootOperation.Create(_nodes.Select(context, session)), cancellationToken);
         return ExitCodes.Ok;

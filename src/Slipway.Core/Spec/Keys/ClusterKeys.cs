@@ -140,7 +140,7 @@ internal static class ClusterKeys
         var spec = Root.Read(root);
         return spec with
         {
-            Nodes = [.. spec.Nodes.Select(node => node with { Layout = Layout(spec, node) })],
+            Nodes = [.. spec.Nodes.Select(node => WithInheritedSettings(spec, node))],
             Places = root
                 .Entries.Values.SelectMany(section => section.Entries.Values.Prepend(section))
                 .Select(value => (value.Path, value.Node))
@@ -158,8 +158,12 @@ internal static class ClusterKeys
         };
     }
 
-    private static ProfileSpec? Layout(ClusterSpec spec, NodeSpec node) =>
-        node.Profile is { } name ? spec.Profiles.GetValueOrDefault(name) : null;
+    private static NodeSpec WithInheritedSettings(ClusterSpec spec, NodeSpec node) =>
+        node with
+        {
+            Layout = node.Profile is { } name ? spec.Profiles.GetValueOrDefault(name) : null,
+            RebootMode = node.RebootMode ?? spec.RebootMode,
+        };
 
     private static Dictionary<string, ProfileSpec> Named(IReadOnlyDictionary<string, ProfileSpec> profiles) =>
         profiles.ToDictionary(entry => entry.Key, entry => entry.Value with { Name = entry.Key });

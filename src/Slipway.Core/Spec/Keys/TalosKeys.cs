@@ -6,6 +6,8 @@ namespace Slipway.Core.Spec.Keys;
 
 internal static class TalosKeys
 {
+    private static KeyType<RebootMode> RebootModes => Choice(("default", RebootMode.Default), ("powercycle", RebootMode.Powercycle));
+
     public static Mapping<ClusterSpec> OfCluster { get; } =
         new Mapping<ClusterSpec>()
             .Required("version", Release, $"Talos version, from {TalosRelease.SupportedRange}.", (spec, version) =>
@@ -65,6 +67,14 @@ internal static class TalosKeys
                     + "argument.",
                 spec => spec.DropKernelArgs,
                 (spec, names) => spec with { DropKernelArgs = names }
+            )
+            .Key(
+                "rebootMode",
+                RebootModes,
+                "How nodes reboot, also for upgrades. With default, Talos uses kexec. With powercycle, the machine restarts through its "
+                    + "firmware, which some NICs and disk controllers need.",
+                spec => spec.RebootMode,
+                (spec, mode) => spec with { RebootMode = mode }
             );
 
     public static Mapping<NodeSpec> OfNode { get; } =
@@ -113,6 +123,12 @@ internal static class TalosKeys
                 node with
                 {
                     SecureBoot = secureBoot,
+                }
+            )
+            .Key("rebootMode", RebootModes, "How this node reboots. The default is talos.rebootMode.", (node, mode) =>
+                node with
+                {
+                    RebootMode = mode,
                 }
             );
 }
