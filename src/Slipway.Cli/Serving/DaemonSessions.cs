@@ -1,5 +1,7 @@
 using Slipway.Cli.Commands;
 using Slipway.Cli.Composition;
+using Slipway.Core.Doctor;
+using Slipway.Core.Ports;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Serving;
@@ -11,6 +13,9 @@ internal sealed class DaemonSessions(CommandContext context, string? serviceAcco
     private const string Hint = "'slipway validate' shows the details; the daemon does not quote files, because they may contain passwords";
 
     public bool HasKeys => serviceAccounts is null;
+
+    /// <summary>The operator's check for the daemon's rollouts; null if there is none.</summary>
+    public IRolloutCheck? Check { get; init; }
 
     /// <summary>Keeps only the place of a finding. Log and port have readers who may not see the files.</summary>
     private static Diagnostic WithoutText(Diagnostic finding) =>

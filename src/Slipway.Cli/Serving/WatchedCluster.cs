@@ -179,7 +179,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
             input with
             {
                 OnFile = files.Add,
-                Options = new() { Parallelism = NodesAtOnce },
+                Options = new() { Parallelism = NodesAtOnce, Check = sessions.Check },
             }
         );
 

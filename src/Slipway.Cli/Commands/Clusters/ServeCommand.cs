@@ -51,6 +51,8 @@ internal sealed class ServeCommand : SlipwayCommand
 
     private readonly FailoverOptions _failover = new();
 
+    private readonly CheckOptions _check = new();
+
     public ServeCommand()
         : base(
             "serve",
@@ -68,7 +70,7 @@ internal sealed class ServeCommand : SlipwayCommand
             }
         });
         Options.Add(_listen);
-        AddOptions(_interval, _lease, _runsOn, _serviceAccounts, _failover.Fence, _failover.FenceTimeout, _failover.WebhookFile);
+        AddOptions([_interval, _lease, _runsOn, _serviceAccounts, .. _failover.Fence.All, _failover.WebhookFile, .. _check.Program.All]);
         Subcommands.Add(new ServeManifestCommand());
     }
 
@@ -80,7 +82,8 @@ internal sealed class ServeCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var sessions = new DaemonSessions(context, context.Get(_serviceAccounts) is { } folder ? context.FullPath(folder) : null);
+        var accounts = context.Get(_serviceAccounts) is { } folder ? context.FullPath(folder) : null;
+        var sessions = new DaemonSessions(context, accounts) { Check = _check.Read(context) };
         var state = await CheckSpecAsync(context, sessions, cancellationToken);
         var settings = new DaemonSettings
         {

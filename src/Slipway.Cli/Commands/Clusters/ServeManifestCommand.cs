@@ -49,9 +49,11 @@ internal sealed class ServeManifestCommand : SlipwayCommand
 
     private readonly FailoverOptions _failover = new();
 
+    private readonly CheckOptions _check = new();
+
     public ServeManifestCommand()
         : base("manifest", "Print the Kubernetes manifests that run the daemon in the cluster. Does not contact the cluster") =>
-        AddOptions(_image, _nodes, _withSecrets, _withoutKeys, _variablesFrom, _failover.Fence, _failover.FenceTimeout);
+        AddOptions([_image, _nodes, _withSecrets, _withoutKeys, _variablesFrom, .. _failover.Fence.All, .. _check.Program.All]);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
@@ -82,7 +84,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         var manifest = new DaemonManifest(session.Spec, image, files.Read(name, input.Text), nodes)
         {
             IsKeyless = isKeyless,
-            Arguments = [.. _failover.ListPodArguments(context)],
+            Arguments = [.. _failover.Fence.ListPodArguments(context), .. _check.Program.ListPodArguments(context)],
             VariablesFrom = context.Get(_variablesFrom) is { } secret ? CheckedText.SecretName(_variablesFrom.Name, secret) : null,
         };
         if (isKeyless)

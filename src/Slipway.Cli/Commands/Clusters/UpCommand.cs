@@ -50,6 +50,8 @@ public sealed class UpCommand : SlipwayCommand
 
     private readonly RebootModeFlag _rebootMode = new();
 
+    private readonly CheckOptions _check = new();
+
     private readonly TrustedFingerprints _trusted = new();
 
     private readonly IdentityOption _identity = new();
@@ -59,7 +61,7 @@ public sealed class UpCommand : SlipwayCommand
     {
         _renamedUntested = new RenamedFlag("--yes-i-may-lose-it", _untested);
         AddOptions([_dryRun, _identity, _untested, _renamedUntested, _outage, _bootstrap, _nodes, _trusted.Option]);
-        AddOptions([.. _drain.All, _trialTime, .. _rollout.All, _rebootMode.Option]);
+        AddOptions([.. _drain.All, _trialTime, .. _rollout.All, _rebootMode.Option, .. _check.Program.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -109,6 +111,7 @@ public sealed class UpCommand : SlipwayCommand
         session.Options = _rollout.Into(
             session.Options with
             {
+                Check = _check.Read(context),
                 MayLoseNodes = _renamedUntested.IsSet(context),
                 Drain = drain with { RestartWindow = window },
             },

@@ -14,6 +14,8 @@ internal sealed class RebootCommand : OperationCommand
 
     private readonly RebootModeFlag _mode = new();
 
+    private readonly CheckOptions _check = new();
+
     public RebootCommand()
         : base(
             "reboot",
@@ -24,7 +26,7 @@ internal sealed class RebootCommand : OperationCommand
         _nodes = NodeChoice.Disturbing(this);
         // The name in 'talosctl reboot'.
         _mode.Option.Aliases.Add("--mode");
-        AddOptions([.. _drain.All, _windows.Option, _mode.Option]);
+        AddOptions([.. _drain.All, _windows.Option, _mode.Option, .. _check.Program.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -37,7 +39,7 @@ internal sealed class RebootCommand : OperationCommand
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var session = ClusterSession.Open(context, _mode.Into(input, context));
-        session.Options = _windows.Into(session.Options with { Drain = _drain.Read(context) }, context);
+        session.Options = _windows.Into(session.Options with { Drain = _drain.Read(context), Check = _check.Read(context) }, context);
         await RunAsync(context, session, RebootOperation.Create(_nodes.Select(context, session)), cancellationToken);
         return ExitCodes.Ok;
     }

@@ -39,6 +39,8 @@ internal sealed class RollbackCommand : OperationCommand
 
     private readonly DrainFlags _drain = new();
 
+    private readonly CheckOptions _check = new();
+
     public RollbackCommand()
         : base(
             "rollback",
@@ -47,7 +49,7 @@ internal sealed class RollbackCommand : OperationCommand
         )
     {
         Arguments.Add(_run);
-        AddOptions([_boot, _list, _outage, .. _drain.All]);
+        AddOptions([_boot, _list, _outage, .. _drain.All, .. _check.Program.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -66,7 +68,7 @@ internal sealed class RollbackCommand : OperationCommand
 
         await using var opened = await ClusterSession.OpenAsync(context, cancellationToken);
         var session = opened with { Desired = opened.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
-        session.Options = session.Options with { Drain = _drain.Read(context) };
+        session.Options = session.Options with { Drain = _drain.Read(context), Check = _check.Read(context) };
         if (context.Get(_boot) is null)
         {
             await FetchDaemonRunsAsync(context, session, cancellationToken);

@@ -47,6 +47,9 @@ public sealed record RunOptions
     /// <summary>Null for an operator's run.</summary>
     internal IRunSupervisor? Supervisor { get; init; }
 
+    /// <summary>Null if the operator has no check of their own.</summary>
+    internal IRolloutCheck? Check { get; init; }
+
     /// <summary>How nodes are emptied before a reboot that the run brings about.</summary>
     public DrainOptions Drain { get; init; } = new();
 

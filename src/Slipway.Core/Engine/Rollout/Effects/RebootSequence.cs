@@ -12,6 +12,7 @@ namespace Slipway.Core.Rollouts;
 /// </summary>
 internal sealed class RebootSequence(
     IValidatorGate validators,
+    CheckGate ownCheck,
     QuorumGuard quorum,
     NodeDrain drain,
     NodeWaiter waiter,
@@ -28,6 +29,7 @@ internal sealed class RebootSequence(
     public static RebootSequence For(RunContext run, IValidatorGate validators) =>
         new(
             validators,
+            CheckGate.For(run),
             QuorumGuard.For(run),
             NodeDrain.For(run, validators),
             NodeWaiter.For(run),
@@ -65,6 +67,7 @@ internal sealed class RebootSequence(
             GuardsEtcd = guardsEtcd && node.Role == NodeRole.ControlPlane && (ranEtcd || turn.IsUpgrade),
             FailedUpgrade = BootLosses.FindHeld(node, latest.Snapshot()),
             Agent = await agents.FindAsync(node, stopBeforeDrain),
+            IsNewCluster = !guardsEtcd,
             IsResumed = latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true },
         };
         await AwaitQuorumAsync(reboot, stopBeforeDrain);
@@ -113,6 +116,13 @@ internal sealed class RebootSequence(
     /// <summary>Waits until the validators and etcd can do without the node, and then checks that the run may still continue.</summary>
     private async Task PassGatesAsync(Reboot reboot, CancellationToken cancellationToken)
     {
+        // The check comes first, because it could outlast a gap in the leader schedule. A node that an earlier run drained has passed
+        // it, and may be the reason why it fails now.
+        if (!reboot.IsNewCluster && !reboot.IsResumed)
+        {
+            await ownCheck.AwaitAsync(reboot.Node, cancellationToken);
+        }
+
         await validators.AwaitTurnAsync(reboot.Node, cancellationToken);
         await validators.CheckReturnAsync(reboot.Node, cancellationToken);
         await AwaitQuorumAsync(reboot, cancellationToken);
@@ -296,6 +306,9 @@ internal sealed class RebootSequence(
 
         /// <summary>The node's Cilium agent; null if none was found.</summary>
         public required ClusterPod? Agent { get; init; }
+
+        /// <summary>True while the run is still creating the cluster.</summary>
+        public required bool IsNewCluster { get; init; }
 
         /// <summary>True if an earlier run cordoned the node.</summary>
         public required bool IsResumed { get; init; }

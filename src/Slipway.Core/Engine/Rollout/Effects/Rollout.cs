@@ -183,7 +183,10 @@ internal sealed class Rollout(
     {
         var workers = desired.Spec.Workers.Count();
         var skipped = desired.LeftOut.Count(node => desired.Concerns(node.Name));
-        return Math.Clamp((workers / 2) - skipped, 1, clock.Options.AtOnce ?? defaultLimit);
+
+        // A check between nodes would see nothing if several nodes passed it at the same moment.
+        var limit = clock.Options.AtOnce ?? (clock.Options.Check is null ? defaultLimit : 1);
+        return Math.Clamp((workers / 2) - skipped, 1, limit);
     }
 
     /// <summary>A plain reboot must stay possible where etcd does not run and so cannot be saved.</summary>

@@ -1,0 +1,56 @@
+using Slipway.Core.Files;
+using Slipway.Core.Journal;
+using Slipway.Core.Reporting;
+
+namespace Slipway.Core.Rollouts;
+
+/// <summary>Holds a node back until the operator's <see cref="IRolloutCheck"/> passes.</summary>
+internal sealed class CheckGate(DesiredState desired, StateFolder folder, RunLog log, RunClock clock)
+{
+    private const string FilePrefix = "check-access-";
+
+    public static CheckGate For(RunContext run) => new(run.Wanted, run.Folder, run.Log, run.Clock);
+
+    /// <exception cref="SlipwayException">TimedOut: the check did not pass in time.</exception>
+    public async Task AwaitAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (clock.Options.Check is not { } check)
+        {
+            return;
+        }
+
+        // The state directory may have no credentials yet, and the operator's own may belong to another cluster.
+        TemporarySecretFile.DeleteAbandoned(folder.Path, FilePrefix);
+        using var kubeconfig = TemporarySecretFile.Create(folder.Path, FilePrefix, desired.Kubernetes.ToKubeconfig());
+        using var talosconfig = TemporarySecretFile.Create(folder.Path, FilePrefix, desired.Talosconfig);
+        var variables = new Dictionary<string, string> { ["KUBECONFIG"] = kubeconfig.Path, ["TALOSCONFIG"] = talosconfig.Path };
+        string? reported = null;
+        log.Report(node, "running the check command");
+        await clock.RetryUntilAsync(check.Timeout, AttemptAsync, failure => CreateError(node, check, failure), cancellationToken);
+
+        async Task<string?> AttemptAsync(CancellationToken token)
+        {
+            var failure = await check.RunAsync(node, variables, token);
+            if (failure is not null && failure != reported)
+            {
+                reported = failure;
+                log.ReportWait(node, "waiting for the check command", check.Timeout, failure);
+            }
+
+            return failure;
+        }
+    }
+
+    private static SlipwayException CreateError(NodeSpec node, IRolloutCheck check, string failure) =>
+        new(
+            FailureReason.TimedOut,
+            $"{node.Name} ({node.Address}): was not taken down, because the check command did not pass within "
+                + DurationText.Format(check.Timeout)
+        )
+        {
+            Node = node.Name,
+            Expected = "exit code 0",
+            Found = failure,
+            Step = NextStep.Retry("fix the cause or raise --check-timeout, then run the same command to continue"),
+        };
+}
