@@ -306,6 +306,7 @@ public sealed class RehearsalHost : IAsyncDisposable
         return new CiliumAgents(store, time, HasFault, IsFirewalled, trials, validators)
         {
             FindLinks = node => FindMachine(node) is { } machine ? HostLink.List(machine) : [],
+            FindOldRules = node => FindMachine(node) is { } machine ? OldNatRules.Find(machine) : OldNatRules.None,
             FindInstall = node => time.Start + FindLastInstall(MachineName(node))?.At,
             ForwardsDns = node => FindMachine(node)?.Active?.ForwardsDnsToHost == true,
         };

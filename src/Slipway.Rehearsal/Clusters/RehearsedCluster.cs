@@ -250,6 +250,8 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
                     RegistersWithTaints = node.Traits.Version.IsAtLeast(1, 14),
                     SystemUuid = node.Info.Hardware.Uuid,
                     BootId = () => node.BootId,
+                    Traces = node.NetworkTraces,
+                    LosesCniConfigAtBoot = () => node.Traits.Version.IsAtLeast(1, 14),
                     OsImage = $"Talos ({node.Traits.Version})",
                     KernelVersion = "6.12.0-talos",
                     Version = version,

@@ -79,6 +79,11 @@ internal static class NodeTree
             $"NAME=\"Talos\"\nID=talos\nVERSION_ID={node.Traits.Version}\nPRETTY_NAME=\"Talos ({node.Traits.Version})\"\n";
         files["/etc/resolv.conf"] = "nameserver 127.0.0.53\n";
         files["/var/lib/kubelet/pki/kubelet.crt"] = "\n";
+        if (node.KubernetesReady)
+        {
+            files[$"/etc/cni/net.d/{(node.NetworkTraces.HasFlannel ? "10-flannel" : "05-cilium")}.conflist"] = "{}\n";
+        }
+
         if (node.Active is not { } config)
         {
             return;

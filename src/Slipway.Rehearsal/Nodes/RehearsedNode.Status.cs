@@ -23,6 +23,8 @@ internal sealed partial class RehearsedNode
     /// <summary>As Kubernetes sees the node; only a CNI makes it true.</summary>
     public bool KubernetesReady { get; private set; }
 
+    public NetworkTraces NetworkTraces { get; } = new();
+
     /// <summary>True once Talos can read its Node from Kubernetes.</summary>
     public bool HasNodeStatus => _active is not null && Cluster is { KubernetesBorn: true };
 

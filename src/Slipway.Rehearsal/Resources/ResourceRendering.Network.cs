@@ -72,6 +72,11 @@ internal static partial class ResourceRendering
             yield return new(name, Virtual(node, name, "bridge", indices[name], 0));
         }
 
+        if (node.NetworkTraces.HasFlannel)
+        {
+            yield return new("flannel.1", Virtual(node, "flannel.1", "vxlan", indices.Count + 2, 0));
+        }
+
         foreach (var (name, parent, id) in NodeLinks.Vlans(node).DistinctBy(vlan => vlan.Name))
         {
             yield return new(

@@ -10,7 +10,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
 /// Kubelets' registration and heartbeats, and what the node lifecycle controller makes of them: a Node is Ready while its machine is up and
-/// a CNI has come up since it was installed (the pod labelled <c>k8s-app=cilium</c> or <c>flannel</c> has run there).
+/// a CNI has written its config (the pod labelled <c>k8s-app=cilium</c> or <c>flannel</c> has run there).
 /// </summary>
 internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, KubernetesApiOptions options, PodIndex pods) : IController
 {
@@ -76,8 +76,21 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
             state.Boot++;
             state.IsUp = true;
             state.Registers = true;
+            ForgetCniAfterReboot(state);
             queue.Add(this, name);
         }
+    }
+
+    private static void ForgetCniAfterReboot(NodeState state)
+    {
+        var bootId = state.Kubelet.BootId?.Invoke();
+        if (bootId != state.BootId && state.Kubelet.LosesCniConfigAtBoot())
+        {
+            state.HasNetwork = false;
+            state.AwaitsCniPod = true;
+        }
+
+        state.BootId = bootId;
     }
 
     public void Observe(StoreEvent change)
@@ -109,8 +122,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
         }
 
         if (
-            state.IsUp
-            && !state.HasNetwork
+            state is { IsUp: true, HasNetwork: false, AwaitsCniPod: false }
             && pods.On(key).Any(pod => objects.Find(BuiltInResources.Pods, pod.Namespace, pod.Name) is { } item && IsRunningAgent(item))
         )
         {

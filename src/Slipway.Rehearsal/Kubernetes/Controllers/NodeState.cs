@@ -18,8 +18,14 @@ internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
     /// <summary>Counts boots: pods that were started in an earlier one have to start again.</summary>
     public int Boot { get; set; } = 1;
 
-    /// <summary>A CNI configuration has been written. It outlives the agent's pod and a reboot, but not a wipe.</summary>
+    /// <summary>A CNI configuration has been written. It outlives the agent's pod, and up to Talos 1.13 a reboot, but not a wipe.</summary>
     public bool HasNetwork { get; set; }
+
+    /// <summary>The machine's boot in which the kubelet last started.</summary>
+    public string? BootId { get; set; } = kubelet.BootId?.Invoke();
+
+    /// <summary>True from a boot without a CNI configuration until a CNI's pod starts. The pod's status is still that of the last boot.</summary>
+    public bool AwaitsCniPod { get; set; }
 
     /// <summary>The API server has refused Talos' last update of the Node.</summary>
     public bool IsRefused { get; set; }

@@ -136,6 +136,7 @@ internal sealed class PodController(
             run.Boot = node.Boot;
             run.IsStarted = false;
             run.StartAt = now + takes;
+            run.IsOnFlannel = !pod.Json.Flag("spec", "hostNetwork") && node.Kubelet.Traces.HasFlannel && !RunsCiliumAgent(node);
             objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Waiting(status, pod, now));
             queue.Add(this, ObjectKey.Create(pod), takes);
         }
@@ -143,16 +144,31 @@ internal sealed class PodController(
         {
             objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Waiting(status, pod, now, reason, message));
         }
+        else if (run.IsOnFlannel && App(pod) == "hubble-relay")
+        {
+            // Cilium does not manage a pod that got its address from flannel, so the relay reaches no agent (cilium/cilium#13025).
+            objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Waiting(status, pod, now, PodStatus.CrashLoop));
+        }
         else if (now >= run.StartAt)
         {
             run.IsStarted = true;
+            node.Kubelet.Traces.NoteStart(App(pod));
+            node.AwaitsCniPod &= App(pod) is not ("cilium" or "flannel");
             objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Running(status, pod, node, now));
         }
     }
 
+    private static string? App(StoredObject pod) => pod.Json.Text("metadata", "labels", "k8s-app");
+
+    private bool RunsCiliumAgent(NodeState node) =>
+        index
+            .On(node.Kubelet.Name)
+            .Select(pod => objects.Find(BuiltInResources.Pods, pod.Namespace, pod.Name))
+            .Any(pod => pod is not null && App(pod) == "cilium" && Conditions.IsTrue(pod.Json, "Ready"));
+
     /// <summary>A pod with an address of its own gets it from the agent.</summary>
     private static TimeSpan TimeAfterReboot(StoredObject pod) =>
-        pod.Json.Text("metadata", "labels", "k8s-app") == "cilium" ? s_agentRestartTime
+        App(pod) == "cilium" ? s_agentRestartTime
         : pod.Json.Flag("spec", "hostNetwork") ? s_startTime
         : s_agentRestartTime + s_startTime;
 
@@ -291,6 +307,8 @@ internal sealed class PodController(
         public int Boot { get; set; }
 
         public bool IsStarted { get; set; }
+
+        public bool IsOnFlannel { get; set; }
 
         public DateTimeOffset? StartAt { get; set; }
 

@@ -52,6 +52,8 @@ internal sealed class CiliumAgents(
     /// <summary>Finds the time of a node's last install or wipe.</summary>
     public Func<string, DateTimeOffset?> FindInstall { get; init; } = _ => null;
 
+    public Func<string, OldNatRules> FindOldRules { get; init; } = _ => OldNatRules.None;
+
     public async Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken) =>
         CheckedCommands.FindRefusal(command.Arguments)
         ?? command.Container switch
@@ -242,7 +244,7 @@ internal sealed class CiliumAgents(
         };
 
     /// <summary>Output of <c>iptables-save</c>.</summary>
-    private static string Iptables(AgentView agent)
+    private string Iptables(AgentView agent)
     {
         var hasKubeProxy = agent.Has(Misconfiguration.KubeProxyRules) || agent.Config("kube-proxy-replacement") == "false";
         var nat = hasKubeProxy
@@ -260,7 +262,7 @@ internal sealed class CiliumAgents(
         return $"""
             *nat
             :PREROUTING ACCEPT [0:0]
-            {nat}COMMIT
+            {nat}{FindOldRules(agent.Node).Iptables}COMMIT
             *filter
             :INPUT ACCEPT [0:0]
             :CILIUM_INPUT - [0:0]
