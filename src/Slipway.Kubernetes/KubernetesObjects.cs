@@ -46,6 +46,7 @@ internal static class KubernetesObjects
             OsImage = (string?)node["status"]?["nodeInfo"]?["osImage"] ?? "",
             BootId = (string?)node["status"]?["nodeInfo"]?["bootID"],
             MemoryMib = ValidatorMemory.ToBytes(node["status"]?["capacity"]?["memory"]?.ToString()) >> 20,
+            OldNetworkBoot = node["metadata"]?["annotations"]?[KubernetesNode.OldNetworkAnnotation]?.ToString(),
             IsCordoned = IsCordoned(node),
             IsCordonedByUs = IsCordonedByUs(node),
             IsCordonedByTalos = IsCordonedByTalos(node),

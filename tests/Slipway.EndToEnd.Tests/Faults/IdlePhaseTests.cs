@@ -21,6 +21,8 @@ public sealed class IdlePhaseTests
         PhaseIds.Installers,
         PhaseIds.ApiServers,
         PhaseIds.BootEntries,
+        PhaseIds.Cni,
+        PhaseIds.OldRules,
         PhaseIds.Registration,
         PhaseIds.ValidatorSettings,
         PhaseIds.Upgrade,

@@ -13,7 +13,7 @@ public sealed class DayZeroTests
                 .Select(field => (string)field.GetRawConstantValue()!)
                 .Concat([PhaseIds.ValidatorSettings, PhaseIds.Keys, PhaseIds.Validators, PhaseIds.ValidatorRestart, PhaseIds.Identities])
                 .Concat([PhaseIds.Installers, PhaseIds.KeptNetwork, PhaseIds.InstallWorkers, PhaseIds.UpgradeWorkers])
-                .Concat([PhaseIds.ApiServers, PhaseIds.BootEntries])
+                .Concat([PhaseIds.ApiServers, PhaseIds.BootEntries, PhaseIds.Cni, PhaseIds.OldRules])
                 .Order(StringComparer.Ordinal),
             DayZero.Phases.Select(phase => phase.Id).Order(StringComparer.Ordinal)
         );

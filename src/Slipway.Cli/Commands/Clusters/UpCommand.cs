@@ -21,8 +21,8 @@ public sealed class UpCommand : SlipwayCommand
     private readonly Option<bool> _outage = new("--allow-pod-network-outage")
     {
         Description =
-            "allow changes to the routing mode, masquerading mode or IPAM of a running Cilium; pods lose their "
-            + "connections, and may have to be recreated",
+            "allow replacing flannel and kube-proxy with Cilium, and changes to the routing mode, masquerading mode or IPAM of a running "
+            + "Cilium; pods lose their connections, and may have to be recreated",
     };
 
     private readonly Option<bool> _bootstrap = new("--bootstrap-etcd")
@@ -119,7 +119,10 @@ public sealed class UpCommand : SlipwayCommand
         );
         TalosconfigWarnings.Print(context, session);
         var operations = session.Operations(context);
-        var up = EndpointMove.AddTo(UpOperation.Create(context.Get(_bootstrap)), ClusterSession.Source(context, _rebootMode.Into(input, context)));
+        var up = EndpointMove.AddTo(
+            UpOperation.Create(context.Get(_bootstrap)),
+            ClusterSession.Source(context, _rebootMode.Into(input, context))
+        );
         if (isDryRun)
         {
             OperationCommand.Print(context, await operations.PlanAsync(up, cancellationToken));

@@ -139,14 +139,26 @@ internal static class ImportWriter
             return $"'slipway validate{option}' lists the placeholders that need a value";
         }
 
-        if (imported.Draft is null)
+        if (imported.Draft is null && !imported.ReplacesNetworking)
         {
             return $"'slipway plan{option}' shows what 'slipway up' would change in the cluster";
         }
 
-        var needsRegistry = SpecWriter.NeedsRegistry(imported.Draft) || NamesInstallerOfValidator(imported);
-        var commands = SpecWriter.ListNextCommands(imported.Draft, needsRegistry).Select(command => $"'{command}{option}'");
+        var commands = ListNextCommands(imported).Select(command => $"'{command}{option}'");
         return $"run {string.Join(", then ", commands)}, which shows its plan before it changes anything";
+    }
+
+    private static IEnumerable<string> ListNextCommands(ImportedSpec imported)
+    {
+        const string Up = "slipway up";
+        var commands = imported.Draft is { } draft
+            ? SpecWriter.ListNextCommands(draft, SpecWriter.NeedsRegistry(draft) || NamesInstallerOfValidator(imported))
+            : [Up];
+        return commands.Select(command =>
+            imported.ReplacesNetworking && command.StartsWith(Up, StringComparison.Ordinal)
+                ? $"{command} --allow-pod-network-outage"
+                : command
+        );
     }
 
     /// <summary>An import keeps an installer from the operator's own registry, and that image lacks a newly chosen filter.</summary>

@@ -40,7 +40,10 @@ public static class ClusterImport
             );
         }
 
-        var imported = Create(cluster, new SpecTree(cluster, draft), output);
+        var imported = Create(cluster, new SpecTree(cluster, draft), output) with
+        {
+            ReplacesNetworking = LiveCilium.ReplacesTalosNetworking(cluster.Cluster),
+        };
         return chosen == DraftChoices.None ? imported : imported with { Draft = draft.Draft };
     }
 

@@ -22,6 +22,9 @@ public sealed record ImportedSpec(string Text, IReadOnlyDictionary<string, Sensi
     /// <summary>The draft with the operator's choices; null if the cluster was imported as it is.</summary>
     internal SpecDraft? Draft { get; init; }
 
+    /// <summary>True if 'up' will replace flannel or kube-proxy, which needs the operator's approval.</summary>
+    internal bool ReplacesNetworking { get; init; }
+
     /// <summary>False for an error that stays when all placeholders have values: one at a plain value of cluster.yaml.</summary>
     public bool MayBeOfPlaceholder(Diagnostic error)
     {

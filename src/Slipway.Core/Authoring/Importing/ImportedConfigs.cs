@@ -91,7 +91,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
         return [.. patches, new Sensitive(Placeholders.TaskLine($"{problem}: {WriteByHand}"))];
     }
 
-    /// <summary>The living config. If Cilium is yet to be installed, host DNS and kube-proxy are set to match it.</summary>
+    /// <summary>The living config. If Cilium is yet to be installed, host DNS, kube-proxy and flannel are set to match it.</summary>
     private Sensitive Wanted(LiveNode node)
     {
         var live = WithRenderedOff(WithLinks(WithHostname(node), node), spec.Nodes.First(other => other.Name == node.Name));
@@ -100,10 +100,13 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
             return live;
         }
 
+        var turnsOffFlannel = node.Role == NodeRole.ControlPlane && HasPlugin(node.Read);
         var forCilium = TalosPatches
             .For(node.Read, Request(node, []))
             .Where(patch =>
-                patch.Name.Contains("host-dns", StringComparison.Ordinal) || patch.Name.Contains("kube-proxy-off", StringComparison.Ordinal)
+                patch.Name.Contains("host-dns", StringComparison.Ordinal)
+                || patch.Name.Contains("kube-proxy-off", StringComparison.Ordinal)
+                || (patch.Name.Contains("cni-none", StringComparison.Ordinal) && turnsOffFlannel)
             );
         return ConfigPatcher.Apply("config", live.Reveal(), [.. forCilium], node.Talos).Config ?? live;
     }

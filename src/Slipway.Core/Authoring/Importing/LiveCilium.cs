@@ -101,12 +101,19 @@ internal sealed class LiveCilium(JsonObject values)
         }
     }
 
+    /// <summary>True if the cluster runs Talos' own flannel or kube-proxy and no other CNI, so that 'up' can replace them.</summary>
+    public static bool ReplacesTalosNetworking(ClusterObservation cluster) =>
+        cluster is { Release: null, HasReadyAgents: false, OtherNetworking.Count: > 0 }
+        && cluster.OtherNetworking.All(CniReplacement.IsFromTalos);
+
     private static void ReportMissingRelease(ClusterObservation cluster, ImportOutput output)
     {
         var others = cluster.OtherNetworking;
-        if (others is [{ Name: OtherNetworking.KubeProxy }] && !cluster.HasReadyAgents)
+        if (ReplacesTalosNetworking(cluster))
         {
-            output.Note("Cilium replaces kube-proxy, whose DaemonSet you must delete first: 'slipway up' prints the steps");
+            output.Note(
+                $"Cilium replaces {OtherNetworking.Describe(others)}. That reboots every node, and interrupts pod traffic until then"
+            );
         }
         else if (others.Count > 0)
         {

@@ -7,6 +7,8 @@ namespace Slipway.Core.Refusals;
 /// <summary>Refuses what takes the network away from pods or nodes, such as another kind of network, or a second one.</summary>
 internal static class PodNetworkRefusals
 {
+    private const string Replace = "slipway up --allow-pod-network-outage";
+
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         [
             .. Outages(desired, observed),
@@ -58,23 +60,47 @@ internal static class PodNetworkRefusals
         }
 
         var found = OtherNetworking.Describe(others);
+        var foreign = others.FindAll(id => !CniReplacement.IsFromTalos(id));
+        if (foreign.Count > 0)
+        {
+            yield return new ChangeRefusal(
+                [],
+                $"Cilium cannot be installed alongside {found}: both would handle the same packets",
+                "no other CNI than Talos' own flannel",
+                found,
+                SuggestRemoval(desired, foreign, hasTalosDaemonSets: others.Count > foreign.Count)
+            );
+        }
+        else if (!desired.AllowsPodNetworkOutage || !desired.Concerns(CiliumPlanner.Target))
+        {
+            yield return new ChangeRefusal(
+                [],
+                $"Cilium replaces {found}, and pods have no working network until their node has rebooted",
+                "approval of the outage, in a run for the whole cluster",
+                found,
+                $"accept the outage with '{Replace}'"
+            );
+        }
+    }
+
+    private static string SuggestRemoval(DesiredState desired, List<ManifestId> foreign, bool hasTalosDaemonSets)
+    {
+        if (foreign.Exists(id => id.Name == CiliumPlanner.Release))
+        {
+            return "to leave a Cilium in kube-system as it is, set cilium.owner: other. To let Slipway manage it, make it the release "
+                + "cilium in kube-system ('helm upgrade --install --take-ownership' with its values), remove it from Talos' "
+                + "manifests, and run 'slipway import' again";
+        }
+
         // After an import, the state folder has no kubeconfig yet.
-        var commands = others
+        var commands = foreign
             .Select(id => $"'kubectl --kubeconfig admin.kubeconfig -n {id.Namespace} delete daemonset {id.Name}'")
             .Prepend("'slipway kubeconfig admin.kubeconfig'");
         var buildsInstaller = desired.Spec.Nodes.Any(node => NodeImage.Select(desired.Spec, node).IsBuiltByUp);
         var prepare = buildsInstaller ? "first check that Docker or Podman runs, because 'up' builds an installer. Then " : "";
-        yield return new ChangeRefusal(
-            [],
-            $"Cilium cannot be installed alongside {found}: both would handle the same packets",
-            "no other CNI, and no kube-proxy",
-            found,
-            others.Exists(id => id.Name == CiliumPlanner.Release)
-                ? "to leave a Cilium in kube-system as it is, set cilium.owner: other. To let Slipway manage it, make it the release "
-                    + "cilium in kube-system ('helm upgrade --install --take-ownership' with its values), remove it from Talos' "
-                    + "manifests, and run 'slipway import' again"
-                : $"to switch to Cilium, {prepare}run {string.Join(", then ", commands)}, then 'slipway up'. Pods have no working "
-                    + "network until you also reboot the nodes with 'slipway reboot --all'"
-        );
+        var finish = hasTalosDaemonSets
+            ? $"'{Replace}'. Pods have no working network until that run has rebooted their node"
+            : "'slipway up'. Pods have no working network until you also reboot the nodes with 'slipway reboot --all'";
+        return $"to switch to Cilium, {prepare}run {string.Join(", then ", commands)}, then {finish}";
     }
 }

@@ -201,6 +201,12 @@ public sealed record KubernetesNode(
 
     internal UpgradeMark? Upgrade { get; init; }
 
+    /// <summary>The annotation that holds <see cref="OldNetworkBoot"/>.</summary>
+    internal const string OldNetworkAnnotation = "slipway.dev/old-network-boot";
+
+    /// <summary>The ID of the boot in which the node ran the networking that Cilium has replaced; null if it never did.</summary>
+    internal string? OldNetworkBoot { get; init; }
+
     internal bool IsControlPlane => Labels.ContainsKey("node-role.kubernetes.io/control-plane");
 
     /// <summary>By the node controller's message for a node without a heartbeat (Kubernetes: pkg/controller/nodelifecycle).</summary>

@@ -31,6 +31,10 @@ public static class PhaseIds
     internal const string Installers = "installers";
     internal const string ApiServers = "api-servers";
     internal const string BootEntries = "boot-entries";
+    internal const string Cni = "cni";
+
+    internal const string OldRules = "old-rules";
+
     internal const string KeptNetwork = "kept-network";
     internal const string InstallWorkers = "install-workers";
     internal const string UpgradeWorkers = "upgrade-workers";

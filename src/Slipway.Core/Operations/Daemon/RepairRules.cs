@@ -44,6 +44,7 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
         action switch
         {
             { Cost: ActionCost.Install } => "it installs a machine",
+            { Phase: PhaseIds.Cni or PhaseIds.OldRules } => "it replaces the pod network",
             { Phase: PhaseIds.Installers } => "the daemon builds no installer",
             { Downgrade: { } ahead } => $"it would downgrade {ahead.Product} from {ahead.Runs} to {ahead.Wanted}",
             { IsIrreversible: true } or { Phase: PhaseIds.Secrets } => "no rollback could undo it",

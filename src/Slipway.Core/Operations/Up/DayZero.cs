@@ -43,6 +43,7 @@ internal static class DayZero
         new(PhaseIds.ApiServers, "Repair API servers that do not start", KubernetesPlanner.PlanRepairs, KubernetesPhase.ForRepairs),
         new(PhaseIds.Firewalls, "Open the firewalls of other nodes", FirewallPlanner.Plan, FirewallsPhase.For) { ReachesOthers = true },
         new(PhaseIds.Registration, "Register nodes missing in Kubernetes", RegistrationPlanner.Plan, RegistrationPhase.For),
+        new(PhaseIds.Cni, "Install Cilium before any reboot", PlanCni, run => CniPhase.For(run, () => ThrowIfHarmful(run))),
         new(PhaseIds.ValidatorSettings, "Change the settings of validators", ValidatorPlanner.Update, run =>
             ValidatorsPhase.For(run, ValidatorStage.BeforeNodes)
         ),
@@ -66,11 +67,10 @@ internal static class DayZero
         new(PhaseIds.UpgradeWorkers, "Upgrade new workers", BootstrapOrder.UpgradesAfter, run =>
             UpgradePhase.For(run, UpgradeStage.AfterConfig)
         ),
+        new(PhaseIds.OldRules, "Reboot nodes that ran another pod network", CniReplacement.PlanReboots, OldRulesPhase.For),
         new(PhaseIds.Uncordon, "Uncordon nodes that a run has drained", UncordonPlanner.Plan, UncordonPhase.For),
         new(PhaseIds.Taints, "Taints of workers", TaintPlanner.Plan, TaintsPhase.For),
-        new(PhaseIds.Cilium, "Install Cilium", CiliumPlanner.Plan, run =>
-            CiliumPhase.For(run, () => HarmfulChangesCheck.ThrowIfAny(run.Wanted, run.Facts))
-        ),
+        new(PhaseIds.Cilium, "Install Cilium", CiliumPlanner.Plan, run => CiliumPhase.For(run, () => ThrowIfHarmful(run))),
         new(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For),
         new(PhaseIds.Policies, "Network policies", PolicyPlanner.Plan, PoliciesPhase.For),
         new(PhaseIds.Keys, "Store the keys of validators", IdentitySecrets.Plan, run =>
@@ -113,4 +113,12 @@ internal static class DayZero
     public static FactGatherer Gatherer(RunContext run) =>
         // The sequence must stay lazy: creating the last phase calls this method again.
         FactGatherer.For(run, FirewallPlanner.Others(run.Wanted), Phases.Select(phase => phase.Create(run).Objects).OfType<ObjectFacts>());
+
+    private static void ThrowIfHarmful(RunContext run) => HarmfulChangesCheck.ThrowIfAny(run.Wanted, run.Facts);
+
+    private static IReadOnlyList<PlannedAction> PlanCni(DesiredState desired, ObservedState observed)
+    {
+        var later = Phases.SkipWhile(phase => phase.Id != PhaseIds.Cni).Skip(1).TakeWhile(phase => phase.Id != PhaseIds.Cilium);
+        return CniReplacement.PlanInstall(desired, observed, () => later.SelectMany(phase => phase.Plan(desired, observed)));
+    }
 }

@@ -105,7 +105,7 @@ public static class Planner
                     result.Add(action with { Changes = remaining });
                 }
             }
-            else if (!IsValidatorUpdate(action) && !IsRepairedApiServer(action, actions))
+            else if (!IsValidatorUpdate(action) && !IsRepairedApiServer(action, actions) && !IsDoneEarlier(action, result))
             {
                 result.Add(action);
             }
@@ -113,6 +113,15 @@ public static class Planner
 
         return result;
     }
+
+    /// <summary>Cilium is installed once, and any reboot removes the rules of the previous pod network.</summary>
+    private static bool IsDoneEarlier(PlannedAction action, List<PlannedAction> earlier) =>
+        action.Phase switch
+        {
+            PhaseIds.Cilium => earlier.Exists(other => other.Phase == PhaseIds.Cni),
+            PhaseIds.OldRules => earlier.Exists(other => other.Target == action.Target && CniReplacement.GoesDown(other)),
+            _ => false,
+        };
 
     private static bool IsRepairedApiServer(PlannedAction action, List<PlannedAction> actions) =>
         action.Phase == PhaseIds.Kubernetes

@@ -32,8 +32,8 @@ internal static class ToolNetwork
         else if ((patched ?? plugin) is null && !IsPatched("KubeFlannelCNIConfig", "/cluster/network/cni"))
         {
             draft.Output.Note(
-                "the files set no CNI, so a cluster created from them runs flannel. The spec uses Cilium instead: 'slipway up' refuses a "
-                    + "running cluster until flannel and kube-proxy are deleted"
+                "the files set no CNI, so a cluster created from them runs flannel. The spec uses Cilium instead: in a running "
+                    + "cluster, 'slipway up --allow-pod-network-outage' replaces flannel and kube-proxy"
             );
         }
         else if (

@@ -11,19 +11,27 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
 
     public static CiliumStatus For(RunContext run) => new(run.Kubernetes, RegisteredNodes.For(run), run.Wanted, run.Facts, run.Options);
 
-    public Verification Verify() =>
+    public Verification Verify() => CreateVerification(CheckReadyAsync);
+
+    /// <summary>Leaves out Hubble's relay and UI, which may have started on the previous pod network.</summary>
+    public Verification VerifyAgents() => CreateVerification(token => CheckReadyAsync(withHubble: false, token));
+
+    public Task<Verdict> CheckReadyAsync(CancellationToken cancellationToken) =>
+        CheckReadyAsync(withHubble: TakesOrdinaryPods(desired), cancellationToken);
+
+    private Verification CreateVerification(Func<CancellationToken, Task<Verdict>> check) =>
         new(
-            [new Condition("Cilium's agents and operator are ready", null, CheckReadyAsync)],
+            [new Condition("Cilium's agents and operator are ready", null, check)],
             // They restart one after the other.
             options.CiliumTimeout + (s_restart * desired.ActiveNodes.Count)
         );
 
-    public async Task<Verdict> CheckReadyAsync(CancellationToken cancellationToken)
+    private async Task<Verdict> CheckReadyAsync(bool withHubble, CancellationToken cancellationToken)
     {
         var workloads = (await kubernetes.WorkloadsAsync(CiliumPlanner.ReleaseNamespace, cancellationToken))
             .Where(workload =>
                 workload.Name is "cilium" or "cilium-operator" or "cilium-envoy"
-                || (workload.Name is "hubble-relay" or "hubble-ui" && TakesOrdinaryPods(desired))
+                || (workload.Name is "hubble-relay" or "hubble-ui" && withHubble)
             )
             .ToList();
 

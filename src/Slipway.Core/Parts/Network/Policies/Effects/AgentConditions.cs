@@ -15,7 +15,7 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
     public static AgentConditions For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log);
 
     /// <summary>True when this run has changed Cilium or a policy.</summary>
-    public bool HasChanges => effects.Done.Any(action => action.Phase is PhaseIds.Cilium or PhaseIds.Policies);
+    public bool HasChanges => effects.Done.Any(action => action.Phase is PhaseIds.Cni or PhaseIds.Cilium or PhaseIds.Policies);
 
     /// <summary>Each agent has the stored version of the run's policies, and none of Slipway's that was deleted.</summary>
     public IEnumerable<Condition> CreateLoaded()
