@@ -48,6 +48,22 @@ internal static unsafe partial class Libc
         }
     }
 
+    /// <summary>.NET's sockets do not support netlink. Negative with <see cref="Marshal.GetLastPInvokeError"/>.</summary>
+    [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]
+    public static partial int Socket(int family, int type, int protocol);
+
+    /// <summary>read(2). Negative with <see cref="Marshal.GetLastPInvokeError"/>.</summary>
+    public static int Read(int file, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+        {
+            return (int)Read(file, start, (nuint)buffer.Length);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
+    private static partial nint Read(int file, byte* data, nuint length);
+
     [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
     private static partial nint SystemCall(nint number, nint first, byte* second, nuint third);
 

@@ -34,6 +34,7 @@ internal static class ProbeApplication
           send ADDRESS:PORT         sends UDP packets of one byte, and expects no answer: --rate 1000 (a second) --seconds 5
           overflow                  loses 1,500 datagrams at a socket of its own, on a free port: --first-port 0 --last-port 0
           bpf                       measures the run time of the node's BPF programs: --seconds 5
+          nftables                  lists the nftables tables that have a NAT chain
 
         --key NUMBER must be the same on both sides: 'serve' ignores everybody else. --wait SECONDS waits until 'serve' answers.
         Exit codes: 0 answered or measured, 1 not answered, 2 bad arguments, 3 could not measure.
@@ -85,6 +86,7 @@ internal static class ProbeApplication
             "send" => GuardCommands.Send(args),
             "overflow" => GuardCommands.Overflow(args),
             "bpf" => BpfCommand.Run(args),
+            "nftables" => NftablesCommand.Run(args),
             "throughput" => ThroughputCommand.Run(args),
             _ => throw new ArgumentException($"unknown command '{args.Command}'; see slipway-probe --help"),
         };

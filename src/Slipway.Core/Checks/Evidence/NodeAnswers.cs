@@ -24,6 +24,9 @@ public sealed record NodeAnswers
 
     public Answer<IReadOnlyList<IptablesRule>> Iptables { get; init; } = Answer.NotAsked<IReadOnlyList<IptablesRule>>();
 
+    /// <summary>The nftables tables that have a NAT chain; null if no probe pod was started for them.</summary>
+    internal Answer<IReadOnlyList<string>>? NatTables { get; init; }
+
     public Answer<IReadOnlyList<QueueDiscipline>> Queues { get; init; } = Answer.NotAsked<IReadOnlyList<QueueDiscipline>>();
 
     /// <summary>As Talos reports them.</summary>

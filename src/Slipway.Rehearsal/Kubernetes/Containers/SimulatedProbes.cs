@@ -7,7 +7,7 @@ namespace Slipway.Rehearsal.Kubernetes.Containers;
 /// <summary>
 /// Pods with slipway-probe. They tell who may reach whom; simulated machines have no network to measure, and no figure is made up.
 /// </summary>
-internal sealed class SimulatedProbes(SimulatedConnections connections)
+internal sealed class SimulatedProbes(SimulatedConnections connections, Func<string, OldNatRules> findOldRules)
 {
     public const string Container = "probe";
 
@@ -28,6 +28,7 @@ internal sealed class SimulatedProbes(SimulatedConnections connections)
                 connections.Connect(pod, end)
             ),
             ["syn", var target, ..] when IPEndPoint.TryParse(target, out var end) => Answer("syn", connections.SendSyn(end)),
+            ["nftables", ..] => ListNatTables(pod),
             ["resolve", var name, ..] => Answer("resolve", connections.Resolve(pod, name), "192.0.2.80"),
             ["datagram", _, "--size", var size, ..] when int.TryParse(size, out var bytes) => Answer("datagram", connections.Send(bytes)),
             _ => new CommandAnswer(
@@ -37,6 +38,12 @@ internal sealed class SimulatedProbes(SimulatedConnections connections)
                 )
             ),
         };
+
+    private CommandAnswer ListNatTables(JsonObject pod)
+    {
+        var tables = findOldRules($"{pod["spec"]?["nodeName"]}").Tables;
+        return new(0, JsonSerializer.Serialize(new { command = "nftables", natTables = tables }));
+    }
 
     private static CommandAnswer Answer(string command, string outcome, params string[] addresses) =>
         new(

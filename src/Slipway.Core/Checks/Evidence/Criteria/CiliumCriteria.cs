@@ -65,7 +65,17 @@ internal static class CiliumCriteria
     {
         var values = answers.Desired.CiliumValues;
         var masquerades = ChartDefaults.IsOn(values, "enableIPv4Masquerade") && !ChartDefaults.IsOn(values, "bpf/masquerade");
-        return answers.PerNode(node => node.Iptables, rules => IptablesJudge.Judge(rules, masquerades));
+        var withFlannel = answers.Nodes.Where(node => CniReplacement.HasFlannelLink(node.Links));
+        return
+        [
+            .. answers.PerNode(node => node.Iptables, rules => IptablesJudge.Judge(rules, masquerades)),
+            .. Proof.PerNode(
+                answers.Nodes.Where(node => node.NatTables is not null),
+                node => node.NatTables!,
+                tables => IptablesJudge.JudgeNftables(tables, masquerades)
+            ),
+            .. Proof.Group(withFlannel.Select(node => (node.Node, (string?)"talosctl get links", IptablesJudge.FlannelLink))),
+        ];
     }
 
     private static IEnumerable<Proof> JudgeInstalled(ClusterAnswers answers)
@@ -179,10 +189,13 @@ internal static class CiliumCriteria
         yield return Proof.From(answers.Workloads, workloads =>
         {
             var left = workloads.Where(workload => s_replacedWorkloads.Contains(workload.Name)).Select(workload => workload.Name).ToList();
+            var hasCilium = workloads.Any(workload => workload.Name == "cilium");
             return Verdict.PassIf(
                 left.Count == 0,
                 left.Count == 0 ? "no kube-proxy" : $"{string.Join(", ", left)} still there",
-                "delete it with kubectl; Talos does not bring it back"
+                hasCilium
+                    ? "delete it with kubectl; Talos does not bring it back"
+                    : "keep it until Cilium replaces it; see docs/reference/cilium.md#replacing-another-cni"
             );
         });
         foreach (var proof in answers.PerNode(node => node.Status, Judge))
@@ -263,10 +276,31 @@ internal static class IptablesJudge
     /// <summary>Since Kubernetes 1.28 kubelet creates only these chains (IPTablesOwnershipCleanup).</summary>
     private static readonly string[] s_kubelet = ["KUBE-FIREWALL", "KUBE-KUBELET-CANARY"];
 
+    private const string RebootForOtherCni = "another CNI or program added these rules; after it is removed, reboot the node";
+
+    /// <summary>The verdict on a node that has flannel's link, and therefore also its rules.</summary>
+    public static Verdict FlannelLink { get; } =
+        Verdict.Fail("flannel has run since the node booted", "flannel leaves its rules behind: reboot the node");
+
+    /// <param name="tables">The nftables tables that have a NAT chain.</param>
+    /// <inheritdoc cref="Judge"/>
+    public static Verdict JudgeNftables(IReadOnlyList<string> tables, bool masquerades)
+    {
+        // iptables stores its own NAT rules in the table nat.
+        var others = tables.Where(table => table != "nat").ToList();
+        var forbidden = masquerades ? others.FindAll(table => table == OtherNetworking.KubeProxy || IsFlannel(table)) : others;
+        if (forbidden.Count > 0)
+        {
+            return Verdict.Fail($"nftables has NAT chains in {string.Join(", ", forbidden)}", RebootForOtherCni);
+        }
+
+        return masquerades ? Verdict.NotApplicable("nftables has no rules for Services") : Verdict.Pass("nftables has no other NAT chains");
+    }
+
     /// <param name="masquerades">The spec asks Cilium for NAT in iptables.</param>
     public static Verdict Judge(IReadOnlyList<IptablesRule> rules, bool masquerades = false)
     {
-        var forbidden = rules.Where(rule => IsKubeProxy(rule) || (IsNat(rule) && !masquerades)).ToList();
+        var forbidden = rules.Where(rule => IsKubeProxy(rule) || (IsNat(rule) && (!masquerades || IsFlannel(rule.Chain)))).ToList();
         var shown = forbidden.Count > 0 ? forbidden : rules;
         return Summarize(rules.Count, forbidden, masquerades) with { Details = [.. shown.Select(Describe).Distinct().Take(50)] };
     }
@@ -275,10 +309,7 @@ internal static class IptablesJudge
     {
         if (forbidden.Count > 0)
         {
-            var fix = forbidden.Exists(IsKubeProxy)
-                ? "kube-proxy leaves its rules behind: reboot the node"
-                : "set cilium.masquerade to ebpf or none, then run 'slipway up'";
-            return Verdict.Fail($"{forbidden.Count} of {total} rules are kube-proxy's or for NAT", fix);
+            return Verdict.Fail($"{forbidden.Count} of {total} rules are kube-proxy's or for NAT", SuggestFix(forbidden));
         }
 
         if (total == 0)
@@ -293,6 +324,20 @@ internal static class IptablesJudge
             ? Verdict.NotApplicable($"{total} rules, none for Services; the spec selects iptables masquerading")
             : Verdict.Pass($"{total} rules, none for Services or NAT");
     }
+
+    private static string SuggestFix(List<IptablesRule> forbidden)
+    {
+        if (forbidden.Exists(IsKubeProxy))
+        {
+            return "kube-proxy leaves its rules behind: reboot the node";
+        }
+
+        return forbidden.Exists(rule => rule.Chain.StartsWith("CILIUM", StringComparison.Ordinal))
+            ? "set cilium.masquerade to ebpf or none, then run 'slipway up'"
+            : RebootForOtherCni;
+    }
+
+    private static bool IsFlannel(string chainOrTable) => chainOrTable.StartsWith("flannel", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsKubeProxy(IptablesRule rule) =>
         (rule.Chain.StartsWith("KUBE-", StringComparison.Ordinal) && !s_kubelet.Contains(rule.Chain))

@@ -60,6 +60,14 @@ public static class EvidenceGatherer
         var answers = await agentQueries;
         var cpus = await new CpuPlacementReader(run.Kubernetes, run.Ports.Fleet).ReadAsync(run.Desired.Spec.Nodes, cancellationToken);
         var filtered = await filters.EndAsync(cancellationToken);
+        var natTables =
+            program is null || OtherNetworking.KeepsKubeProxy(run.Wanted)
+                ? []
+                : await new NftablesReader(run.Kubernetes, run.Facts, run.Ports.Time).ReadAsync(
+                    run.Desired.Spec.Nodes,
+                    program,
+                    cancellationToken
+                );
         var idleNodes = await FindNodesWithoutValidatorAsync(run, agents, cancellationToken);
 
         var provoker = new GuardProvoker(run.Kubernetes, run.Ports.Fleet, run.Wanted, run.Facts, run.Ports.Time);
@@ -74,6 +82,7 @@ public static class EvidenceGatherer
                 Trial = node.Node == provoked?.Name ? trial : null,
                 IsValidatorAbsent = idleNodes.Contains(node.Node),
                 Checks = examined.Checks,
+                NatTables = natTables.GetValueOrDefault(node.Node),
                 Protection = protections.GetValueOrDefault(node.Node),
                 ValidatorCpus = cpus[node.Node],
             }

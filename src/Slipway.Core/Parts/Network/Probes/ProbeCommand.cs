@@ -96,6 +96,9 @@ public sealed record ProbeCommand
     /// <summary>Measures the node's BPF programs, from a pod with <see cref="ProbePod.SeesBpf"/>.</summary>
     public static ProbeCommand Bpf(TimeSpan time) => new(time, "bpf", "--seconds", Number(time.TotalSeconds));
 
+    /// <summary>Lists the node's NAT tables, from a pod with <see cref="ProbePod.SeesNftables"/>.</summary>
+    internal static ProbeCommand Nftables { get; } = new(TimeSpan.FromSeconds(5), "nftables");
+
     /// <summary>Fills TCP streams to a pod that serves.</summary>
     public static ProbeCommand Throughput(IPAddress address, int port, int streams, TimeSpan time) =>
         new(

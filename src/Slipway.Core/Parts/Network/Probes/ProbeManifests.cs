@@ -177,11 +177,23 @@ internal sealed record ProbeManifests(string Run, ulong Key)
         new()
         {
             ["runAsUser"] = 0,
-            ["capabilities"] = new JsonObject
-            {
-                ["add"] = PolicyJson.Texts(["NET_RAW", "SYS_NICE", .. pod.SeesBpf ? (string[])["SYS_ADMIN"] : []]),
-            },
+            ["capabilities"] = new JsonObject { ["add"] = PolicyJson.Texts([.. ListCapabilities(pod)]) },
         };
+
+    private static IEnumerable<string> ListCapabilities(ProbePod pod)
+    {
+        yield return "NET_RAW";
+        yield return "SYS_NICE";
+        if (pod.SeesBpf)
+        {
+            yield return "SYS_ADMIN";
+        }
+
+        if (pod.SeesNftables)
+        {
+            yield return "NET_ADMIN";
+        }
+    }
 
     /// <summary>As the strictest Pod Security Standard demands it.</summary>
     private static JsonObject Powerless() =>
@@ -238,6 +250,9 @@ public sealed record ProbePod(string Name, string Node)
 
     /// <summary>May look at all BPF programs of the node, which takes root's rights there. Only without <see cref="Namespace"/>.</summary>
     public bool SeesBpf { get; init; }
+
+    /// <summary>May list nftables, which requires CAP_NET_ADMIN. Only with <see cref="HostNetwork"/>.</summary>
+    internal bool SeesNftables { get; init; }
 
     /// <summary>Runs 'slipway-probe serve' on this port, UDP and TCP, behind a Service of the same port.</summary>
     public int? Serve { get; init; }

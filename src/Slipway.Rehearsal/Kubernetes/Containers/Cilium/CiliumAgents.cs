@@ -60,7 +60,7 @@ internal sealed class CiliumAgents(
         {
             ValidatorObjects.Container => await validators.RunAsync(pod, command, cancellationToken),
             Agent => Run(View(pod), [.. command.Arguments]),
-            SimulatedProbes.Container => new SimulatedProbes(_connections).Run(pod, command),
+            SimulatedProbes.Container => new SimulatedProbes(_connections, FindOldRules).Run(pod, command),
             _ => null,
         };
 

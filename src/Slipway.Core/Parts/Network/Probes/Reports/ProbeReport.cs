@@ -29,6 +29,9 @@ public sealed record ProbeReport
 
     public BpfReport? Bpf { get; init; }
 
+    /// <summary>Result of nftables: the names of the tables that have a NAT chain, in any address family.</summary>
+    public IReadOnlyList<string>? NatTables { get; init; }
+
     /// <summary>Result of overflow: datagrams that found the socket full. Of knock: connections begun. Of send: datagrams sent.</summary>
     public long? Packets { get; init; }
 }
