@@ -16,6 +16,10 @@ internal sealed class NodesOption : Option<string[]>
         HelpName = "name|address,…";
     }
 
+    /// <summary>Creates the option of a command that always covers the whole cluster.</summary>
+    public static NodesOption ForFinding() =>
+        new("without a spec, find the cluster at these addresses (default: those in the talosconfig)");
+
     /// <summary>The nodes that were named, or else all.</summary>
     public IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSpec spec) =>
         ChosenNodes.Select(spec, spec.Nodes, context.Get(this) ?? []);

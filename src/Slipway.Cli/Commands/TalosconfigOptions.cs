@@ -2,7 +2,9 @@ using System.CommandLine;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
+using Slipway.Cli.Output;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Cli.Commands;
 
@@ -24,6 +26,73 @@ internal sealed class TalosconfigOptions(string purpose)
     };
 
     public IEnumerable<Option> All => [_file, _context];
+
+    /// <summary>Creates the options of a command that reads the cluster with <see cref="OpenSessionAsync"/>.</summary>
+    public static TalosconfigOptions ForReading() => new("read the cluster with this talosconfig instead of a spec");
+
+    public bool AreGiven(CommandContext context) => FindGiven(context, All) is not null;
+
+    /// <summary>Opens the spec, or describes the cluster of a talosconfig if the command has none.</summary>
+    /// <param name="nodes">The names and addresses that the command selects.</param>
+    /// <param name="openSpec">Null for <see cref="ClusterSession.OpenAsync"/>.</param>
+    public async Task<ClusterSession> OpenSessionAsync(
+        CommandContext context,
+        IReadOnlyList<string>? nodes,
+        CancellationToken cancellationToken,
+        Func<CommandContext, CancellationToken, Task<ClusterSession>>? openSpec = null
+    )
+    {
+        // Addresses are contacted directly, because Kubernetes may not list them. Names are looked up in the result.
+        var addresses = AddressLists.Split("--node", [.. nodes ?? []]).Where(text => IpText.TryParse(text.Trim('[', ']'), out _));
+        if (OpenInsteadOfSpec(context, [.. addresses]) is not { } known)
+        {
+            return await (openSpec ?? ClusterSession.OpenAsync)(context, cancellationToken);
+        }
+
+        try
+        {
+            context.Output.Note($"no spec: using {known.Path}, context {known.Context}");
+            var session = await ClusterSession.DescribeAsync(context, known, cancellationToken);
+            context.Output.Commands.WithoutSpec = new SpeclessCommands(ListWords(context), session.Spec.Nodes);
+            context.Output.Commands.Talosconfig = context.Get(_file) is null ? null : known.Path;
+            return session;
+        }
+        catch
+        {
+            await known.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>As <see cref="OpenSessionAsync"/>, for a command that always covers all nodes. Its --node only finds the cluster.</summary>
+    public async Task<ClusterSession> OpenWholeAsync(
+        CommandContext context,
+        NodesOption nodes,
+        CancellationToken cancellationToken,
+        Func<CommandContext, CancellationToken, Task<ClusterSession>>? openSpec = null
+    )
+    {
+        if (context.Get(nodes) is [_, ..] && !AreGiven(context) && LoadedSpec.Exists(context))
+        {
+            throw TextFiles.Bad(
+                nodes.Name,
+                "only finds a cluster that has no spec; this command covers all nodes",
+                null,
+                "leave out --node"
+            );
+        }
+
+        return await OpenSessionAsync(context, context.Get(nodes), cancellationToken, openSpec);
+    }
+
+    /// <summary>Lists the options that were given, as words for another command line.</summary>
+    public IReadOnlyList<string> ListWords(CommandContext context) =>
+        [
+            .. from option in new[] { _file, _context }
+            where context.Get(option) is not null
+            from word in new[] { option.Name, ShellText.Quote(context.Get(option)!) }
+            select word,
+        ];
 
     /// <param name="nodes">As typed; empty for those of the context.</param>
     /// <exception cref="BadInputException">There is no talosconfig, or it cannot be used.</exception>
@@ -56,9 +125,7 @@ internal sealed class TalosconfigOptions(string purpose)
         }
 
         var hasSpec = LoadedSpec.Exists(context);
-        return FindGiven(context, All) is not null || (!hasSpec && TalosconfigNodes.FindDefaultPath(context) is not null)
-            ? Open(context, nodes)
-            : null;
+        return AreGiven(context) || (!hasSpec && TalosconfigNodes.FindDefaultPath(context) is not null) ? Open(context, nodes) : null;
     }
 
     /// <param name="others">Further options that have no use here.</param>

@@ -21,7 +21,8 @@ internal static class ChosenNodes
         var unknown = wanted.FirstOrDefault(name => spec.Nodes.All(node => node.Name != name));
         if (unknown is not null)
         {
-            throw TextFiles.Bad(option, $"the spec has no node '{unknown}'", $"one of {ListNames(spec.Nodes)}, or its address");
+            var source = spec.IsDescription ? "cluster" : "spec";
+            throw TextFiles.Bad(option, $"the {source} has no node '{unknown}'", $"one of {ListNames(spec.Nodes)}, or its address");
         }
 
         return names.Length == 0 ? candidates : [.. spec.Nodes.Where(node => wanted.Contains(node.Name))];

@@ -45,6 +45,9 @@ internal sealed partial class CommandPrinter
     /// <summary>Null unless the command works on another spec than cluster.yaml.</summary>
     public string? SpecFile { get; set; }
 
+    /// <summary>Null unless the command reads the cluster from a talosconfig.</summary>
+    public SpeclessCommands? WithoutSpec { get; set; }
+
     /// <summary>Null unless the command line names one.</summary>
     public string? StateFolder { get; init; }
 
@@ -123,7 +126,8 @@ internal sealed partial class CommandPrinter
     }
 
     /// <summary>Adds the spec and the state directory to a command line that stands alone.</summary>
-    public string CompleteLine(string line) => string.Join(" && ", line.Split(" && ").Select(AddOptions));
+    public string CompleteLine(string line) =>
+        WithoutSpec?.IsRewritten(line) == true ? line : string.Join(" && ", line.Split(" && ").Select(AddOptions));
 
     private string AddOptions(string command)
     {
@@ -138,6 +142,11 @@ internal sealed partial class CommandPrinter
         // What follows '--' or a pipe belongs to another program.
         List<string> words = [.. command.Split(' ')];
         var own = words.TakeWhile(word => word is not ("--" or "|" or ">")).ToList();
+        if (WithoutSpec is not null && !own.Contains("--help"))
+        {
+            return string.Join(' ', WithoutSpec.Rewrite(own).Concat(words.Skip(own.Count)));
+        }
+
         words.InsertRange(own.Count, own.Contains("--help") ? [] : [.. Add("-f", SpecFile), .. Add("--state-dir", StateFolder)]);
         return string.Join(' ', words);
 

@@ -55,6 +55,9 @@ public sealed record ClusterSpec
     /// <summary>The image factory's installers for SecureBoot.</summary>
     public bool SecureBoot { get; init; }
 
+    /// <summary>True if there is no spec file, and these values only describe the running cluster.</summary>
+    internal bool IsDescription { get; init; }
+
     /// <summary>The reboot mode of nodes that do not set their own.</summary>
     internal RebootMode RebootMode { get; init; }
 

@@ -79,6 +79,8 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
 
     private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures" };
 
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
     public DoctorNetworkCommand()
         : base(
             "network",
@@ -86,7 +88,7 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
                 + "or packet loss. Changes nothing. Exits with code 4 if a check fails, or 5 if a check could not run"
         )
     {
-        AddOptions(_nodes, _brief);
+        AddOptions([_nodes, _brief, .. _talosconfig.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -104,7 +106,12 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
             throw TextFiles.Bad(misplaced.Name, "this is an option of 'doctor'", null, "see 'slipway doctor network --help'");
         }
 
-        await using var session = await ClusterSession.OpenToReadAsync(context, cancellationToken);
+        await using var session = await _talosconfig.OpenSessionAsync(
+            context,
+            context.Get(_nodes),
+            cancellationToken,
+            ClusterSession.OpenToReadAsync
+        );
         var nodes = _nodes.Select(context, session.Spec);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
         var report = await new NetworkExaminer(session.Fleet, cluster).ExamineAsync(session.Desired, nodes, cancellationToken);

@@ -26,10 +26,12 @@ internal sealed class SupportCommand : SlipwayCommand
 
     private readonly NodesOption _nodes = new("collect files, agent status and logs from these nodes only (default: all)");
 
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
     public SupportCommand()
         : base("support", "Write a support bundle with logs, status, network policies and events. Keys and tokens are masked")
     {
-        AddOptions(_file, _nodes);
+        AddOptions([_file, _nodes, .. _talosconfig.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -40,15 +42,15 @@ internal sealed class SupportCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var input = await SpecInput.ReadAsync(context, cancellationToken);
-        await using var session = ClusterSession.Open(context, input);
+        await using var session = await _talosconfig.OpenSessionAsync(context, context.Get(_nodes), cancellationToken);
+        var specText = session.Desired.Text?.Reveal() ?? "";
         var nodes = _nodes.Select(context, session.Spec);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
         context.Output.Note($"collecting from {nodes.Count} nodes and Kubernetes ...");
         List<SupportItem> items =
         [
             SupportText.Prepare("version.txt", $"slipway {BuildInfo.Version}\n"),
-            SupportText.Prepare("cluster.yaml", OperatorFiles.CleanSpec(input.Text)),
+            SupportText.Prepare("cluster.yaml", OperatorFiles.CleanSpec(specText)),
             .. ReadJournals(session.Folder),
         ];
         var report = await new NetworkExaminer(session.Fleet, cluster).ExamineAsync(session.Desired, nodes, cancellationToken);
@@ -62,7 +64,7 @@ internal sealed class SupportCommand : SlipwayCommand
         var now = session.Time.GetUtcNow();
         var name = string.Create(CultureInfo.InvariantCulture, $"slipway-support-{session.Spec.Name}-{now:yyyyMMdd'T'HHmmss'Z'}");
         var path = context.FullPath(context.Get(_file) ?? $"{name}.tar.gz");
-        Redact(items, context.Output.Redactor, FindSecrets(session, input.Text));
+        Redact(items, context.Output.Redactor, FindSecrets(session, specText));
         var size = SupportBundle.Write(path, name, items, now);
         if (GitIgnore.IsMissing(path))
         {

@@ -47,6 +47,10 @@ internal sealed class VerifyCommand : SlipwayCommand
         HelpName = "node",
     };
 
+    private readonly NodesOption _nodes = NodesOption.ForFinding();
+
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
     public VerifyCommand()
         : base(
             "verify",
@@ -54,7 +58,7 @@ internal sealed class VerifyCommand : SlipwayCommand
                 + "criterion fails, or 5 if one could not be checked"
         )
     {
-        AddOptions(_brief, _html, _passive, _suite, _provoke);
+        AddOptions([_brief, _html, _passive, _suite, _provoke, _nodes, .. _talosconfig.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -77,7 +81,7 @@ internal sealed class VerifyCommand : SlipwayCommand
             );
         }
 
-        await using var session = await ClusterSession.OpenToReadAsync(context, cancellationToken);
+        await using var session = await _talosconfig.OpenWholeAsync(context, _nodes, cancellationToken, ClusterSession.OpenToReadAsync);
         var provoked = SelectProvoked(context, session.Spec);
         var run = session.ReadOnlyContext();
         var suite = context.Get(_suite)

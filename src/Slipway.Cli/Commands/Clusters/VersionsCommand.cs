@@ -2,8 +2,10 @@ using System.CommandLine;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
+using Slipway.Core.Failures;
 using Slipway.Core.Versions;
 using Slipway.Core.Versions.Effects;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Cli.Commands.Clusters;
@@ -14,12 +16,16 @@ internal sealed class VersionsCommand : SlipwayCommand
 
     private readonly Option<bool> _offline = new("--offline") { Description = "read only the spec, without contacting the nodes" };
 
+    private readonly NodesOption _nodes = NodesOption.ForFinding();
+
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
     public VersionsCommand()
         : base(
             "versions",
             "Show the running Talos, Kubernetes, Cilium and Agave versions. Also shows the newest known releases and the next upgrade "
                 + "step. Exits with code 5 if a version could not be read"
-        ) => AddOptions(_known, _offline);
+        ) => AddOptions([_known, _offline, _nodes, .. _talosconfig.All]);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
@@ -33,25 +39,61 @@ internal sealed class VersionsCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var now = context.Environment.Time.GetUtcNow();
-        if (context.Get(_known) || !LoadedSpec.Exists(context))
+        var hasSpec = LoadedSpec.Exists(context);
+        var isOffline = context.Get(_known) || context.Get(_offline);
+        if (isOffline)
         {
-            var known = KnownVersions.Create(VersionTable.Known);
-            context.Output.Write("KnownVersions", known, console => VersionsView.Write(console, known, now));
+            _talosconfig.ThrowIfGiven(context, "cannot be combined with --known or --offline, which contact no node", _nodes);
+        }
+
+        var namesCluster = _talosconfig.AreGiven(context) || context.Get(_nodes) is [_, ..];
+        if (context.Get(_known) || (!hasSpec && !namesCluster))
+        {
+            var hasTalosconfig = !isOffline && TalosconfigNodes.FindDefaultPath(context) is not null;
+            PrintKnown(context, hasTalosconfig ? await TryReadAsync(context, now, cancellationToken) : null, now);
             return ExitCodes.Ok;
         }
 
-        VersionReport report;
-        if (context.Get(_offline))
-        {
-            report = VersionReport.Create((await LoadedSpec.LoadAsync(context, cancellationToken)).Spec, RunningVersions.NotAsked, now);
-        }
-        else
-        {
-            await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-            report = VersionReport.Create(session.Spec, await VersionFacts.GatherAsync(session.ReadOnlyContext(), cancellationToken), now);
-        }
-
+        var report = isOffline
+            ? VersionReport.Create((await LoadedSpec.LoadAsync(context, cancellationToken)).Spec, RunningVersions.NotAsked, now)
+            : await ReadAsync(context, now, cancellationToken);
         context.Output.Write("Versions", report, console => VersionsView.Write(console, report, now));
         return report.Unknown.Count > 0 ? ExitCodes.Unreachable : ExitCodes.Ok;
+    }
+
+    /// <summary>Scripts that name no cluster expect the known releases and exit code 0, even if there is a talosconfig.</summary>
+    private static void PrintKnown(CommandContext context, VersionReport? running, DateTimeOffset now)
+    {
+        var known = KnownVersions.Create(VersionTable.Known) with { Running = running };
+        context.Output.Write("KnownVersions", known, console =>
+        {
+            if (running is null)
+            {
+                VersionsView.Write(console, known, now);
+            }
+            else
+            {
+                VersionsView.Write(console, running, now);
+            }
+        });
+    }
+
+    private async Task<VersionReport?> TryReadAsync(CommandContext context, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReadAsync(context, now, cancellationToken);
+        }
+        catch (Exception error) when (error is SlipwayException or BadInputException && !cancellationToken.IsCancellationRequested)
+        {
+            context.Output.Warn($"the running versions are unknown: {error.Message}");
+            return null;
+        }
+    }
+
+    private async Task<VersionReport> ReadAsync(CommandContext context, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        await using var session = await _talosconfig.OpenWholeAsync(context, _nodes, cancellationToken);
+        return VersionReport.Create(session.Spec, await VersionFacts.GatherAsync(session.ReadOnlyContext(), cancellationToken), now);
     }
 }

@@ -13,11 +13,16 @@ internal abstract class XdpCommand : SlipwayCommand
 {
     private readonly NodesOption _nodes = new("only these nodes (default: all nodes with the XDP filter)");
 
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
     protected XdpCommand(string name, string description)
-        : base(name, description) => Options.Add(_nodes);
+        : base(name, description) => AddOptions([_nodes, .. _talosconfig.All]);
+
+    protected Task<ClusterSession> OpenAsync(CommandContext context, CancellationToken cancellationToken) =>
+        _talosconfig.OpenSessionAsync(context, context.Get(_nodes), cancellationToken);
 
     protected IReadOnlyList<NodeSpec> Nodes(CommandContext context, ClusterSession session) =>
-        _nodes.SelectFiltered(context, session.Spec) is { Count: > 0 } nodes ? nodes : throw NoFilter(context);
+        _nodes.SelectFiltered(context, session.Spec) is { Count: > 0 } nodes ? nodes : throw NoFilter(context, session.Spec);
 
     /// <summary>Reads the named nodes, or else every node on which an agent runs or should run, validators first.</summary>
     protected async Task<(string Cluster, IReadOnlyList<NodeFilterReport> Reports)> ReadAllAgentsAsync(
@@ -25,13 +30,13 @@ internal abstract class XdpCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var session = await OpenAsync(context, cancellationToken);
         var spec = session.Spec;
         var areNamed = context.Get(_nodes) is [_, ..];
         var nodes = _nodes.Select(context, spec).OrderBy(node => !areNamed && !ValidatorNodes.Contains(node)).ToList();
         var reports = await ReadAsync(session, nodes, tables: false, cancellationToken);
         List<NodeFilterReport> shown = [.. reports.Where((report, index) => areNamed || MayHaveAgent(nodes[index], report))];
-        return (spec.Name, shown.Count > 0 ? shown : throw NoFilter(context));
+        return (spec.Name, shown.Count > 0 ? shown : throw NoFilter(context, spec));
 
         bool MayHaveAgent(NodeSpec node, NodeFilterReport report) =>
             AgentConfigJson.IsRendered(spec, node) || (report.HasStatusFile ?? ValidatorNodes.Contains(node));
@@ -43,7 +48,7 @@ internal abstract class XdpCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var session = await OpenAsync(context, cancellationToken);
         return (session.Spec.Name, await ReadAsync(session, Nodes(context, session), tables, cancellationToken));
     }
 
@@ -74,11 +79,18 @@ internal abstract class XdpCommand : SlipwayCommand
             _ => report,
         };
 
-    private static BadInputException NoFilter(CommandContext context) =>
-        TextFiles.Bad(
-            context.Settings.File ?? GlobalOptions.DefaultFile,
-            "no node in the spec has the XDP filter enabled",
-            "xdp.mode observe, guard or enforce, and a node with a validator's profile",
-            "use --node to check a node anyway"
-        );
+    private static BadInputException NoFilter(CommandContext context, ClusterSpec spec) =>
+        spec.IsDescription
+            ? TextFiles.Bad(
+                spec.Name,
+                "no node of the cluster has the XDP filter enabled",
+                null,
+                "use --node to check a node anyway; 'slipway export --help' shows how to add the filter"
+            )
+            : TextFiles.Bad(
+                context.Settings.File ?? GlobalOptions.DefaultFile,
+                "no node in the spec has the XDP filter enabled",
+                "xdp.mode observe, guard or enforce, and a node with a validator's profile",
+                "use --node to check a node anyway"
+            );
 }

@@ -49,7 +49,7 @@ internal sealed class XdpTopCommand : XdpCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var session = await OpenAsync(context, cancellationToken);
         var nodes = Nodes(context, session);
         var reader = new FilterReader(session.Fleet, session.Spec, session.Time);
         var before = new Dictionary<string, AgentStatus>(StringComparer.Ordinal);

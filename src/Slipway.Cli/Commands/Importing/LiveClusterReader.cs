@@ -59,16 +59,17 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
             first = [.. first.Where(node => !HasBorrowedAddress(node))];
         }
 
-        // The talosconfig often names a few control planes only.
-        var others = (cluster.Nodes ?? [])
-            .Where(node => !node.RunsOtherSystem)
-            .SelectMany(node => node.InternalAddresses.Take(1))
+        // The talosconfig often names only a few control planes.
+        var members = cluster.Nodes is null ? await ListMembersAsync(lead.Seen, cancellationToken) : ListRegistered(cluster.Nodes);
+        var others = members
+            .Select(member => member.Address)
             .Where(address => first.All(node => !node.Seen.Links.Any(link => link.Addresses.Any(own => own.Split('/')[0] == address))))
             .Where(address => first.All(node => node.Address != address))
             .Select(TalosconfigNodes.NodeAt)
             .ToList();
         var all = first.Concat(await ObserveAsync(others, cancellationToken)).ToList();
-        foreach (var silent in all.Where(node => node.Seen is not { Config: not null, Talos: not null }))
+        var unreachable = all.FindAll(node => node.Seen is not { Config: not null, Talos: not null });
+        foreach (var silent in unreachable)
         {
             _unread.Enqueue($"{silent.Address} is left out: {silent.Seen.Failure?.Message ?? "it returned no machine config"}");
         }
@@ -82,8 +83,52 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
         return new LiveCluster(await InParallel.SelectAsync(nodes, AddHardwareAsync, cancellationToken), secrets, cluster)
         {
             Unread = [.. _unread],
+            Unreachable =
+            [
+                .. unreachable.Select(node =>
+                    members.Find(member => member.Address == node.Address) ?? TalosconfigNodes.NodeAt(node.Address)
+                ),
+            ],
             OperatorCidrs = await OperatorNetworks.FindAsync([.. nodes.Select(node => node.Address)], known.Proxy, cancellationToken),
         };
+    }
+
+    private static List<NodeSpec> ListRegistered(IEnumerable<KubernetesNode> nodes) =>
+        [
+            .. from node in nodes
+            where !node.RunsOtherSystem
+            from address in node.InternalAddresses.Take(1)
+            let isValidator = node.Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue
+            select TalosconfigNodes.NodeAt(address) with
+            {
+                Name = node.Name,
+                Role = node.IsControlPlane ? NodeRole.ControlPlane : NodeRole.Worker,
+                Profile = isValidator ? ValidatorClient.Agave.Text() : null,
+            },
+        ];
+
+    /// <summary>While Kubernetes is down, etcd still lists the control planes, even without a quorum.</summary>
+    private async Task<List<NodeSpec>> ListMembersAsync(NodeObservation lead, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return
+            [
+                .. from member in await _clients[lead.Name].EtcdMembersAsync(local: true, cancellationToken)
+                from address in member.PeerAddresses.Take(1)
+                let name = member.Hostname.Length > 0 ? member.Hostname : address
+                select TalosconfigNodes.NodeAt(address) with
+                {
+                    Name = name,
+                    Role = NodeRole.ControlPlane,
+                },
+            ];
+        }
+        catch (SlipwayException error)
+        {
+            _unread.Enqueue($"etcd does not list its members, so control planes may be missing: {error.Message}");
+            return [];
+        }
     }
 
     private async Task<LiveNode> AddHardwareAsync(LiveNode node, CancellationToken cancellationToken)
@@ -100,16 +145,16 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
         }
     }
 
-    /// <summary>The nodes of a context may all be workers; its endpoints are control planes.</summary>
+    /// <summary>The nodes of a context may all be workers or unreachable; its endpoints are control planes.</summary>
     private async Task<IReadOnlyList<(string Address, NodeObservation Seen)>> ObserveNamedAsync(CancellationToken cancellationToken)
     {
         var named = await ObserveAsync(known.Nodes, cancellationToken);
-        if (!named.All(node => node.Seen.MachineType == "worker"))
+        if (named.Any(node => node.Seen is { MachineType: not "worker", Config: not null }))
         {
             return named;
         }
 
-        var endpoints = await ObserveAsync(known.Endpoints, cancellationToken);
+        var endpoints = await ObserveAsync([.. known.Endpoints.ExceptBy(_clients.Keys, node => node.Name)], cancellationToken);
         return [.. named, .. endpoints.Where(node => node.Seen.Config is not null)];
     }
 
@@ -182,7 +227,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
             when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.Kubernetes)
         {
             _unread.Enqueue(
-                $"Kubernetes does not respond, so its nodes, validators, Cilium and network policies are not in the spec: {error.Message}"
+                $"Kubernetes does not respond, so its nodes, validators, Cilium and network policies are unknown: {error.Message}"
             );
             return ClusterObservation.Nothing;
         }

@@ -27,13 +27,15 @@ internal sealed class FlowsCommand : SlipwayCommand
         Description = "print dropped and audited packets as they occur, until Ctrl-C",
     };
 
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
     public FlowsCommand()
         : base(
             "flows",
             "Show the packets that Cilium dropped, or would drop outside audit mode. Lists the source, destination, port and reason"
         )
     {
-        AddOptions(_nodes, _since, _follow);
+        AddOptions([_nodes, _since, _follow, .. _talosconfig.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -46,7 +48,7 @@ internal sealed class FlowsCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var session = await _talosconfig.OpenSessionAsync(context, context.Get(_nodes), cancellationToken);
         var nodes = _nodes.Select(context, session.Spec);
         var names = session.Spec.NamesByAddress();
         var since = context.Get(_since) ?? TimeSpan.FromMinutes(10);

@@ -152,7 +152,8 @@ internal sealed class NodeChoice
     private string[] ReadNodes(CommandContext context, ClusterSpec spec) =>
         _acceptsValidators ? ValidatorNames.ToNodes(spec, ReadWords(context), "node") : ReadWords(context, spec.Nodes);
 
-    private string[] ReadWords(CommandContext context, params IEnumerable<NodeSpec> known)
+    /// <summary>Returns the names and addresses as they were typed.</summary>
+    public string[] ReadWords(CommandContext context, params IEnumerable<NodeSpec> known)
     {
         var arguments = ListArguments(context);
         var serviceWords = _acceptsService ? ServiceWords.Read(arguments, known).Count : 0;

@@ -9,12 +9,18 @@ internal sealed class NodesCommand : SlipwayCommand
 {
     private readonly NodeChoice _nodes;
 
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
     public NodesCommand()
         : base(
             "nodes",
             "List the nodes. Shows their versions, state, etcd membership, CPUs, XDP filter and boot image. Exits "
                 + "with code 5 if a node is unreachable"
-        ) => _nodes = NodeChoice.Reading(this);
+        )
+    {
+        _nodes = NodeChoice.Reading(this);
+        AddOptions(_talosconfig.All);
+    }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
@@ -24,7 +30,7 @@ internal sealed class NodesCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var session = await _talosconfig.OpenSessionAsync(context, _nodes.ReadWords(context), cancellationToken);
         var readOnly = session.ReadOnlyContext();
         var nodes = await NodeOverview.GatherAsync(readOnly, _nodes.Select(context, session), cancellationToken);
         context.Output.Write("Nodes", new NodeList(nodes), console => Write(console, nodes));

@@ -10,19 +10,29 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Recovery;
 
-internal sealed class EtcdStatusCommand()
-    : SlipwayCommand(
-        "status",
-        "Show the etcd members, the leader, the database size and how many members can fail. Exits with code 4 if etcd has no quorum or is "
-            + "split, or 5 if a control plane is unreachable"
-    )
+internal sealed class EtcdStatusCommand : SlipwayCommand
 {
+    private readonly NodesOption _nodes = NodesOption.ForFinding();
+
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
+    public EtcdStatusCommand()
+        : base(
+            "status",
+            "Show the etcd members, the leader, the database size and how many members can fail. Exits with code 4 if etcd has no quorum "
+                + "or is split, or 5 if a control plane is unreachable"
+        ) => AddOptions([_nodes, .. _talosconfig.All]);
+
+    /// <summary>Opens a spec even if it has errors.</summary>
+    public static Task<ClusterSession> OpenSpecAsync(CommandContext context, CancellationToken cancellationToken) =>
+        ClusterSession.OpenForRescueAsync(context, [], cancellationToken);
+
     public override IReadOnlyList<Example> Examples { get; } =
     [new("slipway etcd status", "show etcd on all control planes"), new("slipway etcd status -o json", "print JSON for a script")];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = await ClusterSession.OpenForRescueAsync(context, [], cancellationToken);
+        await using var session = await _talosconfig.OpenWholeAsync(context, _nodes, cancellationToken, OpenSpecAsync);
         var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
         var restore = new RestoreFile(session.Folder).Read(session.Time.GetUtcNow());
         var problems = health.Problems(restore).ToList();
@@ -99,11 +109,13 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
 
     private readonly Option<bool> _force = new("--force") { Description = "replace an existing file" };
 
+    private readonly TalosconfigOptions _talosconfig = TalosconfigOptions.ForReading();
+
     public EtcdSnapshotCommand()
         : base("snapshot", "Save an etcd snapshot to a file. It contains every Kubernetes object, including all Secrets")
     {
         Arguments.Add(_path);
-        AddOptions(_node, _force);
+        AddOptions([_node, _force, .. _talosconfig.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -120,8 +132,9 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
             throw TextFiles.Bad(context.Get(_path)!, $"the directory {folder} does not exist", "a file in an existing directory");
         }
 
-        await using var session = await ClusterSession.OpenForRescueAsync(context, [], cancellationToken);
-        var named = context.Get(_node) is { } name ? ChosenNodes.SelectOne(session.Spec, [name]) : null;
+        string[] typed = context.Get(_node) is { } chosen ? [chosen] : [];
+        await using var session = await _talosconfig.OpenSessionAsync(context, typed, cancellationToken, EtcdStatusCommand.OpenSpecAsync);
+        var named = typed.Length > 0 ? ChosenNodes.SelectOne(session.Spec, typed) : null;
         // Only the other control planes can tell that a named one is no longer a member.
         var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
         var restore = new RestoreFile(session.Folder).Read(session.Time.GetUtcNow());
@@ -152,7 +165,8 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         context.Output.Write("EtcdSnapshot", new Result(saved.Path, saved.Bytes, saved.Sha256, node.Name), console =>
             console.WriteLine($"{saved.Path}: {Sizes.Text(saved.Bytes)} from {node.Name}, checksum verified, mode 0600")
         );
-        context.Output.Note($"The snapshot contains all Kubernetes Secrets. Keep {session.Spec.SecretsFile} too: a restore needs both.");
+        var secrets = session.Spec.IsDescription ? "the cluster's secrets file" : session.Spec.SecretsFile;
+        context.Output.Note($"The snapshot contains all Kubernetes Secrets. Keep {secrets} too: a restore needs both.");
         GitWarning.Print(context, path);
         if (health.FindConflict(restore) is not { } conflict)
         {

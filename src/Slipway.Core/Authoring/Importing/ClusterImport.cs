@@ -53,10 +53,8 @@ public static class ClusterImport
         ReportOtherSystems(cluster.Cluster, output);
         LiveCilium.Report(cluster.Cluster, output);
         ReportValidators(cluster.Cluster, output);
-        var choices = new SpecChoices();
-        choices = choices with { WithoutKeys = RefusedKeys(cluster, tree.Write(choices)) };
-        var first = SpecReader.ReadWithoutRules(SpecFile, tree.Write(choices));
-        if (first.Spec is null || cluster.Nodes.DistinctBy(node => node.Name).Count() < cluster.Nodes.Count)
+        var choices = ChooseNodeKeys(cluster, tree);
+        if (FindErrors(cluster, tree, choices).Count > 0)
         {
             // Without this patch, a plan with the corrected spec would delete the settings that the nodes have.
             var patch = output.KeepUnfinished(
@@ -69,14 +67,7 @@ public static class ClusterImport
             );
         }
 
-        choices = ChooseNetworkKeys(cluster, tree, choices);
-        choices = choices with { Profiles = Profiles(cluster, tree, choices) };
-        if (LiveCilium.Release(cluster.Cluster) is { } release)
-        {
-            choices = choices with { HasChartDefaults = !LiveCilium.HasAllValuesOf(Read(cluster, tree, choices), release) };
-            choices = choices with { Values = LiveCilium.OwnValues(Read(cluster, tree, choices), release) };
-        }
-
+        choices = CompleteChoices(cluster, tree, choices);
         if (tree.StakeList is { } stake)
         {
             output.Files[SpecTree.StakeFile] = new Sensitive(stake);
@@ -90,6 +81,53 @@ public static class ClusterImport
         }
 
         return output.ToSpec(tree.WriteFinal(choices));
+    }
+
+    /// <summary>Describes the cluster as a spec without patches, for commands that only read. Also lists its unreachable nodes.</summary>
+    /// <exception cref="BadInputException">The keys of a spec cannot describe the cluster.</exception>
+    internal static (ClusterSpec Spec, string Text) Describe(LiveCluster cluster)
+    {
+        var tree = new SpecTree(cluster, new ImportDraft(cluster, DraftChoices.None));
+        var choices = ChooseNodeKeys(cluster, tree);
+        if (FindErrors(cluster, tree, choices) is [_, ..] errors)
+        {
+            throw new BadInputException([.. errors.Select(error => error with { File = "the running cluster", Line = 0 })]);
+        }
+
+        choices = CompleteChoices(cluster, tree, choices);
+        var spec = Read(cluster, tree, choices);
+        List<NodeSpec> nodes = [.. spec.Nodes.Concat(cluster.Unreachable).DistinctBy(node => node.Name).OrderBy(node => node.Role)];
+        return (spec with { Nodes = nodes, IsDescription = true }, tree.Write(choices));
+    }
+
+    private static SpecChoices ChooseNodeKeys(LiveCluster cluster, SpecTree tree) =>
+        new() { WithoutKeys = RefusedKeys(cluster, tree.Write(new SpecChoices())) };
+
+    /// <summary>Finds the errors with which no config can be rendered from the spec.</summary>
+    private static IReadOnlyList<Diagnostic> FindErrors(LiveCluster cluster, SpecTree tree, SpecChoices choices)
+    {
+        var read = SpecReader.ReadWithoutRules(SpecFile, tree.Write(choices));
+        if (read.Spec is null)
+        {
+            return read.Findings;
+        }
+
+        var repeated = cluster.Nodes.CountBy(node => node.Name).Where(name => name.Value > 1);
+        return [.. repeated.Select(name => Diagnostic.ForFile(SpecFile, $"several nodes have the name {name.Key}"))];
+    }
+
+    /// <summary>Chooses the network keys, the profiles and Cilium's values.</summary>
+    private static SpecChoices CompleteChoices(LiveCluster cluster, SpecTree tree, SpecChoices choices)
+    {
+        choices = ChooseNetworkKeys(cluster, tree, choices);
+        choices = choices with { Profiles = Profiles(cluster, tree, choices) };
+        if (LiveCilium.Release(cluster.Cluster) is not { } release)
+        {
+            return choices;
+        }
+
+        choices = choices with { HasChartDefaults = !LiveCilium.HasAllValuesOf(Read(cluster, tree, choices), release) };
+        return choices with { Values = LiveCilium.OwnValues(Read(cluster, tree, choices), release) };
     }
 
     /// <summary>The spec's rules are left to 'slipway validate': a cluster that breaks one still needs its patches.</summary>

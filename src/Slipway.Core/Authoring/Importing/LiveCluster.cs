@@ -18,6 +18,9 @@ public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Se
     /// <summary>Nodes and APIs that did not answer, one sentence each.</summary>
     public IReadOnlyList<string> Unread { get; init; } = [];
 
+    /// <summary>Nodes that did not answer, as far as Kubernetes, etcd or the talosconfig describes them.</summary>
+    internal IReadOnlyList<NodeSpec> Unreachable { get; init; } = [];
+
     /// <summary>The networks from which this computer reaches the nodes, for policies that are yet to be made.</summary>
     internal IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 

@@ -9,6 +9,9 @@ internal sealed record KnownVersions(
     IReadOnlyList<KnownVersions.Failure> Failures
 )
 {
+    /// <summary>The versions of the default talosconfig's cluster; null if they were not read.</summary>
+    public VersionReport? Running { get; init; }
+
     public static KnownVersions Create(VersionTable table) =>
         new(
             VersionTable.Format(table.Date),

@@ -9,6 +9,8 @@ namespace Slipway.Core.Doctor.Checks;
 /// <summary>Checks of the machine as Talos reports it: identity, version, services, extensions and clock.</summary>
 internal static class TalosChecks
 {
+    private const string CniFolder = "/etc/cni/net.d";
+
     private const string UpgradeFix = "'slipway up' upgrades it; or change talos.version";
 
     private static readonly TimeSpan s_tolerableOffset = TimeSpan.FromMilliseconds(100);
@@ -23,7 +25,12 @@ internal static class TalosChecks
             subject => [JudgeIdentity(subject)],
             CheckStages.BlankMachine | CheckStages.Running
         ),
-        new("node.ready", "Talos reports here what it is waiting for", subject => [JudgeApiServer(subject) ?? JudgeStage(subject)]),
+        new(
+            "node.ready",
+            "Talos reports here what it is waiting for",
+            subject => [JudgeApiServer(subject) ?? JudgeStage(subject)],
+            folders: subject => WaitsOnlyForKubernetes(subject) ? [CniFolder] : []
+        ),
         new("node.config", "the checks below compare the node with the spec; they can fail when the node has an old config", subject =>
             [JudgeConfig(subject)]
         ),
@@ -90,17 +97,40 @@ internal static class TalosChecks
             got += ", ready";
         }
 
-        return PassIf(
-            seen is { Stage: NodeStage.Running, Ready: true },
-            "running, ready",
-            got,
-            seen.Unmet is [{ Name: "nodeReady" }]
-                ? $"check 'kubectl get node {subject.Node.Name}'; if there is none, "
-                    + (subject.Spec is null ? "" : "'slipway up' or ")
-                    + $"'{subject.SuggestServiceCommand("kubelet", "restart")}' registers it again"
-                : $"check 'talosctl -n {subject.Node.Address} dmesg' and the services below"
-        );
+        if (LacksCni(subject))
+        {
+            return Fail("running, ready", $"{got}, because it has no CNI config", SuggestCni(subject));
+        }
+
+        var fix = WaitsOnlyForKubernetes(subject)
+            ? SuggestRegistration(subject)
+            : $"check 'talosctl -n {subject.Node.Address} dmesg' and the services below";
+        return PassIf(seen is { Stage: NodeStage.Running, Ready: true }, "running, ready", got, fix);
     }
+
+    private static bool WaitsOnlyForKubernetes(NodeSubject subject) => subject.Seen.Unmet is [{ Name: "nodeReady" }];
+
+    /// <summary>Talos gives another reason while Kubernetes has no such Node (controllers/runtime/machine_status.go).</summary>
+    private static bool LacksCni(NodeSubject subject) =>
+        subject.Seen.Unmet is [{ Name: "nodeReady", Reason: var reason }]
+        && reason.EndsWith("is not ready", StringComparison.Ordinal)
+        && subject.Folder(CniFolder) is null or [];
+
+    private static string SuggestCni(NodeSubject subject) =>
+        subject.ChooseFix(
+            "'slipway up' installs Cilium; if Cilium is installed, 'slipway doctor network' shows why its agent does not run here",
+            "if the cluster has no CNI yet, install one: 'slipway import' prepares Cilium. Otherwise check the CNI's pod with "
+                + $"'kubectl get pods -A --field-selector spec.nodeName={FindNodeName(subject)}'"
+        );
+
+    private static string SuggestRegistration(NodeSubject subject) =>
+        $"check 'kubectl get node {FindNodeName(subject)}'; if there is none, "
+        + (subject.Spec is null ? "" : "'slipway up' or ")
+        + $"'{subject.SuggestServiceCommand("kubelet", "restart")}' registers it again";
+
+    /// <summary>Without a spec, the node's name is its address, which Kubernetes does not accept.</summary>
+    private static string FindNodeName(NodeSubject subject) =>
+        subject is { Spec: null, Seen.Hostname: { } hostname } ? ShellText.Quote(hostname) : subject.Node.Name;
 
     /// <summary>Without its API server a control plane only says that its Node is not ready.</summary>
     private static Verdict? JudgeApiServer(NodeSubject subject) =>

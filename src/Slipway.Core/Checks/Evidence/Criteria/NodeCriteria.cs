@@ -13,9 +13,14 @@ internal static class NodeCriteria
             AfterRun = _ => Weight.Warns,
         },
         new("cluster.converged", "No changes are pending, and no problems are known", answers =>
-            [Proof.From(answers.Pending, JudgePhases)]
+            [Proof.From(answers.Pending, answers.Desired.Spec.IsDescription ? JudgeWithoutSpec : JudgePhases)]
         ),
     ];
+
+    private static Verdict JudgeWithoutSpec(Plan plan) =>
+        plan.Problems.Any(problem => !problem.IsMissingNode)
+            ? JudgePhases(plan)
+            : Verdict.NotApplicable("no problems are known; finding pending changes needs a spec");
 
     private static Verdict JudgePhases(Plan plan) =>
         // A missing node counts as an unknown part or as a pending install.

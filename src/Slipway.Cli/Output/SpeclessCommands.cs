@@ -1,0 +1,49 @@
+using Slipway.Core.Spec;
+
+namespace Slipway.Cli.Output;
+
+/// <summary>Rewrites suggested Slipway commands for an operator who has a talosconfig, but no spec.</summary>
+/// <param name="options">The words that select the talosconfig and its context.</param>
+internal sealed class SpeclessCommands(IReadOnlyList<string> options, IReadOnlyList<NodeSpec> nodes)
+{
+    /// <summary>The commands that accept a talosconfig instead of a spec.</summary>
+    private static readonly string[] s_reading =
+    [
+        "nodes",
+        "versions",
+        "etcd status",
+        "etcd snapshot",
+        "xdp status",
+        "xdp top",
+        "xdp report",
+        "xdp peers",
+        "xdp explain",
+        "doctor",
+        "flows",
+        "support",
+        "verify",
+        "logs",
+        "dmesg",
+        "events",
+    ];
+
+    /// <summary>A text may pass through the printer twice.</summary>
+    public bool IsRewritten(string line) =>
+        line.StartsWith("slipway import ", StringComparison.Ordinal)
+        || (options.Count > 0 && line.Contains(string.Join(' ', options), StringComparison.Ordinal));
+
+    /// <param name="words">The words of a command, up to a pipe or '--'.</param>
+    /// <returns>The same command with the talosconfig, or after the import that it needs.</returns>
+    public IEnumerable<string> Rewrite(IReadOnlyList<string> words)
+    {
+        var command = $"{string.Join(' ', words.Skip(1))} ";
+        if (!s_reading.Any(name => command.StartsWith($"{name} ", StringComparison.Ordinal)))
+        {
+            return ["slipway", "import", .. options, "&&", .. words];
+        }
+
+        // Some of these commands know a node only by its address.
+        var arguments = words.Skip(2).Select(word => nodes.FirstOrDefault(node => node.Name == word)?.Address ?? word);
+        return [.. words.Take(2), .. arguments, .. options];
+    }
+}
