@@ -61,7 +61,9 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
     )
     {
         var folder = PrivateFiles.FolderOf(specFile);
-        IEnumerable<string?> parts = spec is null ? [] : [spec.Xdp.Stake?.File, .. spec.AllPatches.Select(patch => patch.Path)];
+        IEnumerable<string?> parts = spec is null
+            ? []
+            : [spec.Xdp.Stake?.File, .. spec.AllPatches.Select(patch => patch.Path), .. spec.VariableFiles.Select(file => file.Path)];
         List<FolderFile> used =
         [
             .. ReadAll([spec?.SecretsFile], FileUse.Secrets),

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Configs.Generation;
@@ -57,6 +58,12 @@ public sealed record ClusterSpec
 
     /// <summary>True if there is no spec file, and these values only describe the running cluster.</summary>
     internal bool IsDescription { get; init; }
+
+    /// <summary>Variables for the config patches of all nodes.</summary>
+    internal IReadOnlyDictionary<string, Variable> Variables { get; init; } = ReadOnlyDictionary<string, Variable>.Empty;
+
+    /// <summary>Files with further <see cref="Variables"/>, each with the line that names it.</summary>
+    internal IReadOnlyList<(string Path, int Line)> VariableFiles { get; init; } = [];
 
     /// <summary>The reboot mode of nodes that do not set their own.</summary>
     internal RebootMode RebootMode { get; init; }

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.ComponentModel;
 
 namespace Slipway.Core.Spec;
@@ -51,6 +52,9 @@ public sealed record NodeSpec
 
     /// <summary>Whether it boots with Secure Boot; null for the cluster's setting.</summary>
     public bool? SecureBoot { get; init; }
+
+    /// <summary>Variables for config patches, which override the cluster's.</summary>
+    internal IReadOnlyDictionary<string, Variable> Variables { get; init; } = ReadOnlyDictionary<string, Variable>.Empty;
 
     /// <summary>How the node reboots. A spec that was read has the cluster's setting here if the node has none of its own.</summary>
     internal RebootMode? RebootMode { get; init; }

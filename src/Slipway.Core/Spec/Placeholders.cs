@@ -55,8 +55,7 @@ internal static partial class Placeholders
             {
                 foreach (var use in Uses(line).Where(use => missing.Contains(use.Groups["name"].Value)))
                 {
-                    var message =
-                        $"the variable {use.Groups["name"].Value} had no value during the import, and Slipway does not expand variables";
+                    var message = $"the variable {use.Groups["name"].Value} had no value during the import";
                     yield return Diagnostic.AtLine(patch.Name, index + 1, use.Index + 1, message, "its value");
                 }
             }

@@ -77,7 +77,7 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
         keys switch
         {
             ["configs", _] => value != "generate",
-            ["patches", _] or ["nodes", "patches"] or ["xdp", "stake", "file"] => true,
+            ["patches", _] or ["nodes", "patches"] or ["variableFiles"] or ["xdp", "stake", "file"] => true,
             ["talos", "installerArchive"] or ["profiles", _, "installerArchive"] or ["nodes", "talos", "installerArchive"] => true,
             _ => false,
         };

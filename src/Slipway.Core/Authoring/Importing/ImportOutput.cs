@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Importing.Tools;
 using Slipway.Core.Spec.Drafting;
 
 namespace Slipway.Core.Importing;
@@ -21,6 +22,15 @@ public sealed record ImportedSpec(string Text, IReadOnlyDictionary<string, Sensi
 
     /// <summary>The draft with the operator's choices; null if the cluster was imported as it is.</summary>
     internal SpecDraft? Draft { get; init; }
+
+    /// <inheritdoc cref="ImportOutput.Templates"/>
+    internal IReadOnlyDictionary<string, PatchTemplate> Templates { get; init; } = new Dictionary<string, PatchTemplate>();
+
+    /// <inheritdoc cref="ImportOutput.PatchGroups"/>
+    internal IReadOnlyDictionary<string, string> PatchGroups { get; init; } = new Dictionary<string, string>();
+
+    /// <inheritdoc cref="ImportOutput.VariableFiles"/>
+    internal IReadOnlyList<PatchSource> VariableFiles { get; init; } = [];
 
     /// <summary>True if 'up' will replace flannel or kube-proxy, which needs the operator's approval.</summary>
     internal bool ReplacesNetworking { get; init; }
@@ -55,6 +65,15 @@ internal sealed class ImportOutput
 
     /// <summary>For patches that will be encrypted, what their names get before .yaml, such as .sops. Rules of SOPS go by it.</summary>
     public IReadOnlyDictionary<string, string> Marks { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The origin of each patch that is a filled-in template, by the patch's path.</summary>
+    public Dictionary<string, PatchTemplate> Templates { get; } = [];
+
+    /// <summary>The key under 'patches' at which a shared patch belongs, by its path.</summary>
+    public Dictionary<string, string> PatchGroups { get; } = [];
+
+    /// <summary>The tool's files of variables in plain text, in the order in which they override each other.</summary>
+    public List<PatchSource> VariableFiles { get; } = [];
 
     public void Note(string note) => _notes.Add(note);
 
@@ -104,5 +123,8 @@ internal sealed class ImportOutput
             LeftOut = [.. _leftOut.Distinct()],
             HasPlaceholders = _hasPlaceholders,
             EncryptedSources = EncryptedSources,
+            Templates = Templates,
+            PatchGroups = PatchGroups,
+            VariableFiles = VariableFiles,
         };
 }

@@ -13,12 +13,22 @@ internal sealed class SpecSecrets
     private readonly List<Sensitive> _hidden = [];
     private bool _hasScript;
 
-    public SpecSecrets(string yaml)
+    /// <param name="isVariableFile">True for a file of variableFiles instead of a spec.</param>
+    public SpecSecrets(string yaml, bool isVariableFile = false)
     {
         List<Diagnostic> ignored = [];
         if (YamlText.LoadLeniently("", yaml, ignored, SpecReader.Limits) is [var root, ..])
         {
-            MaskSpec(MergeKeys.Resolve("", root, ignored));
+            var resolved = MergeKeys.Resolve("", root, ignored);
+            if (isVariableFile)
+            {
+                MaskFields(resolved, ShownField.Untyped);
+            }
+            else
+            {
+                MaskSpec(resolved);
+            }
+
             Shown = YamlOutput.Write(root);
         }
     }
@@ -42,7 +52,7 @@ internal sealed class SpecSecrets
             MaskFields(patch, ShownField.Document(patch.Find("kind").Text() ?? ConfigDocument.LegacyKind));
         }
 
-        foreach (var values in Select(root, "cilium.values"))
+        foreach (var values in Select(root, "cilium.values", "variables", "nodes.*.variables"))
         {
             MaskFields(values, ShownField.Untyped);
         }

@@ -102,6 +102,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
     /// <summary>One request for each node, with its files; still without secrets and Cilium's values.</summary>
     internal List<RenderRequest> Requests(Dictionary<NodeRole, PatchSource?> bases, List<Diagnostic> findings)
     {
+        var variables = ReadVariables(findings);
         var all = Patches(spec.Patches, findings);
         var byRole = new Dictionary<NodeRole, List<PatchSource>>
         {
@@ -131,9 +132,35 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
                 BaseConfig = bases[node.Role],
                 ReadBase = read.GetValueOrDefault(node.Role),
                 Firewall = firewall,
-                Patches = [.. all, .. byRole[node.Role], .. Patches(node.Patches, findings)],
+                Patches = variables.Fill([.. all, .. byRole[node.Role], .. Patches(node.Patches, findings)], node, findings),
             }),
         ];
+    }
+
+    private UserVariables ReadVariables(List<Diagnostic> findings)
+    {
+        var files = new List<IReadOnlyDictionary<string, Variable>>();
+        foreach (var file in spec.VariableFiles.Select(named => folder.Read(named.Path, named.Line, findings)).OfType<PatchSource>())
+        {
+            var variables = UserVariables.ReadFile(file, findings);
+            files.Add(variables);
+            if (file.IsDecrypted)
+            {
+                KeepSecret(variables.Values.SelectMany(variable => variable.Text.Split('\n')));
+            }
+        }
+
+        return UserVariables.Create(spec, files);
+    }
+
+    /// <summary>Masking a node's address or the endpoint, which the spec shows anyway, would break the suggested commands.</summary>
+    private void KeepSecret(IEnumerable<string> texts)
+    {
+        var shown = string.Join(' ', spec.Nodes.Select(node => $"{node.Name} {node.Address}").Append($"{spec.Name} {spec.Endpoint}"));
+        foreach (var text in texts.Where(text => !shown.Contains(text, StringComparison.Ordinal)))
+        {
+            _texts.TryAdd(text, new Sensitive(text));
+        }
     }
 
     private Dictionary<string, Sensitive> Configs(

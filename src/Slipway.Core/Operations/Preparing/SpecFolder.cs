@@ -49,7 +49,7 @@ public sealed class SpecFolder(string file, string folder)
                 findings.Add(finding);
             }
 
-            return new PatchSource(path, text);
+            return new PatchSource(path, text) { IsDecrypted = text != stored };
         }
         catch (SlipwayException error)
         {

@@ -25,6 +25,15 @@ internal static class MiscFormats
                 : null,
         };
 
+    public static TextFormat VariableName { get; } =
+        new("a variable's name", "letters, digits and underscores, not beginning with a digit", $"^{Variable.NamePattern}$", "zone");
+
+    public static TextFormat VariableValue { get; } =
+        new("a variable's value", "one line of text, a number or a boolean; a file in variableFiles can have longer text", "^.*$", "fra")
+        {
+            IsSensitive = true,
+        };
+
     public static TextFormat Version { get; } =
         new(
             "a version",

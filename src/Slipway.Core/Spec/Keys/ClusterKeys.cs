@@ -99,6 +99,19 @@ internal static class ClusterKeys
                     + "and for the node itself."
             )
             .Key(
+                "variables",
+                Variables,
+                "Values for ${name} in config patches: text, numbers or booleans. Keep secret values in variableFiles instead.",
+                (spec, variables) => spec with { Variables = variables }
+            )
+            .Key(
+                "variableFiles",
+                List(FileName),
+                "Paths of YAML files with more variables, which may be encrypted with SOPS. A later file overrides an earlier one, and "
+                    + "'variables' overrides them all.",
+                (spec, files) => spec with { VariableFiles = files }
+            )
+            .Key(
                 "profiles",
                 Map(NameFormats.Profile, ProfileKeys.All),
                 "Named groups of node settings: Solana client, CPU layout, NIC tuning, huge pages and kernel arguments. A node selects "

@@ -106,6 +106,12 @@ internal static class NodeKeys
                 (node, fingerprint) => node with { MaintenanceFingerprint = fingerprint }
             )
             .Key(
+                "variables",
+                Variables,
+                "Values for ${name} in this node's config patches, including the shared ones. They override the cluster's variables.",
+                (node, variables) => node with { Variables = variables }
+            )
+            .Key(
                 "patches",
                 Patches,
                 "Config patches for this node only.",

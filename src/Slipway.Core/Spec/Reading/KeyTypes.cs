@@ -82,6 +82,17 @@ internal static class KeyTypes
             )
         );
 
+    /// <summary>Variables for config patches, by name.</summary>
+    public static KeyType<IReadOnlyDictionary<string, Variable>> Variables { get; } =
+        Map(
+            MiscFormats.VariableName,
+            new SimpleType<Variable>(
+                new TextShape(MiscFormats.VariableValue, AnyScalar: true),
+                value => Variable.Read((YamlScalarNode)value.Node),
+                variable => JsonValue.Create(variable.Text)
+            )
+        );
+
     private static PatchRef Inline(SpecValue value) =>
         new(null, YamlOutput.Write(value.Node), value.Line) { Placed = PlacedYaml.Write(value.Node) };
 }

@@ -20,6 +20,25 @@ internal sealed class PlacedYaml
         return writer._text.Append('\n').ToString();
     }
 
+    /// <summary>Writes the documents of a file. Each separator takes the line before its document, where the file has it too.</summary>
+    public static string Write(IReadOnlyList<YamlNode> documents)
+    {
+        var writer = new PlacedYaml();
+        foreach (var (index, document) in documents.Index())
+        {
+            if (index > 0)
+            {
+                writer._text.Append("\n---\n");
+                writer._line += 2;
+                writer._column = 1;
+            }
+
+            writer.Node(document);
+        }
+
+        return writer._text.Append('\n').ToString();
+    }
+
     private void Node(YamlNode node)
     {
         switch (node)

@@ -37,7 +37,7 @@ internal static class TalhelperFiles
         return paths;
     }
 
-    /// <summary>A file stays where it is, unless it has variables or templates: these are talhelper's alone.</summary>
+    /// <summary>Copies a file that has variables or templates, with their values. <see cref="PatchTemplates"/> may undo that.</summary>
     public static string PatchFile(string path, ToolDraft draft)
     {
         var stored = draft.Folder.Read(path) ?? "";
@@ -57,6 +57,11 @@ internal static class TalhelperFiles
         if (text != stored)
         {
             draft.Output.EncryptedSources[copy] = path;
+        }
+
+        if (!IsTemplate(text) && draft.MissingVariables(text).Count == 0)
+        {
+            draft.Output.Templates[copy] = new(path, text) { IsInPlace = true };
         }
 
         return copy;

@@ -28,9 +28,13 @@ internal sealed partial class TalhelperVariables
             var findings = new List<Diagnostic>();
             var visible = ListEntries(SopsFile.ReadDocuments(stored));
             var plain = visible.Where(entry => !SopsFile.IsCiphertext(entry.Value)).Select(entry => entry.Name).ToHashSet();
-            foreach (
-                var (name, value) in draft.Decrypt(file, stored) is { } text ? ListEntries(YamlText.Load(file, text, findings)) : visible
-            )
+            var text = draft.Decrypt(file, stored);
+            if (text is { Length: > 0 })
+            {
+                draft.Output.VariableFiles.Add(new(file, text));
+            }
+
+            foreach (var (name, value) in text is null ? visible : ListEntries(YamlText.Load(file, text, findings)))
             {
                 if (!SopsFile.IsCiphertext(value))
                 {

@@ -24,7 +24,7 @@ public static class ToolImport
             ]);
         }
 
-        return EncryptedValueTracer.Import(new ToolConversion(file, text, folder, sops));
+        return PatchTemplates.Restore(EncryptedValueTracer.Import(new ToolConversion(file, text, folder, sops)), folder);
     }
 }
 

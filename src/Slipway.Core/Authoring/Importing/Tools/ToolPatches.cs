@@ -99,6 +99,11 @@ internal sealed class ToolPatches(YamlMappingNode spec, ToolDraft draft)
         }
 
         var copy = documents.Count > 0 ? draft.Keep($"{ToolDraft.Stem(path)}-remainder", documents) : null;
+        if (copy is not null && draft.Output.PatchGroups.TryGetValue(path, out var group))
+        {
+            draft.Output.PatchGroups[copy] = group;
+        }
+
         var rest = copy is null ? "" : $" and {copy}";
         draft.Output.Note($"{path} is not used: its settings are now in cluster.yaml{rest}");
         return copy;

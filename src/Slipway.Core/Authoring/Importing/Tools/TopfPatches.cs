@@ -12,8 +12,17 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
     private readonly string _folder = root.Text("patchesDir") ?? ".";
 
     /// <summary>Paths of the patches of one folder, for one node.</summary>
-    public List<string> Find(string name, ForeignMap node) =>
-        [.. draft.Folder.Files(_folder == "." ? name : $"{_folder}/{name}").Select(file => Resolve(file, node)).OfType<string>()];
+    public List<string> Find(string name, ForeignMap node)
+    {
+        var files = draft.Folder.Files(_folder == "." ? name : $"{_folder}/{name}");
+        List<string> paths = [.. files.Select(file => Resolve(file, node)).OfType<string>()];
+        if (name is "all" or "control-plane" or "worker")
+        {
+            paths.ForEach(path => draft.Output.PatchGroups[path] = name == "control-plane" ? "controlPlane" : name);
+        }
+
+        return paths;
+    }
 
     /// <summary>Null for an empty patch: topf skips it, and Talos would refuse it.</summary>
     private string? Resolve(string file, ForeignMap node)
@@ -37,16 +46,50 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
 
         var name = ToolDraft.Stem(file) + (text.Contains(".Node", StringComparison.Ordinal) ? $"-{node.Text("host")}" : "");
         var filled = Field().Replace(text, field => Fill(field, node));
-        return filled.Contains("{{", StringComparison.Ordinal)
-                ? draft.Output.KeepUnfinished(
-                    name,
-                    $"{file} is a template",
-                    "replace the template expressions with the values that 'topf render' generates",
-                    filled
-                )
-            : IsEmpty(filled) ? null
-            : draft.Keep(name, filled);
+        if (filled.Contains("{{", StringComparison.Ordinal))
+        {
+            const string Task = "replace the template expressions with the values that 'topf render' generates";
+            return draft.Output.KeepUnfinished(name, $"{file} is a template", Task, filled);
+        }
+
+        if (IsEmpty(filled))
+        {
+            return null;
+        }
+
+        var copy = draft.Keep(name, filled);
+        draft.Output.Templates[copy] = Convert(file, text, node);
+        return copy;
     }
+
+    /// <summary>Writes each field as a variable: .Node.Host becomes ${node_host}, and .Data.zone becomes ${zone}.</summary>
+    private PatchTemplate Convert(string file, string text, ForeignMap node)
+    {
+        var template = new PatchTemplate(file, Field().Replace(text, ToReference));
+        foreach (var path in Field().Matches(text).Select(field => field.Groups["path"].Value))
+        {
+            var isOfNode = path.Split('.')[0] is "Node" or "TalosVersion" or "SchematicID";
+            var values = isOfNode ? template.NodeValues : template.SharedValues;
+            values[NameVariable(path)] = Value(path, node).Text()!;
+        }
+
+        return template;
+
+        static string ToReference(Match field)
+        {
+            var reference = $"${{{NameVariable(field.Groups["path"].Value)}}}";
+            return field.Groups["quote"].Success ? $"\"{reference}\"" : reference;
+        }
+    }
+
+    private static string NameVariable(string path) =>
+        path.Split('.') switch
+        {
+            ["Data", .. var keys] => string.Join('_', keys),
+            ["Node", "Data", .. var keys] => $"node_{string.Join('_', keys)}",
+            ["Node", var field] => $"node_{field.ToLowerInvariant()}",
+            _ => path,
+        };
 
     private static bool IsEmpty(string text)
     {

@@ -8,6 +8,9 @@ namespace Slipway.Core.Importing.Tools;
 /// <summary>Reads topf.yaml (topf: pkg/config/topf_config.go, node.go).</summary>
 internal static class TopfSpec
 {
+    public const string OrderNote =
+        "shared patches are listed under each node, to keep topf's order: when you add a node, list them there too";
+
     public static YamlMappingNode Read(ForeignMap root, ToolDraft draft)
     {
         var patches = new TopfPatches(root, draft);
@@ -31,7 +34,7 @@ internal static class TopfSpec
         }
         else
         {
-            draft.Output.Note("shared patches are listed under each node, to keep topf's order: when you add a node, list them there too");
+            draft.Output.Note(OrderNote);
         }
 
         // These keys are read only for a node, so a file without nodes would leave them unread.

@@ -84,6 +84,11 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
             yield return (path, text => hasKeys(text) || PlainSecrets.MayBeIn(text));
         }
 
+        foreach (var (path, _) in spec.VariableFiles)
+        {
+            yield return (path, text => hasKeys(text) || new SpecSecrets(text, isVariableFile: true).HasAny);
+        }
+
         var chart = spec.Cilium.Chart;
         IEnumerable<string> chartFiles = chart.Kind switch
         {

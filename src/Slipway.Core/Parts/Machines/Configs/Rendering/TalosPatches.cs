@@ -90,7 +90,8 @@ internal static class TalosPatches
         BaseConfig config
     )
     {
-        var patch = variant.Patch.Select(document => (YamlMappingNode)Substitute(document, values)).ToList();
+        var substitution = new Substitution(values);
+        var patch = variant.Patch.Select(document => (YamlMappingNode)substitution.Apply(document.Copy())).ToList();
         if (file.Minimums)
         {
             patch.ForEach(document => KernelMinimums.Raise(document, config));
@@ -120,17 +121,6 @@ internal static class TalosPatches
         var line = TalosPatchReader.Line(range.TrimStart('>', '<', '='));
         return talos.IsAtLeast(line.Major, line.Minor) == least;
     }
-
-    private static YamlNode Substitute(YamlNode node, IReadOnlyDictionary<string, YamlNode> values) =>
-        node switch
-        {
-            YamlScalarNode { Value: ['$', '{', .., '}'] text } => values[text[2..^1]].Copy(),
-            YamlMappingNode map => new YamlMappingNode(
-                map.Children.Select(pair => KeyValuePair.Create(pair.Key.Copy(), Substitute(pair.Value, values)))
-            ),
-            YamlSequenceNode list => new YamlSequenceNode(list.Children.Select(item => Substitute(item, values))),
-            _ => node.Copy(),
-        };
 
     /// <summary>The node and the interface for which a file is rendered, with their values for the <c>when</c> conditions.</summary>
     private sealed record PatchScope(

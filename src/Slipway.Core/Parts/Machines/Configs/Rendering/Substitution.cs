@@ -1,0 +1,112 @@
+using System.Text.RegularExpressions;
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Configs.Rendering;
+
+/// <summary>
+/// Replaces <c>${name}</c> in a parsed patch, so a value is never parsed as YAML. A reference that is a whole value takes the variable's
+/// type, and one inside a longer text or a key becomes text. <c>$${name}</c> gives the literal reference. Unknown names stay as they are.
+/// </summary>
+internal sealed partial class Substitution(IReadOnlyDictionary<string, YamlNode> values)
+{
+    /// <summary>An alias leads to the same node again, and a value that was inserted must not be searched for references.</summary>
+    private readonly HashSet<YamlNode> _visited = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>Lists the names that a text refers to without an escape.</summary>
+    public static IEnumerable<string> ListNames(string text) =>
+        Reference().Matches(text).Where(match => !IsEscaped(match)).Select(match => match.Groups["name"].Value);
+
+    /// <summary>Changes the node in place, so that its parts keep their lines and columns.</summary>
+    /// <returns>The node, or the list or mapping that replaces it.</returns>
+    public YamlNode Apply(YamlNode node)
+    {
+        if (!_visited.Add(node))
+        {
+            return node;
+        }
+
+        switch (node)
+        {
+            case YamlScalarNode scalar:
+                return ApplyToValue(scalar);
+            case YamlSequenceNode list:
+                for (var index = 0; index < list.Children.Count; index++)
+                {
+                    list.Children[index] = Apply(list.Children[index]);
+                }
+
+                break;
+            case YamlMappingNode map:
+                ApplyToEntries(map);
+                break;
+        }
+
+        return node;
+    }
+
+    private void ApplyToEntries(YamlMappingNode map)
+    {
+        foreach (var (key, value) in map.Children.ToList())
+        {
+            map.Children[key] = Apply(value);
+        }
+
+        // A changed key no longer finds its entry, so keys come last.
+        foreach (var (key, _) in map.Children)
+        {
+            if (key is YamlScalarNode name && _visited.Add(name))
+            {
+                Interpolate(name);
+            }
+        }
+    }
+
+    private YamlNode ApplyToValue(YamlScalarNode scalar)
+    {
+        if (scalar.Value is not ['$', '{', .. var name, '}'] || !values.TryGetValue(name, out var value))
+        {
+            Interpolate(scalar);
+            return scalar;
+        }
+
+        if (value is not YamlScalarNode replacement)
+        {
+            return value.Copy();
+        }
+
+        scalar.Value = replacement.Value;
+        scalar.Style = replacement.Style;
+        return scalar;
+    }
+
+    private void Interpolate(YamlScalarNode scalar)
+    {
+        if (scalar.Value is not { } text || !text.Contains("${", StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        scalar.Value = Reference().Replace(text, Replace);
+        if (scalar.Value != text && scalar.Style is not (ScalarStyle.Literal or ScalarStyle.Folded))
+        {
+            // The result stays text, even if it looks like a number.
+            scalar.Style = ScalarStyle.DoubleQuoted;
+        }
+    }
+
+    private string Replace(Match reference)
+    {
+        if (values.GetValueOrDefault(reference.Groups["name"].Value) is not YamlScalarNode value)
+        {
+            return reference.Value;
+        }
+
+        return IsEscaped(reference) ? reference.Value[1..] : value.Value ?? "";
+    }
+
+    private static bool IsEscaped(Match reference) => reference.Value[1] == '$';
+
+    [GeneratedRegex($@"\$?\$\{{(?<name>{Variable.NamePattern})\}}", RegexOptions.CultureInvariant)]
+    private static partial Regex Reference();
+}
