@@ -3,6 +3,7 @@ using Slipway.Cli.Commands.Access;
 using Slipway.Cli.Commands.Checks;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Commands.Configs;
+using Slipway.Cli.Commands.Exporting;
 using Slipway.Cli.Commands.Filter;
 using Slipway.Cli.Commands.Importing;
 using Slipway.Cli.Commands.Installers;
@@ -28,6 +29,7 @@ internal static class CommandTree
         {
             new InitCommand(),
             new ImportCommand(),
+            new ExportCommand(),
             new PlanCommand(),
             new UpCommand(),
             new StatusCommand(),

@@ -13,7 +13,7 @@ internal static class HelpGroups
         ("Change nodes", ["node", "reboot", "reprovision", "boot-script"]),
         ("Back up and recover", ["etcd", "rollback", "support"]),
         ("Monitor and repair", ["serve", "pause", "resume", "approve", "monitoring"]),
-        ("Work with the spec and machine configs", ["validate", "config", "schematic", "schema"]),
+        ("Work with the spec and machine configs", ["validate", "config", "export", "schematic", "schema"]),
         ("Manage credentials", ["kubeconfig", "talosconfig", "secrets"]),
         ("Other commands", ["completion", "version"]),
     ];

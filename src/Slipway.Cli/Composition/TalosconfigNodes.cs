@@ -27,6 +27,9 @@ internal sealed class TalosconfigNodes : IAsyncDisposable
 
     public required ITalosFleet Fleet { get; init; }
 
+    /// <summary>True if talosctl would not find <see cref="Endpoints"/> in the context.</summary>
+    private bool HasOwnEndpoints { get; init; }
+
     public required ProxySettings Proxy { get; init; }
 
     /// <summary>The file that talosctl would use; null when there is none.</summary>
@@ -84,7 +87,8 @@ internal sealed class TalosconfigNodes : IAsyncDisposable
             Path = path,
             Context = name,
             Nodes = [.. nodes.Select(ToNode)],
-            Endpoints = [.. endpoints.Select(ToNode)],
+            Endpoints = [.. (endpoints.Count > 0 ? endpoints : nodes).Select(ToNode)],
+            HasOwnEndpoints = found.Endpoints.Count == 0 || context.Settings.Endpoints.Count > 0,
             Fleet = new TalosFleet(context.Environment.Time, ca, () => client, channels)
             {
                 Endpoints = new TalosEndpoints(endpoints) { AsTalosctl = true },
@@ -93,6 +97,13 @@ internal sealed class TalosconfigNodes : IAsyncDisposable
         };
 
         static NodeSpec ToNode(TalosEndpoint at) => NodeAt(at.Host) with { Name = at.ToString(), Port = at.Port };
+    }
+
+    /// <summary>Lists the options with which talosctl reaches the same cluster in the same way.</summary>
+    public IEnumerable<string> ListTalosctlOptions()
+    {
+        string[] endpoints = HasOwnEndpoints ? ["-e", string.Join(',', Endpoints.Select(node => node.Name))] : [];
+        return ["--talosconfig", Path, "--context", Context, .. endpoints];
     }
 
     public ValueTask DisposeAsync() => Fleet.DisposeAsync();

@@ -12,13 +12,16 @@ internal static class InstallerScript
     /// <summary>Stops at the first failure; in a subshell, so that pasting it does not close a terminal.</summary>
     public static string Join(IEnumerable<string> scripts) => $"(\nset -e\n{string.Join('\n', scripts)})\n";
 
+    /// <summary>Returns the path of the archive that the imager writes (Talos: pkg/imager/profile, OutputPath).</summary>
+    public static string FindOutput(InstallerRequest request, ImagerRun run) =>
+        Path.Combine(run.Output, $"installer-amd64{(request.Image.SecureBoot ? "-secureboot" : "")}.tar");
+
     public static string Write(Imager imager, InstallerRequest request, string specFolder, string target, string keys)
     {
         var file = request.FileIn(target);
         var run = imager.Prepare(request, $"{file}.work", $"{file}.work/out", keys);
         var reference = request.Delivery.Kind == DeliveryKind.Push ? $"{request.Delivery.Place}:{request.Tag}" : request.Image.Reference;
-        // The imager's name for it (Talos: pkg/imager/profile, OutputPath).
-        var built = Path.Combine(run.Output, $"installer-amd64{(request.Image.SecureBoot ? "-secureboot" : "")}.tar");
+        var built = FindOutput(request, run);
         List<string> lines =
         [
             $"# {request.Tag.FileName}, for {string.Join(", ", request.Nodes)}",

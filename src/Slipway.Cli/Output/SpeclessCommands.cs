@@ -22,6 +22,7 @@ internal sealed class SpeclessCommands(IReadOnlyList<string> options, IReadOnlyL
         "flows",
         "support",
         "verify",
+        "export",
         "logs",
         "dmesg",
         "events",

@@ -51,7 +51,10 @@ internal sealed class DraftOptions
         new("arguments") { Description = "additional arguments for the validator, after '--'", Arity = ArgumentArity.ZeroOrMore };
 
     /// <summary>All options except <see cref="Operators"/>.</summary>
-    public IReadOnlyList<Option> Options => [_filter, _profile, _mtu, _masquerade, .. _validator.Options];
+    public IReadOnlyList<Option> Options => [.. MachineOptions, .. _validator.Options];
+
+    /// <summary>The same without the options that add a validator.</summary>
+    public IReadOnlyList<Option> MachineOptions => [_filter, _profile, _mtu, _masquerade];
 
     public bool HasValidator(CommandContext context) => _validator.Options.Any(option => context.Get(option) is not null);
 

@@ -36,10 +36,7 @@ internal sealed class ImportCommand : SlipwayCommand
 
     private readonly DraftOptions _choices = new();
 
-    private readonly Option<WantedCilium?> _cilium = WantedCilium.CreateOption(
-        "Cilium version, as a minor or an exact version; 'slipway up' cannot later downgrade Cilium to an earlier minor version (default: "
-            + "the running version, or the newest that is compatible with the cluster's Kubernetes)"
-    );
+    private readonly Option<WantedCilium?> _cilium = CreateCiliumOption();
 
     public ImportCommand()
         : base(
@@ -135,7 +132,7 @@ internal sealed class ImportCommand : SlipwayCommand
         await using var known = _talosconfig.Open(context, context.Get(_nodes) ?? []);
         context.Output.Note($"using {known.Path}, context {known.Context}");
         var cluster = await new LiveClusterReader(context, known).ReadAsync(cancellationToken);
-        choices = choices with { Cilium = ChooseCilium(context, cluster) };
+        choices = choices with { Cilium = ChooseCilium(context.Get(_cilium), cluster) };
         var imported = ClusterImport.Create(cluster, choices);
         if (choices.Cilium is { } cilium)
         {
@@ -161,10 +158,15 @@ internal sealed class ImportCommand : SlipwayCommand
         DiagnosticsView.WriteOrThrow(context.Output, [.. ofValidator.Select(DraftValidatorOptions.ForCommandLine)]);
     }
 
+    public static Option<WantedCilium?> CreateCiliumOption() =>
+        WantedCilium.CreateOption(
+            "Cilium version, as a minor or an exact version; 'slipway up' cannot later downgrade Cilium to an earlier minor version "
+                + "(default: the running version, or the newest that is compatible with the cluster's Kubernetes)"
+        );
+
     /// <summary>A cluster that already runs the requested minor version keeps its patch release.</summary>
-    private ReleaseVersion? ChooseCilium(CommandContext context, LiveCluster cluster)
+    public static ReleaseVersion? ChooseCilium(WantedCilium? wanted, LiveCluster cluster)
     {
-        var wanted = context.Get(_cilium);
         var running = LiveCilium.FindVersion(cluster.Cluster);
         return wanted is { IsExact: false } && wanted.Version.Line == running?.Line ? running : wanted?.Version;
     }

@@ -70,7 +70,7 @@ internal sealed class MaskedRendering
             return secret.GetValueKind() == JsonValueKind.Number ? JsonValue.Create(1) : JsonValue.Create("masked");
         });
         // A chart refuses a stand-in for a private key, or for one of a few allowed words.
-        var reference = await TryRenderAsync(standIns) ?? await TryRenderAsync(ReplaceSecrets(real, masked, _ => null)) ?? "";
+        var reference = await TryRenderAsync(standIns) ?? await TryRenderAsync(RemoveSecrets(real, masked)) ?? "";
         return string.Concat(Split(manifests).Select(new MaskedRendering(reference, secrets).Mask).Select(text => $"---\n{text}\n"));
 
         async Task<string?> TryRenderAsync(JsonNode? values)
@@ -85,6 +85,9 @@ internal sealed class MaskedRendering
             }
         }
     }
+
+    /// <summary>Returns the values without those that <paramref name="masked"/> hides.</summary>
+    public static JsonObject RemoveSecrets(JsonObject real, JsonObject masked) => ReplaceSecrets(real, masked, _ => null)!.AsObject();
 
     /// <param name="replace">Gives the stand-in of a secret, or null to leave the secret out.</param>
     private static JsonNode? ReplaceSecrets(JsonNode? real, JsonNode? masked, Func<JsonNode, JsonNode?> replace) =>

@@ -33,6 +33,8 @@ internal sealed class PolicyRenderCommand()
         return ExitCodes.Ok;
     }
 
+    public static (string Reason, JsonObject Content) WithReason(Manifest manifest) => (Reason(manifest), manifest.Content);
+
     private static string Reason(Manifest manifest) =>
         manifest.Content["spec"]?["description"]?.ToString()
         ?? $"{manifest.Id.Kind} for the policy of the Jupiter API pods. Created if it is missing, never deleted.";

@@ -20,6 +20,9 @@ public sealed class SpecFolder(string file, string folder)
     /// <summary>Null leaves an encrypted file as it is, and its parser then reports it.</summary>
     internal SopsReader? Sops { get; init; }
 
+    /// <summary>Files that exist only in memory, by their paths in the spec.</summary>
+    internal IReadOnlyDictionary<string, Sensitive>? InMemory { get; init; }
+
     /// <summary>Whether one of the files that were read is encrypted.</summary>
     internal bool HasDecrypted { get; private set; }
 
@@ -36,7 +39,7 @@ public sealed class SpecFolder(string file, string folder)
         try
         {
             var full = Resolve(path);
-            var stored = RegularFile.ReadText(full);
+            var stored = InMemory?.GetValueOrDefault(path)?.Reveal() ?? RegularFile.ReadText(full);
             var text = Sops?.Invoke(full, stored, findings) ?? stored;
             HasDecrypted |= text != stored;
             foreach (

@@ -1,0 +1,217 @@
+using System.Text.Json.Nodes;
+using Slipway.Cli.Commands.Network;
+using Slipway.Cli.Input;
+using Slipway.Cli.Installers;
+using Slipway.Cli.Output;
+using Slipway.Core.Cilium;
+using Slipway.Core.Files;
+using Slipway.Core.Installers;
+using Slipway.Core.Secrets;
+using Slipway.Core.Spec;
+using Slipway.Core.Support;
+using Slipway.Kubernetes.Helm;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Cli.Commands.Exporting;
+
+/// <summary>An installer that the commands of an export build.</summary>
+/// <param name="Profile">The path of the imager's profile in the export.</param>
+internal sealed record ExportedInstaller(InstallerRequest Request, ImagerRun Run, string Profile);
+
+/// <summary>The files of an export. Each is checked for secrets before any is written.</summary>
+internal sealed class ExportFiles
+{
+    /// <summary>The commands put credentials, whole machine configs and installers here. Git ignores it.</summary>
+    public const string Generated = "generated";
+
+    public const string Values = "cilium/values.yaml";
+
+    public const string Policies = "policies.yaml";
+
+    /// <summary>Shorter texts would match inside ordinary words.</summary>
+    private const int ShortestSecret = 8;
+
+    private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
+
+    private readonly List<string> _notes = [];
+
+    private readonly List<ExportedInstaller> _installers = [];
+
+    private readonly ExportedCluster _cluster;
+
+    private readonly Redactor _redactor;
+
+    private ExportFiles(ExportedCluster cluster, string folder, Redactor redactor) =>
+        (_cluster, Folder, _redactor) = (cluster, folder, redactor);
+
+    public string Folder { get; }
+
+    /// <summary>Relative to <see cref="Folder"/>.</summary>
+    public IReadOnlyList<string> Paths => [.. _files.Keys];
+
+    public IReadOnlyList<string> Notes => _notes;
+
+    public IReadOnlyList<ExportedInstaller> Installers => _installers;
+
+    /// <summary>The schematics that the image factory must know, by their paths in the export.</summary>
+    public Dictionary<string, Schematic> Schematics { get; } = [];
+
+    /// <summary>The folder for a copy of the rehearsal's chart.</summary>
+    public string ChartFolder => Path.Combine(Folder, Generated);
+
+    public static async Task<ExportFiles> CreateAsync(
+        CommandContext context,
+        ExportedCluster cluster,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        var export = new ExportFiles(cluster, folder, context.Output.Redactor);
+        export.Add(".gitignore", $"/{Generated}/\n");
+        export.AddPatches();
+        export.AddSchematics();
+        await export.AddInstallersAsync(context, cancellationToken);
+        export.AddValues();
+        if (cluster.Desired.Policies.Count > 0)
+        {
+            export.Add(Policies, ManifestText.Write(cluster.Desired.Policies.Select(PolicyRenderCommand.WithReason)));
+        }
+
+        return export;
+    }
+
+    /// <summary>Talos' merge cannot empty a value or shorten a list, so a first patch may delete what the second sets.</summary>
+    public static IReadOnlyList<string> ListPatches(ExportedNode node) =>
+        node.Patches.Count == 1
+            ? [$"patches/{node.Spec.Name}.yaml"]
+            : [.. node.Patches.Select((_, index) => $"patches/{node.Spec.Name}/{index + 1}.yaml")];
+
+    /// <exception cref="BadInputException">The file would hold a secret.</exception>
+    public void Add(string path, string text)
+    {
+        if (_redactor.Redact(text) != text || PlainSecrets.HasKey(text))
+        {
+            throw Refuse(path, "a key, a value of an encrypted file, or the API key in xdp.stake.rpc");
+        }
+
+        _files[path] = text;
+    }
+
+    public void Write()
+    {
+        foreach (var (path, text) in _files)
+        {
+            PrivateFiles.Write(Path.Combine(Folder, path), text);
+        }
+
+        if (_cluster.Spec.Cilium.Chart.Kind == ChartSourceKind.StandIn)
+        {
+            StandInChart.Copy(ChartFolder, _cluster.Spec.Cilium.Version.ToString());
+        }
+    }
+
+    private void AddPatches()
+    {
+        foreach (var node in _cluster.Nodes)
+        {
+            var hidden = ListHiddenValues(node);
+            foreach (var (path, patch) in ListPatches(node).Zip(node.Patches))
+            {
+                if (hidden.Exists(value => patch.Reveal().Contains(value, StringComparison.Ordinal)))
+                {
+                    throw Refuse(path, $"a value from the config of {node.Spec.Name}, in a list that the patch has to replace");
+                }
+
+                AddYaml(path, patch.Reveal());
+            }
+        }
+    }
+
+    /// <summary>Lists the values of the node's running config that no command would show.</summary>
+    private List<string> ListHiddenValues(ExportedNode node)
+    {
+        if (_cluster.Running?.Facts.Nodes.First(live => live.Name == node.Spec.Name).Config.Reveal() is not { } config)
+        {
+            return [];
+        }
+
+        var hidden = OperatorFiles.FindHidden(config, ConfigRedactor.Redact(config)).Select(value => value.Reveal());
+        return [.. hidden.Where(value => value.Length >= ShortestSecret && value != CiliumPlanner.ReleaseNamespace)];
+    }
+
+    private void AddSchematics()
+    {
+        var images = _cluster
+            .Nodes.Where(node => _cluster.Running is null || node is { NeedsUpgrade: true, Image.Archive: null })
+            .Select(node => node.Image.ReferenceSchematic);
+        foreach (var schematic in images.OfType<Schematic>().Where(schematic => !schematic.IsEmpty))
+        {
+            var path = $"installers/schematic-{schematic.Id[..8]}.yaml";
+            Schematics[path] = schematic;
+            AddYaml(path, schematic.ToYaml());
+        }
+    }
+
+    /// <summary>talosctl cannot send an archive to a node, so each installer that 'up' would send goes through a registry.</summary>
+    private async Task AddInstallersAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var nodes = _cluster.Nodes.Where(node => node is { NeedsUpgrade: true, Image.Archive: not null }).ToList();
+        if (nodes.Count == 0)
+        {
+            return;
+        }
+
+        var sources = ExtensionSources.Read(context, _cluster.Spec, [], AppContext.BaseDirectory, isPrinted: true);
+        foreach (var same in nodes.GroupBy(node => InstallerTag.For(node.Image, sources.Filter.Version)))
+        {
+            var request = new InstallerRequest
+            {
+                Image = same.First().Image,
+                Nodes = [.. same.Select(node => node.Spec.Name)],
+                Tag = same.Key,
+                Delivery = new(DeliveryKind.NewArchive, ""),
+                Extensions = await sources.CollectAsync(same.First().Image, cancellationToken),
+            };
+            var work = Path.Combine(Folder, Generated, $"installer-{same.Key}");
+            var run = new Imager("docker").Prepare(request, work, $"{work}/out", context.FullPath(InstallerRequest.DefaultKeysFolder));
+            var path = $"installers/profile-{same.Key}.yaml";
+            _installers.Add(new(request, run, path));
+            AddYaml(path, run.Profile);
+        }
+    }
+
+    private void AddValues()
+    {
+        var masked = CiliumValues.Explain(_cluster.Spec, reveal: false);
+        if (JsonNode.DeepEquals(masked.Tree, _cluster.Desired.CiliumValues))
+        {
+            Add(Values, masked.ToYaml());
+            return;
+        }
+
+        Add(Values, CiliumValues.ToYaml(MaskedRendering.RemoveSecrets(_cluster.Desired.CiliumValues, masked.Tree)));
+        if (_cluster.Running is null)
+        {
+            _notes.Add($"{Values} lacks the entries of cilium.values that may be secrets: give them to helm in another file");
+        }
+    }
+
+    private void AddYaml(string path, string text)
+    {
+        if (PlainSecrets.Find(text) is [var field, ..])
+        {
+            throw Refuse(path, field);
+        }
+
+        Add(path, text);
+    }
+
+    private static BadInputException Refuse(string path, string secret) =>
+        TextFiles.Bad(
+            path,
+            $"this file would hold a secret ({secret}), so nothing was exported",
+            null,
+            "export a spec without that setting, and add the setting to your own patches"
+        );
+}

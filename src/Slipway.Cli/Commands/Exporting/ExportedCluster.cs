@@ -1,0 +1,157 @@
+using Slipway.Cli.Composition;
+using Slipway.Cli.Input;
+using Slipway.Core.Cilium;
+using Slipway.Core.Configs;
+using Slipway.Core.Configs.Generation;
+using Slipway.Core.Importing;
+using Slipway.Core.Installers;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Preparing;
+using Slipway.Core.Secrets;
+using Slipway.Core.Spec;
+using Slipway.Core.Upgrades;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Versions;
+using Slipway.Talos.Pki;
+
+namespace Slipway.Cli.Commands.Exporting;
+
+/// <summary>A node of an export.</summary>
+/// <param name="Patches">They turn the config that the node starts from into the one that 'up' would send.</param>
+internal sealed record ExportedNode(NodeSpec Spec, NodeImage Image, IReadOnlyList<Sensitive> Patches, bool NeedsUpgrade);
+
+/// <summary>The running cluster of an export, and how talosctl reaches it.</summary>
+internal sealed record RunningCluster(TalosconfigNodes Access, LiveCluster Facts);
+
+/// <summary>The difference between what 'up' would make of a cluster, and what the cluster starts from.</summary>
+/// <param name="Running">Null for a spec. Its nodes start from their base configs.</param>
+internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<ExportedNode> Nodes, RunningCluster? Running)
+{
+    public IReadOnlyList<string> Notes { get; private init; } = [];
+
+    /// <summary>The full paths of the spec's own base configs, by role.</summary>
+    public IReadOnlyDictionary<NodeRole, string> BaseConfigs { get; private init; } = new Dictionary<NodeRole, string>();
+
+    public ClusterSpec Spec => Desired.Spec;
+
+    /// <summary>Renders the spec that 'import' would write, in memory.</summary>
+    public static ExportedCluster FromRunning(CommandContext context, TalosconfigNodes access, LiveCluster cluster, ImportedSpec imported)
+    {
+        var read = SpecReader.Read(GlobalOptions.DefaultFile, imported.Text);
+        SpecFolder.ThrowIfErrors(read.Findings);
+        var files = new SpecFolder(GlobalOptions.DefaultFile, context.Environment.WorkingFolder) { InMemory = imported.Files };
+        var admin = ClusterSession.KubernetesAdmin(cluster.Secrets, context.Environment.Time.GetUtcNow());
+        var desired = new DesiredStateBuilder(read.Spec!, files).Build(cluster.Secrets, new Sensitive(""), admin, []);
+        SpecFolder.ThrowIfErrors(desired.Faults);
+        context.Output.Redactor.Register(new Sensitive(desired.Spec.Xdp.Stake?.Rpc?.PathAndQuery ?? ""));
+        if (
+            cluster.Cluster.Release is null
+            && cluster.Cluster.OtherNetworking.FirstOrDefault(id => !CniReplacement.IsFromTalos(id)) is { } cni
+        )
+        {
+            throw TextFiles.Bad(
+                access.Path,
+                $"the cluster runs {OtherNetworking.Describe([cni])}, and Cilium cannot be installed alongside it",
+                "Cilium, Talos' own flannel, or no CNI",
+                "remove that CNI first"
+            );
+        }
+
+        var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live));
+        return new(desired, [.. nodes], new(access, cluster)) { Notes = [.. imported.LeftOut, .. DescribeMissingPolicies(desired)] };
+    }
+
+    /// <summary>Leaves out the user's patches that may hold a secret. Contacts nothing.</summary>
+    public static async Task<ExportedCluster> FromSpecAsync(CommandContext context, SpecInput input)
+    {
+        var files = input.OpenFolder();
+        var secret = new List<PatchRef>();
+        await using var session = ClusterSession.Open(
+            context,
+            input with
+            {
+                NewSecrets = SecretsOptions.ThrowAway,
+                Place = WithoutSecretPatches,
+            }
+        );
+        var desired = session.Desired;
+        SpecFolder.ThrowIfErrors(desired.Faults);
+        var bases = files.ReadBaseConfigs(desired.Spec, new List<Diagnostic>());
+        var secrets = desired.ReadSecrets();
+        List<ExportedNode> nodes =
+        [
+            .. from node in desired.Spec.Nodes
+            let start = bases[node.Role]?.Text ?? Generate(desired.Spec, node, secrets)
+            let image = NodeImage.Select(desired.Spec, node)
+            let patches = ConfigPatchWriter.Between(start, desired.Configs[node.Name].Reveal(), image.Talos)
+            select new ExportedNode(node, image, patches, NeedsUpgrade: image.Archive is not null),
+        ];
+        return new(desired, nodes, Running: null)
+        {
+            BaseConfigs = bases
+                .Where(pair => pair.Value is not null)
+                .ToDictionary(pair => pair.Key, pair => files.Resolve(pair.Value!.Name)),
+            Notes = [.. secret.Select(DescribeLeftOut).Distinct(), .. DescribeValidators(desired.Spec)],
+        };
+
+        ClusterSpec WithoutSecretPatches(ClusterSpec spec)
+        {
+            secret = [.. spec.AllPatches.Where(patch => MayHoldSecret(files, patch))];
+            return spec with
+            {
+                Patches = Without(spec.Patches),
+                ControlPlanePatches = Without(spec.ControlPlanePatches),
+                WorkerPatches = Without(spec.WorkerPatches),
+                Nodes = [.. spec.Nodes.Select(node => node with { Patches = Without(node.Patches) })],
+            };
+        }
+
+        List<PatchRef> Without(IEnumerable<PatchRef> patches) => [.. patches.Where(patch => !secret.Contains(patch))];
+    }
+
+    /// <summary>The version whose format 'talosctl gen config' must write for a node.</summary>
+    public static ReleaseVersion FindConfigFormat(ClusterSpec spec, NodeSpec node) =>
+        spec.Configs.Contract is { } contract && contract < spec.TalosOf(node) ? contract : spec.TalosOf(node);
+
+    private static ExportedNode Compare(DesiredState desired, NodeSpec node, LiveNode live)
+    {
+        var image = NodeImage.Select(desired.Spec, node);
+        var wanted = ConfigPlanner.Wanted(desired, node, live.Seen);
+        var installed = live.Seen.Boot?.Extensions.Select(extension => extension.Name) ?? [];
+        var needsUpgrade = image.Extensions.Except(installed).Any() || KernelArgumentCheck.Missing(desired.Spec, node, live.Seen).Count > 0;
+        return new(node, image, ConfigPatchWriter.Between(live.Config.Reveal(), wanted.Reveal(), live.Talos), needsUpgrade);
+    }
+
+    /// <summary>Generates what 'talosctl gen config' writes without patches, so with Talos' default address ranges.</summary>
+    private static string Generate(ClusterSpec spec, NodeSpec node, SecretsBundle secrets) =>
+        ConfigGenerator.Generate(
+            new GenerateRequest
+            {
+                Talos = FindConfigFormat(spec, node),
+                Role = node.Role,
+                ClusterName = spec.Name,
+                Endpoint = spec.Endpoint,
+                Kubernetes = spec.Kubernetes,
+                Network = new NetworkSpec(),
+                Secrets = secrets,
+            }
+        );
+
+    /// <summary>A patch that cannot be read stays in the spec, so that loading the spec reports it.</summary>
+    private static bool MayHoldSecret(SpecFolder files, PatchRef patch) =>
+        files.Read(patch, new List<Diagnostic>()) is { } source && (source.IsDecrypted || PlainSecrets.MayBeIn(source.Text));
+
+    private static string DescribeLeftOut(PatchRef patch) =>
+        $"{patch.Path ?? $"the patch at line {patch.Line} of the spec"} may hold a secret, so it is not exported: apply it after the "
+        + "exported patches";
+
+    private static IEnumerable<string> DescribeValidators(ClusterSpec spec) =>
+        spec.Validators.Select(validator => $"the pods of the validator {validator.Name} are not exported; only its nodes are prepared");
+
+    private static IEnumerable<string> DescribeMissingPolicies(DesiredState desired) =>
+        desired.Policies.Count > 0
+            ? []
+            : ["no network policies are exported; to get them, run 'slipway import', set policies.enabled to true, and export that spec"];
+}
