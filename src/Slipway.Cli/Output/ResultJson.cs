@@ -53,6 +53,7 @@ namespace Slipway.Cli.Output;
 [JsonSerializable(typeof(ExtensionInstallerCommand.InstallerList), TypeInfoPropertyName = "Installers")]
 [JsonSerializable(typeof(ExtensionPushCommand.PushSummary))]
 [JsonSerializable(typeof(FailureReport))]
+[JsonSerializable(typeof(Commands.Exporting.ExportCommand.Result), TypeInfoPropertyName = "Export")]
 [JsonSerializable(typeof(FlowRow))]
 [JsonSerializable(typeof(FlowsCommand.Refused))]
 [JsonSerializable(typeof(ImportWriter.Result), TypeInfoPropertyName = "Import")]

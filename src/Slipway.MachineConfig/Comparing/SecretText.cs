@@ -105,11 +105,11 @@ internal static partial class SecretText
 
     /// <summary>
     /// A URL without its scheme. Looks back for the scheme, so that long words take linear time. A password may hold an unescaped '/'. A
-    /// backslash at the end belongs to the quote after it.
+    /// backslash at the end belongs to the quote after it. In a list of URLs, a host ends where the next URL starts.
     /// </summary>
     [GeneratedRegex(
         @"://(?<=[A-Za-z][0-9+.-]*://)((?<user>[^\s""'/?\#]*|[^\s""'/?\#:\[]*:(?![0-9]*[/?\#])[^\s""'@]{1,200})@)?"
-            + @"(?<host>[^\s""'/?\#@]*)(?<path>/[^\s""'?\#]*)?(?<query>[?\#][^\s""']*)?(?<!\\)",
+            + @"(?<host>(?:(?!,https?://)[^\s""'/?\#@])*)(?<path>/[^\s""'?\#]*)?(?<query>[?\#][^\s""']*)?(?<!\\)",
         RegexOptions.CultureInvariant
     )]
     private static partial Regex Url();

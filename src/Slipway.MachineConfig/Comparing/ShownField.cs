@@ -129,13 +129,17 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
             return KernelArgumentText.Mask(text);
         }
 
+        var isUntyped = Type.Form is MergeForm.Any or MergeForm.Unknown or MergeForm.Arguments;
+        if (isUntyped && HarmlessText.IsPlain(text))
+        {
+            return text;
+        }
+
         var harmless = Type.Form switch
         {
             MergeForm.Text => HarmlessFields.IsHarmlessText(Name),
             MergeForm.Url or MergeForm.Always => true,
-            MergeForm.Any or MergeForm.Unknown or MergeForm.Arguments => HarmlessFields.IsHarmlessUntyped(Name)
-                || HarmlessText.IsNumberOrBoolean(scalar)
-                || HarmlessText.IsPlain(text),
+            _ when isUntyped => HarmlessFields.IsHarmlessUntyped(Name) || HarmlessText.IsNumberOrBoolean(scalar),
             // Text in the place of a whole map or list.
             MergeForm.Struct or MergeForm.Map or MergeForm.Pem or MergeForm.List or MergeForm.KeyedMerge or MergeForm.KeyedSwap =>
                 text.Length == 0 || Scalars.TypeOf(scalar) == YamlScalarKind.Null,

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Slipway.Rehearsal.Kubernetes;
 using Slipway.Rehearsal.Resources;
 using Slipway.Talos.Wire.Machine;
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Slipway.Cli.Input;
 using Slipway.Cli.Installers;
+using Slipway.Core.Installers;
 using Slipway.Tests;
 using Slipway.Tests.Extension;
 using Slipway.Tests.Installers;
@@ -53,7 +54,10 @@ public sealed class ReadmeTests : IDisposable
         RehearseAsync(
             async init =>
             {
-                var login = await CreateWithTalosctlAsync(FindNetwork(init));
+                const string Options =
+                    "--kubernetes-version 1.31.14 --install-image ghcr.io/siderolabs/installer:v1.13.9 "
+                    + "--config-patch 'cluster: {network: {cni: {name: none}}, proxy: {disabled: true}}'";
+                var login = await CreateWithTalosctlAsync(FindNetwork(init), Options);
                 var commands = ReadStartingPoint("import");
 
                 // The wrong starting point prints the right one, and leaves an empty cluster.yaml behind.
@@ -69,6 +73,31 @@ public sealed class ReadmeTests : IDisposable
                 Assert.False(File.Exists(Path.Combine(Lab, "patches", ".gitignore")));
             },
             TwoMachines("qemu")
+        );
+
+    [Fact]
+    [Trait("Needs", "talosctl")]
+    public Task The_readme_leads_from_a_default_cluster_of_Talos_1_14_to_the_requested_cluster() =>
+        RehearseAsync(
+            async init =>
+            {
+                var installer = $"factory.talos.dev/metal-installer/{Schematic.Empty.Id}:v1.14.0";
+                var login = await CreateWithTalosctlAsync(FindNetwork(init), $"--kubernetes-version 1.34.3 --install-image {installer}");
+                await ShellAsync(["kubectl --kubeconfig ../own/kubeconfig wait --for=condition=Ready nodes --all --timeout=5m"]);
+                var commands = ReadStartingPoint("import");
+
+                var imported = await ShellAsync([login, commands[0]]);
+                var refused = await ShellAsync(["slipway up --yes || test $? = 7"]);
+                var up = await ShellAsync([$"{commands[1]} --progress plain"]);
+                await ShellAsync(commands.Skip(2));
+
+                Assert.All([imported, refused], run => Assert.Contains("'slipway up --allow-pod-network-outage'", run.Error));
+                Assert.Contains("outage: deletes kube-system/kube-flannel and kube-system/kube-proxy", up.Out + up.Error);
+                Assert.Equal("ok release/cilium", Regex.Match(up.Error, "ok release/cilium|rebooting").Value);
+                Assert.Matches("No iptables rules for Services or NAT +passed", $"{_printed}");
+                await AssertRequestedClusterAsync(init);
+            },
+            [.. TwoMachines("qemu"), "--talos-version", "v1.14.0"]
         );
 
     [Fact]
@@ -198,16 +227,14 @@ public sealed class ReadmeTests : IDisposable
     }
 
     /// <returns>The command that selects the cluster's talosconfig.</returns>
-    private async Task<string> CreateWithTalosctlAsync(string network)
+    private async Task<string> CreateWithTalosctlAsync(string network, string options)
     {
         File.CreateSymbolicLink(_folder.At("talosctl"), Tools.FindTalosctl());
         var login = $"export TALOSCONFIG={_folder.At("own")}/talosconfig";
         await ShellAsync([
             login,
             "mkdir ../own; cd ../own",
-            $"talosctl gen config solana https://{network}.1:6443 --install-disk /dev/vda --kubernetes-version 1.31.14 "
-                + "--install-image ghcr.io/siderolabs/installer:v1.13.9 "
-                + "--config-patch 'cluster: {network: {cni: {name: none}}, proxy: {disabled: true}}'",
+            $"talosctl gen config solana https://{network}.1:6443 --install-disk /dev/vda {options}",
             $"talosctl config endpoint {network}.1",
             $"talosctl config node {network}.1",
             $"talosctl apply-config --insecure -n {network}.1 -f controlplane.yaml",

@@ -75,6 +75,13 @@ public sealed class OwnSpecTests : IDisposable
                           - interface: bond0
                             bond: {mode: active-backup, deviceSelectors: [{permanentAddr: "0c:42:*"}, {busPath: "0000:81:00.1"}]}
                             addresses: [10.7.0.11/24]
+              - name: w2
+                address: 10.0.0.22
+                role: worker
+                install: {serial: S3}
+                patches:
+                  - {apiVersion: v1alpha1, kind: LinkAliasConfig, name: lan, selector: {match: 'glob("02:*", mac(link.permanent_addr))'}}
+                  - machine: {network: {interfaces: [{interface: lan, addresses: [10.0.0.22/24]}]}}
               - name: w1
                 address: 10.0.0.21
                 role: worker

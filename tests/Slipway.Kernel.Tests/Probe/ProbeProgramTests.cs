@@ -46,6 +46,24 @@ public sealed class ProbeProgramTests
     }
 
     [Fact]
+    public void Nftables_lists_the_tables_that_have_a_NAT_chain()
+    {
+        using var veth = new VethPair();
+        Filter(veth.Node, "tcp dport 8003 drop");
+        Assert.Empty(Probes.Run(veth.Node, "nftables").NatTables!);
+
+        foreach (var (family, table) in new[] { ("ip", "kube-proxy"), ("ip6", "kube-proxy"), ("ip", "flannel-ipv4") })
+        {
+            veth.Node.Run(
+                "nft",
+                $"add table {family} {table}; add chain {family} {table} out {{ type nat hook postrouting priority 100; }}"
+            );
+        }
+
+        Assert.Equal(["flannel-ipv4", "kube-proxy"], Probes.Run(veth.Node, "nftables").NatTables);
+    }
+
+    [Fact]
     public void An_overflow_loses_enough_datagrams_to_arm_the_guard()
     {
         using var veth = new VethPair();

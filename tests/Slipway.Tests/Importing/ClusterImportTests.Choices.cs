@@ -132,6 +132,6 @@ public sealed partial class ClusterImportTests
         var imported = ClusterImport.Create(cluster with { Cluster = seen });
 
         Assert.Empty(imported.LeftOut);
-        Assert.Matches("installs Cilium v1.* mode ebpf .*Cilium replaces kube-proxy", string.Join(' ', imported.Notes));
+        Assert.Matches("installs Cilium v1.* mode ebpf .*Cilium replaces kube-system/kube-proxy", string.Join(' ', imported.Notes));
     }
 }

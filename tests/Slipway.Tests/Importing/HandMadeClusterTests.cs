@@ -127,14 +127,10 @@ public sealed class HandMadeClusterTests
             ["", "{machine: {kubelet: {registerWithFQDN: true}, network: {hostname: w1.example.test}}}", ""]
         );
 
-        Assert.Contains(
-            "kube-flannel",
-            await cluster.SlipwayAsync(ExitCodes.Failure, "import", "--dir", "flannel"),
-            StringComparison.Ordinal
-        );
-        Assert.Matches("(?s)INCOMPLETE.*tunnel: none.*enabled: true", await File.ReadAllTextAsync(cluster["flannel/cluster.yaml"], Cancel));
+        Assert.Contains("kube-flannel", await cluster.SlipwayAsync(ExitCodes.Ok, "import", "--dir", "flannel"), StringComparison.Ordinal);
+        Assert.Matches("(?s)tunnel: none.*enabled: true", await File.ReadAllTextAsync(cluster["flannel/cluster.yaml"], Cancel));
         var refused = await cluster.SlipwayAsync(ExitCodes.Unsafe, "up", "-f", "flannel/cluster.yaml", "--yes");
-        Assert.Contains("alongside kube-system/kube-flannel and kube-system/kube-proxy", refused, StringComparison.Ordinal);
+        Assert.Contains("Cilium replaces kube-system/kube-flannel and kube-system/kube-proxy", refused, StringComparison.Ordinal);
 
         await cluster.Talosctl.MustAsync("patch", "mc", "-p", "{cluster: {network: {cni: {name: none}}}}");
         // The control plane restarts with its new config.

@@ -42,6 +42,104 @@ public sealed class ImportCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Imported_patches_stay_valid_after_an_upgrade_to_Talos_1_14()
+    {
+        await ImportAsync(ExitCodes.Ok, $"{Head}{OneNode}additionalApiServerCertSans: [api.example]\nallowSchedulingOnControlPlanes: true");
+
+        Write("cluster.yaml", Read("cluster.yaml").Replace("v1.13.9", "v1.14.0", StringComparison.Ordinal));
+
+        await RunAsync(ExitCodes.Ok, "validate");
+    }
+
+    [Theory]
+    [InlineData("http://0.0.0.0:2381", true)]
+    [InlineData("http://[::]:2381,https://localhost:2382", true)]
+    [InlineData("http://0.0.0.0:2381/abcdefgh", false)]
+    [InlineData("http://user:word@0.0.0.0:2381", false)]
+    public async Task A_URL_with_only_an_address_is_shown_and_may_be_committed(string url, bool isHarmless)
+    {
+        var patch = $"cluster: {{etcd: {{extraArgs: {{listen-metrics-urls: \"{url}\"}}}}}}";
+
+        await ImportAsync(ExitCodes.Ok, $"{Head}{OneNode}controlPlane: {{patches: ['{patch}']}}");
+
+        Assert.Equal(isHarmless, !File.Exists(_folder["patches/.gitignore"]));
+    }
+
+    [Theory]
+    [InlineData("${CLUSTER_ID}")]
+    [InlineData("$CLUSTER_ID")]
+    [InlineData("op://vault/talos/id")]
+    public async Task A_secrets_file_of_variables_gets_one_error_that_says_so(string reference)
+    {
+        await ImportAsync(ExitCodes.Ok, Head + OneNode);
+        Write("secrets.yaml", $"cluster:\n  id: {reference}\n  secret: {reference}\n");
+
+        var said = await RunAsync(ExitCodes.BadInput, "validate");
+
+        Assert.Contains(
+            "envsubst < secrets.yaml",
+            Assert.Single(said.Split('\n'), line => line.Contains("error:", StringComparison.Ordinal))
+        );
+    }
+
+    [Fact]
+    public async Task A_patch_file_with_talhelper_variables_stays_in_use_with_its_file_of_variables()
+    {
+        Write("labels.yaml", "machine:\n  nodeLabels:\n    zone: ${ZONE}-a\n");
+        Write("talenv.yaml", "ZONE: fra\n");
+
+        await ImportAsync(ExitCodes.Ok, $"{Head}{OneNode}patches: ['@labels.yaml']");
+        Write("talenv.yaml", "ZONE: ams\n");
+
+        Assert.False(Directory.Exists(_folder["patches"]));
+        Assert.Contains("ams-a", await RenderAsync("cp1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Variables_are_not_introduced_if_they_would_change_a_text_that_talhelper_left_alone()
+    {
+        Write("labels.yaml", "machine:\n  nodeLabels:\n    zone: ${ZONE}\n");
+        Write("script.yaml", "machine:\n  env:\n    SCRIPT: echo $${ZONE} $ZONE\n");
+        Write("talenv.yaml", "ZONE: fra\n");
+
+        await ImportAsync(ExitCodes.Ok, $"{Head}{OneNode}patches: ['@labels.yaml', '@script.yaml']");
+
+        Assert.DoesNotContain("variableFiles", Read("cluster.yaml"), StringComparison.Ordinal);
+        Assert.Contains("echo ${ZONE} fra", Read("patches/script-expanded.yaml"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_topf_template_becomes_one_shared_patch_and_variables_of_the_nodes()
+    {
+        Write("all/disk.yaml", "machine: {install: {disk: /dev/sda}}");
+        Write(
+            "all/node.yaml.tpl",
+            """
+            machine:
+              nodeLabels:
+                rack: {{ .Data.zone }}-{{ .Node.Data.rack }}
+                host: {{ .Node.Host | quote }}
+              kubelet:
+                extraConfig:
+                  maxPods: {{ .Node.Data.pods }}
+            """
+        );
+        const string Nodes = """
+            data: {zone: fra}
+            nodes:
+              - {host: cp1, ip: 192.0.2.11, role: control-plane, data: {rack: 1, pods: 110}}
+              - {host: w1, ip: 192.0.2.21, role: worker, data: {rack: 2, pods: 250}}
+            """;
+
+        await ImportAsync(ExitCodes.Ok, Head.Replace("endpoint", "clusterEndpoint", StringComparison.Ordinal) + Nodes);
+
+        Assert.Equal(["all-node.yaml"], Directory.GetFiles(_folder["patches"], "*.yaml").Select(Path.GetFileName));
+        Assert.Matches(@"patches:\s+all:\s+(- |\[)patches/all-node.yaml", Read("cluster.yaml"));
+        Assert.DoesNotContain("listed under each node", Read("cluster.yaml"), StringComparison.Ordinal);
+        Assert.Matches("(?s)(?=.*rack: \"?fra-2)(?=.*host: \"?w1)(?=.*maxPods: 250\\b)", await RenderAsync("w1"));
+    }
+
+    [Fact]
     public async Task Encrypted_secrets_of_talhelper_are_named_without_being_decrypted()
     {
         Write("talsecret.sops.yaml", "cluster: ENC[AES256_GCM,data:x]\nsops: {}");

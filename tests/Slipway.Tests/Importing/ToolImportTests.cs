@@ -133,9 +133,9 @@ public sealed partial class ToolImportTests
         );
         var spec = Read(imported.Text.Replace("${domain}", "cluster.local", StringComparison.Ordinal));
         Assert.Equal(("v1.12.6", "v1.34.1", "10.0.0.10"), ($"{spec.Talos}", $"{spec.Kubernetes}", spec.Endpoint.Host));
-        Assert.Equal(["patches/all-1.yaml", "patches/dns-expanded.yaml", "./plain.yaml"], spec.Patches.Select(patch => patch.Path));
+        Assert.Equal(["patches/all-1.yaml", "./dns.yaml", "./plain.yaml"], spec.Patches.Select(patch => patch.Path));
         Assert.Contains("\"$patch\": delete", imported.Files["patches/all-1.yaml"].Reveal(), StringComparison.Ordinal);
-        Assert.Contains("[\"10.0.0.10\"]", imported.Files["patches/dns-expanded.yaml"].Reveal(), StringComparison.Ordinal);
+        Assert.Equal(["talenv.yaml"], spec.VariableFiles.Select(file => file.Path));
     }
 
     [Theory]

@@ -67,7 +67,8 @@ public sealed class PodNetworkRefusalsTests
     }
 
     [Theory]
-    [InlineData("kube-system", "kube-proxy", "", "--kubeconfig admin.kubeconfig -n kube-system delete daemonset kube-proxy")]
+    [InlineData("kube-system", "kube-proxy", "", null)]
+    [InlineData("kube-system", "kube-flannel", "", null)]
     [InlineData("kube-flannel", "kube-flannel-ds", "", "--kubeconfig admin.kubeconfig -n kube-flannel delete daemonset kube-flannel-ds")]
     [InlineData("kube-system", "kube-router", "", "--kubeconfig admin.kubeconfig -n kube-system delete daemonset kube-router")]
     [InlineData("kube-system", "cilium", "", "--take-ownership")]
@@ -87,6 +88,24 @@ public sealed class PodNetworkRefusalsTests
 
         Assert.Equal(hint is null, refusal is null);
         Assert.Contains(hint ?? "", refusal?.Hint ?? "", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("kube-proxy")]
+    [InlineData("kube-flannel")]
+    public void The_networking_of_Talos_is_only_replaced_with_the_flag_and_the_plan_names_the_outage(string name)
+    {
+        var desired = Sample.Desired();
+        var converged = Sample.Converged(desired);
+        var daemonSet = new ManifestId("apps/v1", "DaemonSet", "kube-system", name);
+        var observed = converged with { Cluster = converged.Cluster with { Release = null, OtherNetworking = [daemonSet] } };
+
+        var refusal = Assert.Single(ChangeRefusals.Find(desired, observed));
+
+        Assert.Contains("'slipway up --allow-pod-network-outage'", refusal.Hint, StringComparison.Ordinal);
+        var install = Assert.Single(CniReplacement.PlanInstall(desired, observed, () => []));
+        Assert.StartsWith("outage: deletes ", install.Consequences[0], StringComparison.Ordinal);
+        Assert.Equal(desired.Spec.Nodes.Count, CniReplacement.PlanReboots(desired, observed).Count);
     }
 
     [Theory]

@@ -27,6 +27,7 @@ public static class GoodSpecs
           extensions: [siderolabs/nvme-cli]
           dropExtensions: [iscsi-tools]
           dropKernelArgs: [net.ifnames]
+          rebootMode: powercycle
         kubernetes:
           version: 1.30.9
         maintenanceWindows: ["Sat,Sun 02:00-06:00 Europe/Berlin"]
@@ -51,6 +52,8 @@ public static class GoodSpecs
                 sysctls: {net.core.somaxconn: "4096"}
           controlPlane: [./patches/cp.yaml]
           worker: [./patches/worker.yaml]
+        variables: {zone: fra}
+        variableFiles: [./variables.sops.yaml]
         nodes:
           - name: cp1
             address: 10.0.0.11
@@ -73,6 +76,7 @@ public static class GoodSpecs
                 miimon: 50
             labels: {example.org/role: control, zone: "", rack: 12}
             taints: {example.org/reserved: "etcd:NoSchedule"}
+            variables: {rack: 12}
             maintenanceAddress: 10.0.0.143
             maintenanceFingerprint: DPEVy4oUQG3rjFBbH4lYGQFFXmUXJ4tXqXIKfWfZB2c=
             patches:

@@ -60,7 +60,7 @@ public sealed class SpecReaderTests
         Assert.Equal("./patches/time.yaml", spec.Patches[0].Path);
         Assert.Equal("machine:\n  sysctls: {net.core.somaxconn: \"4096\"}\n", spec.Patches[1].Inline);
         Assert.Equal("Sat,Sun 02:00-06:00 Europe/Berlin", Assert.Single(spec.MaintenanceWindows).ToString());
-        Assert.Equal(32, spec.Patches[1].Line);
+        Assert.Equal(33, spec.Patches[1].Line);
         Assert.Equal("10.0.0.10", $"{spec.Network.VirtualIp}");
         Assert.Equal("./patches/cp.yaml", Assert.Single(spec.ControlPlanePatches).Path);
 
@@ -169,7 +169,7 @@ public sealed class SpecReaderTests
                     + "hint: the Kubernetes API supports only https",
                 "cluster.yaml:3:8: error: talos: key 'version' is missing; expected a version; hint: such as version: v1.13.9",
                 "cluster.yaml:3:9: error: talos: unknown key 'verison'; expected one of version, installer, installerArchive, "
-                    + "factory, secureBoot, extensions, dropExtensions, dropKernelArgs; hint: did you mean 'version'?",
+                    + "factory, secureBoot, extensions, dropExtensions, dropKernelArgs, rebootMode; hint: did you mean 'version'?",
                 "cluster.yaml:4:23: error: kubernetes.version: found the number '1.30'; expected a version with three numbers such "
                     + "as v1.13.9; hint: add the patch release, such as 1.30.0",
                 "cluster.yaml:5:22: error: network.podCIDRs[0]: '10.244.1.0/16' is not a network; "

@@ -79,7 +79,7 @@ public sealed class SpecRulesTests
     [InlineData(
         "ledger: {serial: S5GXNX0T100001}",
         "ledger: {serial: \"0042\"}",
-        "error: nodes[3].disks.ledger.serial: disk '0042' is also used by the same node (line 82); expected another disk"
+        "error: nodes[3].disks.ledger.serial: disk '0042' is also used by the same node (line 86); expected another disk"
     )]
     [InlineData(
         "ledger: {serial: S5GXNX0T100001}",
@@ -182,7 +182,7 @@ public sealed class SpecRulesTests
     [InlineData("mtu: 8900", "mtu: \"8900\"", "hint: without quotes")]
     [InlineData("dnsDomain: prod.internal", "dnsDomain: Prod_internal", "'Prod_internal' is not a DNS domain")]
     // nodes
-    [InlineData("- name: cp2", "- name: cp1", "error: nodes[1].name: name 'cp1' is also used by node cp1 (line 37)")]
+    [InlineData("- name: cp2", "- name: cp1", "error: nodes[1].name: name 'cp1' is also used by node cp1 (line 40)")]
     [InlineData(
         "address: 10.0.0.12",
         "address: 10.0.0.21",
@@ -459,7 +459,7 @@ public sealed class SpecRulesTests
     [InlineData(
         "secrets: ./keep/secrets.yaml",
         "secrets: a\nsecrets: b",
-        "error: key 'secrets' is given twice; first on line 24; expected each key once"
+        "error: key 'secrets' is given twice; first on line 25; expected each key once"
     )]
     [InlineData(
         "podCIDRs",

@@ -61,7 +61,7 @@ public sealed class EverydayCommandsTests(TalosctlLab lab)
     [InlineData("-n $cp1,$w1 dmesg", "(?s)(?=.*$cp1: kern)(?=.*$w1: kern)")]
     [InlineData("-n $w1 list /", @"$w1 +proc\n")]
     [InlineData("-n $w1 list -l /proc/cmdline", @"-rw-r--r-- +0 +0 +[1-9]\d+ .* cmdline")]
-    [InlineData("-n $w1 list -r -t f /etc", @"NAME\n$w1 +cri/conf.d/")]
+    [InlineData("-n $w1 list -r -t f /etc", @"NAME\n$w1 +cni/net.d/")]
     [InlineData("-n $cp1,$w1 list /proc", "(?s)(?=.*$cp1 +meminfo)(?=.*$w1 +meminfo)")]
     [InlineData("-n $w1 read /proc/sys/net/core/rmem_max", @"^134217728\n$")]
     [InlineData("-n $w1 usage /etc", @"$w1 +[1-9]\d+ +cri")]

@@ -27,11 +27,12 @@ internal sealed record VersionReport(
         var table = VersionTable.Known;
         var used = UsedVersion.List(spec);
         var clients = spec.Validators.Select(validator => Images.VersionOf(validator.Image)).OfType<ReleaseVersion>().Distinct();
-        var wanted = used.Concat(clients.Select(version => new UsedVersion(table.Agave, version, "validators")))
-            .ToLookup(version => version.Product, version => version.Version);
+        var named = spec.IsDescription ? [] : used.Concat(clients.Select(version => new UsedVersion(table.Agave, version, "validators")));
+        var wanted = named.ToLookup(version => version.Product, version => version.Version);
         var seen = running.Seen.ToLookup(version => version.Product, version => version.Version);
         var differing = wanted.FirstOrDefault(product => product.Key != table.Agave && seen[product.Key].Except(product).Any())?.Key;
-        var step = differing is null ? UpgradePath.FindNext(spec) : null;
+        var lacksCilium = spec.IsDescription && !seen.Contains(table.Cilium);
+        var step = differing is null ? UpgradePath.FindNext(lacksCilium ? WithNewestCilium(spec) : spec) : null;
 
         var failures =
             from talos in wanted[table.Talos].Union(seen[table.Talos])
@@ -52,11 +53,23 @@ internal sealed record VersionReport(
         );
     }
 
+    /// <summary>A Cilium that is not installed needs no upgrade, and must not hold back the other products.</summary>
+    private static ClusterSpec WithNewestCilium(ClusterSpec spec) =>
+        spec with
+        {
+            Cilium = spec.Cilium with { Version = VersionTable.Known.Cilium.Last.Newest! },
+        };
+
     private static string Advise(ClusterSpec spec, IEnumerable<UsedVersion> used, KnownProduct? differing, UpgradeStep? step)
     {
         if (differing is not null)
         {
             return $"the cluster runs another {differing.Name} than the spec names; 'slipway plan' shows what changes";
+        }
+
+        if (step is not null && spec.IsDescription)
+        {
+            return $"upgrade {used.First(version => version.Key == step.Key).Product.Name} to {step.Version}";
         }
 
         if (step is not null)

@@ -32,6 +32,11 @@ internal static class LastingChanges
             yield return "etcd stays: the run created this cluster";
         }
 
+        if (effects.Any(effect => effect.Phase == PhaseIds.Cni))
+        {
+            yield return "the previous pod network stays replaced; if a restored config enables flannel or kube-proxy, Talos may start "
+                + "them next to Cilium. Correct the spec and run 'slipway up' instead";
+        }
         if (effects.Any(effect => effect.Phase == PhaseIds.Keys))
         {
             yield return "the Secret with a validator's identity stays";

@@ -24,7 +24,7 @@ internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
     /// <summary>The machine's boot in which the kubelet last started.</summary>
     public string? BootId { get; set; } = kubelet.BootId?.Invoke();
 
-    /// <summary>True from a boot without a CNI configuration until a CNI's pod starts. The pod's status is still that of the last boot.</summary>
+    /// <summary>True from a boot without a CNI config until a CNI's pod starts. That pod still has its status of the last boot.</summary>
     public bool AwaitsCniPod { get; set; }
 
     /// <summary>The API server has refused Talos' last update of the Node.</summary>

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Upgrades;
 
@@ -37,6 +38,7 @@ public static class UncordonPlanner
             // A plan has each of these upgrades in one of two phases.
             (PhaseIds.UpgradeInstalled, UpgradePlanner.AfterConfig(desired, observed)),
             (PhaseIds.UpgradeWorkers, UpgradePlanner.AfterConfig(desired, observed)),
+            (PhaseIds.OldRules, CniReplacement.PlanReboots(desired, observed)),
         }
         from action in phase.Actions
         where action.Cost is ActionCost.Upgrade or ActionCost.Reboot && desired.Steps?.Contains((phase.Id, action.TargetKey)) != false
