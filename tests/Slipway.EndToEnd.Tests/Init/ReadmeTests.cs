@@ -84,6 +84,7 @@ public sealed class ReadmeTests : IDisposable
                 var installer = $"factory.talos.dev/metal-installer/{Schematic.Empty.Id}:v1.14.0";
                 var login = await CreateWithTalosctlAsync(FindNetwork(init), $"--kubernetes-version 1.34.3 --install-image {installer}");
                 await ShellAsync(["kubectl --kubeconfig ../own/kubeconfig wait --for=condition=Ready nodes --all --timeout=5m"]);
+                File.Delete(Path.Combine(Lab, "cluster.yaml"));
                 var commands = ReadStartingPoint("import");
 
                 var imported = await ShellAsync([login, commands[0]]);

@@ -101,8 +101,8 @@ public sealed class OwnSpecTests : IDisposable
         var run = await RehearseAsync();
 
         Assert.True(run.ExitCode == 0, run.Error);
-        // The leases are .1 and .2.
-        Assert.Matches(@"cp1 +127\S+\.3 ", run.Out);
+        // The leases are .1 to .3.
+        Assert.Matches(@"cp1 +127\S+\.4 ", run.Out);
     }
 
     [Fact]
