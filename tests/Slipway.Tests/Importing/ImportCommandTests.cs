@@ -109,6 +109,19 @@ public sealed class ImportCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Topf_fields_that_would_share_a_variable_keep_their_own_values()
+    {
+        Write("all/disk.yaml", "machine: {install: {disk: /dev/sda}}");
+        Write("all/own.yaml.tpl", "machine:\n  nodeLabels:\n    own: {{ .Node.IP }}\n");
+        Write("all/storage.yaml.tpl", "machine:\n  nodeLabels:\n    storage: {{ .Node.Data.ip }}\n");
+        const string Nodes = "nodes: [{host: cp1, ip: 192.0.2.11, role: control-plane, data: {ip: 198.51.100.11}}]";
+
+        await ImportAsync(ExitCodes.Ok, Head.Replace("endpoint", "clusterEndpoint", StringComparison.Ordinal) + Nodes);
+
+        Assert.Matches("(?s)(?=.*own: \"?192.0.2.11)(?=.*storage: \"?198.51.100.11)", await RenderAsync("cp1"));
+    }
+
+    [Fact]
     public async Task A_topf_template_becomes_one_shared_patch_and_variables_of_the_nodes()
     {
         Write("all/disk.yaml", "machine: {install: {disk: /dev/sda}}");

@@ -52,7 +52,7 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
         var used = replaced.Values.SelectMany(template => Substitution.ListNames(template.Text)).ToHashSet();
         var files = _files.FindAll(file => file.Variables.Keys.Any(used.Contains));
         var defined = used.Union(files.SelectMany(file => file.Variables.Keys)).ToList();
-        if (replaced.Count == 0 || ListPatches().Except(replaced.Keys).Any(path => RefersTo(path, defined)))
+        if (replaced.Count == 0 || HasAmbiguousName(replaced) || ListPatches().Except(replaced.Keys).Any(path => RefersTo(path, defined)))
         {
             return imported;
         }
@@ -78,6 +78,16 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
 
         string Rename(KeyValuePair<string, string> patch) => paths.GetValueOrDefault(patch.Key, patch.Key);
     }
+
+    /// <summary>True if two fields with different values have the same variable name, as topf's .Node.IP and .Node.Data.ip do.</summary>
+    private bool HasAmbiguousName(Dictionary<string, PatchTemplate> replaced)
+    {
+        var shared = replaced.Values.SelectMany(template => template.SharedValues).ToList();
+        return Nodes.Any(node => shared.Union(ListNodeValues(node, replaced)).CountBy(value => value.Key).Any(name => name.Value > 1));
+    }
+
+    private IEnumerable<KeyValuePair<string, string>> ListNodeValues(YamlMappingNode node, Dictionary<string, PatchTemplate> replaced) =>
+        ToolDraft.PatchesOf(_spec, node).Where(replaced.ContainsKey).SelectMany(path => replaced[path].NodeValues);
 
     private static string Keep(PatchTemplate template, ImportOutput output) =>
         template.IsInPlace ? template.Source : output.Keep(ToolDraft.Stem(template.Source), template.Text);
@@ -150,8 +160,7 @@ internal sealed class PatchTemplates(ImportedSpec imported, IToolFolder folder)
     {
         foreach (var node in Nodes)
         {
-            var templates = ToolDraft.PatchesOf(_spec, node).Where(replaced.ContainsKey).Select(path => replaced[path]);
-            node.Put("variables", Write(templates.SelectMany(template => template.NodeValues)));
+            node.Put("variables", Write(ListNodeValues(node, replaced)));
         }
 
         _spec.Put("variables", Write(replaced.Values.SelectMany(template => template.SharedValues)));
