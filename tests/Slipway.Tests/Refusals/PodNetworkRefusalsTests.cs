@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
+using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
@@ -106,6 +107,31 @@ public sealed class PodNetworkRefusalsTests
         var install = Assert.Single(CniReplacement.PlanInstall(desired, observed, () => []));
         Assert.StartsWith("outage: deletes ", install.Consequences[0], StringComparison.Ordinal);
         Assert.Equal(desired.Spec.Nodes.Count, CniReplacement.PlanReboots(desired, observed).Count);
+    }
+
+    [Fact]
+    public void Flannel_is_not_replaced_while_a_running_config_lacks_the_KubePrism_that_the_agents_need()
+    {
+        var desired = With("{k8sServiceHost: localhost, k8sServicePort: 7445}") with { AllowsPodNetworkOutage = true };
+        var converged = Sample.Converged(desired);
+        var flannel = new ManifestId("apps/v1", "DaemonSet", "kube-system", "kube-flannel");
+        var observed = converged with
+        {
+            Nodes = converged.Nodes.ToDictionary(node => node.Key, node => WithKubePrism(node.Value, isOn: node.Key != "w1")),
+            Cluster = converged.Cluster with { Release = null, OtherNetworking = [flannel] },
+        };
+
+        var refusal = Assert.Single(PodNetworkRefusals.Find(desired, observed));
+
+        Assert.Equal(["w1"], refusal.Nodes);
+        Assert.Contains("KubePrism on port 7445", refusal.Expected, StringComparison.Ordinal);
+        Assert.Empty(PodNetworkRefusals.Find(desired, observed with { Cluster = converged.Cluster }));
+
+        static NodeObservation WithKubePrism(NodeObservation seen, bool isOn) =>
+            seen with
+            {
+                Config = new($"version: v1alpha1\nmachine:\n  features:\n    kubePrism:\n      enabled: {(isOn ? "true" : "false")}\n"),
+            };
     }
 
     [Theory]

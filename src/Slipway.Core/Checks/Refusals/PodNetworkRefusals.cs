@@ -1,4 +1,5 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Doctor;
 using Slipway.Core.Fit;
 using Slipway.Core.Installers;
 
@@ -14,9 +15,39 @@ internal static class PodNetworkRefusals
             .. Outages(desired, observed),
             .. OwnerRules.FindRefusals(desired, observed.Cluster),
             .. SecondNetwork(desired, observed.Cluster),
+            .. MissingKubePrism(desired, observed),
             .. CutOffNodes(desired, observed),
             .. MtuRefusals.Find(desired, observed),
         ];
+
+    /// <summary>Cilium replaces a pod network before the nodes get new configs, so its agents depend on the running ones.</summary>
+    private static IEnumerable<ChangeRefusal> MissingKubePrism(DesiredState desired, ObservedState observed)
+    {
+        var usesKubePrism = desired.CiliumValues["k8sServiceHost"]?.ToString() is "localhost" or "127.0.0.1";
+        if (!usesKubePrism || CniReplacement.PlanInstall(desired, observed, planLaterReboots: () => []).Count == 0)
+        {
+            yield break;
+        }
+
+        var port = desired.CiliumValues["k8sServicePort"]?.ToString();
+        var lacking = desired
+            .ActiveNodes.Where(node =>
+                observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config
+                && $"{NodeIntentReader.Read(config.Reveal()).KubePrismPort}" != port
+            )
+            .ToList();
+        if (lacking.Count > 0)
+        {
+            var addresses = string.Join(',', lacking.Select(node => node.Address));
+            yield return new ChangeRefusal(
+                [.. lacking.Select(node => node.Name)],
+                "Cilium is installed before the new machine configs, and its agents could not reach the Kubernetes API",
+                $"KubePrism on port {port} in the running config",
+                "KubePrism off, or on another port",
+                $"enable KubePrism on that port with 'talosctl -n {addresses} edit machineconfig', which needs no reboot"
+            );
+        }
+    }
 
     /// <summary>A cluster that already runs with such values is reached in some other way, and must stay manageable.</summary>
     private static IEnumerable<ChangeRefusal> CutOffNodes(DesiredState desired, ObservedState observed)
