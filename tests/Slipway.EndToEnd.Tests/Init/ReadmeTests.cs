@@ -81,8 +81,9 @@ public sealed class ReadmeTests : IDisposable
         RehearseAsync(
             async init =>
             {
-                var installer = $"factory.talos.dev/metal-installer/{Schematic.Empty.Id}:v1.14.0";
-                var login = await CreateWithTalosctlAsync(FindNetwork(init), $"--kubernetes-version 1.34.3 --install-image {installer}");
+                // The import keeps this installer for the control plane, which must not be expected to have the filter.
+                const string Options = "--kubernetes-version 1.34.3 --install-image ghcr.io/siderolabs/installer:v1.14.0";
+                var login = await CreateWithTalosctlAsync(FindNetwork(init), Options);
                 await ShellAsync(["kubectl --kubeconfig ../own/kubeconfig wait --for=condition=Ready nodes --all --timeout=5m"]);
                 File.Delete(Path.Combine(Lab, "cluster.yaml"));
                 var commands = ReadStartingPoint("import");

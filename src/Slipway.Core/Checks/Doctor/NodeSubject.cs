@@ -85,7 +85,7 @@ public sealed record NodeSubject
         Seen.Config is { } config ? s_liveIntents.GetValue(config, live => NodeIntentReader.Read(live.Reveal())) : null;
 
     /// <summary>The image that the node shall run; null when there is no spec.</summary>
-    internal NodeImage? Image => Spec is null ? null : NodeImage.Select(Spec.For(Node), Node);
+    internal NodeImage? Image => Spec is null ? null : NodeImage.Select(Spec, Node);
 
     /// <summary>The wanted config has a disk key that Talos creates only with Secure Boot.</summary>
     internal bool EncryptionNeedsSecureBoot { get; init; }

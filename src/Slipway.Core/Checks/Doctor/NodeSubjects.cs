@@ -12,7 +12,7 @@ internal static class NodeSubjects
     {
         var config = ConfigPlanner.Wanted(desired, node, seen).Reveal();
         var intent = NodeIntentReader.Read(config);
-        var image = NodeImage.Select(desired.Spec.For(node), node);
+        var image = NodeImage.Select(desired.Spec, node);
         return CreateWithoutIntent(desired, node, seen, stage) with
         {
             Intent = intent with
