@@ -207,6 +207,9 @@ public sealed record KubernetesNode(
     /// <summary>The ID of the boot in which the node ran the networking that Cilium has replaced; null if it never did.</summary>
     internal string? OldNetworkBoot { get; init; }
 
+    /// <summary>True if its kubelet still runs in that boot.</summary>
+    internal bool HasOldNetwork => OldNetworkBoot is not null && OldNetworkBoot == BootId;
+
     internal bool IsControlPlane => Labels.ContainsKey("node-role.kubernetes.io/control-plane");
 
     /// <summary>By the node controller's message for a node without a heartbeat (Kubernetes: pkg/controller/nodelifecycle).</summary>

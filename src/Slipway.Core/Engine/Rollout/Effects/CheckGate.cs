@@ -5,17 +5,24 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Rollouts;
 
 /// <summary>Holds a node back until the operator's <see cref="IRolloutCheck"/> passes.</summary>
-internal sealed class CheckGate(DesiredState desired, StateFolder folder, RunLog log, RunClock clock)
+internal sealed class CheckGate(DesiredState desired, IFacts latest, StateFolder folder, RunLog log, RunClock clock)
 {
     private const string FilePrefix = "check-access-";
 
-    public static CheckGate For(RunContext run) => new(run.Wanted, run.Folder, run.Log, run.Clock);
+    public static CheckGate For(RunContext run) => new(run.Wanted, run.Facts, run.Folder, run.Log, run.Clock);
 
     /// <exception cref="SlipwayException">TimedOut: the check did not pass in time.</exception>
     public async Task AwaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (clock.Options.Check is not { } check)
         {
+            return;
+        }
+
+        // The check may need the pod network, which only returns with the reboots that it would hold back.
+        if (latest.Cluster.Nodes?.Any(other => other is { Ready: true, HasOldNetwork: true }) == true)
+        {
+            log.Report(node, "skipping the check command until the pod network is replaced");
             return;
         }
 

@@ -1,4 +1,5 @@
 using Slipway.Core.Rollbacks.Effects;
+using Slipway.Core.Rollouts;
 
 namespace Slipway.Core.Cilium.Effects;
 
@@ -6,6 +7,7 @@ namespace Slipway.Core.Cilium.Effects;
 internal sealed class CniPhase(
     CiliumInstaller installer,
     CiliumStatus status,
+    CheckGate ownCheck,
     ICluster kubernetes,
     KubernetesFacts api,
     DesiredState desired,
@@ -20,6 +22,7 @@ internal sealed class CniPhase(
         new(
             CiliumInstaller.For(run),
             CiliumStatus.For(run),
+            CheckGate.For(run),
             run.Kubernetes,
             KubernetesFacts.For(run),
             run.Wanted,
@@ -42,6 +45,7 @@ internal sealed class CniPhase(
         }
 
         throwIfHarmful();
+        await ownCheck.AwaitAsync(desired.ActiveNodes[0], cancellationToken);
         FormerFiles.KeepRelease(effects, latest.Cluster.Release);
         await effects.EffectAsync(actions[0], () => ReplaceAsync(cancellationToken));
         _hasInstalled = true;
