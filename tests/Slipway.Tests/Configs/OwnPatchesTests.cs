@@ -74,6 +74,18 @@ public sealed class OwnPatchesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("${ntp_server}", true)]
+    [InlineData("${HOME}/bin", false)]
+    public async Task An_unknown_name_is_reported_if_it_is_the_whole_value(string value, bool isReported)
+    {
+        WriteSpec("variables: {zone: fra}", $"machine: {{env: {{A: '{value}'}}}}");
+
+        var said = await RunAsync(ExitCodes.Ok, "validate");
+
+        Assert.Equal(isReported, said.Contains("is not a variable of the spec", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("- hunter2hunter2")]
     [InlineData("a: [hunter2hunter2]")]
     [InlineData("a: \"hunter2hunter2")]

@@ -29,10 +29,7 @@ internal static class MiscFormats
         new("a variable's name", "letters, digits and underscores, not beginning with a digit", $"^{Variable.NamePattern}$", "zone");
 
     public static TextFormat VariableValue { get; } =
-        new("a variable's value", "one line of text, a number or a boolean; a file in variableFiles can have longer text", "^.*$", "fra")
-        {
-            IsSensitive = true,
-        };
+        new("text, a number or a boolean", "one line; a file in variableFiles can have longer text", "^.*$", "fra") { IsSensitive = true };
 
     public static TextFormat Version { get; } =
         new(

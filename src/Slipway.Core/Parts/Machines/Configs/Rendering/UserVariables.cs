@@ -107,18 +107,29 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         {
             if (known.Contains(name))
             {
-                var hint = $"set it under 'variables' of {node.Name}, or give it a default under the spec's own 'variables'";
-                yield return Diagnostic.At(patch.Name, scalar, "", $"the variable {name} has no value for {node.Name}", hint: hint);
+                var fix = $"set it under 'variables' of {node.Name}, or give it a default under the spec's own 'variables'";
+                yield return Diagnostic.At(patch.Name, scalar, "", $"the variable {name} has no value for {node.Name}", hint: fix);
             }
-            else if (DidYouMean.Suggest(name, known) is { } similar)
+            else if (SuggestName(name, scalar) is { } hint)
             {
                 var message = $"${{{name}}} is not a variable of the spec, so it stays as it is";
-                var warning = Diagnostic.At(patch.Name, scalar, "", message, hint: $"did you mean '{similar}'?");
+                var warning = Diagnostic.At(patch.Name, scalar, "", message, hint: hint);
                 yield return warning with
                 {
                     Severity = Severity.Warning,
                 };
             }
         }
+    }
+
+    /// <returns>Null if the reference is probably meant for another program, such as a shell.</returns>
+    private string? SuggestName(string name, YamlScalarNode scalar)
+    {
+        if (DidYouMean.Suggest(name, known) is { } similar)
+        {
+            return $"did you mean '{similar}'?";
+        }
+
+        return scalar.Value == $"${{{name}}}" ? $"define {name} under 'variables'" : null;
     }
 }
