@@ -16,7 +16,8 @@ public sealed class CompanionTests
         await user.RunAsync($"kubectl wait --for=condition=Ready nodes --all --timeout=5m; slipway import {Choices} --dir ../imported");
 
         await user.RunAsync($"slipway export {Choices} > commands.sh");
-        await user.RunAsync("bash commands.sh; kubectl -n kube-system rollout status deployment/hubble-relay");
+        // The second run must not append the patches' lists again.
+        await user.RunAsync("bash commands.sh; bash exported/apply.sh; kubectl -n kube-system rollout status deployment/hubble-relay");
 
         var verified = await user.RunAsync("slipway verify");
         Assert.Matches("The XDP program handles packets +passed", verified);
@@ -83,8 +84,24 @@ public sealed class CompanionTests
 
         var failed = await user.RunAsync("slipway verify || test $? = 4");
         Assert.Contains("nftables has NAT chains in kube-proxy", failed, StringComparison.Ordinal);
-        Assert.Contains("flannel leaves its rules behind: reboot the node", failed, StringComparison.Ordinal);
+        Assert.Contains("flannel leaves its rules behind", failed, StringComparison.Ordinal);
         Assert.DoesNotContain("cilium.masquerade to", failed, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_check_command_runs_before_flannel_is_deleted_and_not_during_the_outage()
+    {
+        await using var user = await TalosctlUser.StartAsync();
+        await user.CreateClusterAsync();
+        await user.RunAsync("kubectl wait --for=condition=Ready nodes --all --timeout=5m; slipway import");
+        const string Up = "slipway up --yes --allow-pod-network-outage --check-command check --check-timeout 3s";
+        const string FindFlannel = "kubectl -n kube-system get daemonset kube-flannel";
+
+        await user.RunAsync($"printf '#!/bin/sh\\nexit 1' > check; chmod +x check; {Up} || test $? = 6");
+        await user.RunAsync(FindFlannel);
+
+        var said = await user.RunAsync($"printf '#!/bin/sh\\n{FindFlannel}' > check; {Up}");
+        Assert.Contains("skipping the check command", said, StringComparison.Ordinal);
     }
 
     private static async Task AssertConfigsAreThoseOfUpAsync(TalosctlUser user, string spec)

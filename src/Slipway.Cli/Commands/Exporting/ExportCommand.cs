@@ -13,8 +13,6 @@ namespace Slipway.Cli.Commands.Exporting;
 
 internal sealed class ExportCommand : SlipwayCommand
 {
-    private const string ScriptFile = "apply.sh";
-
     private readonly TalosconfigOptions _talosconfig = new("export for the running cluster of this talosconfig instead of a spec");
 
     private readonly NodesOption _nodes = NodesOption.ForFinding();
@@ -60,13 +58,13 @@ internal sealed class ExportCommand : SlipwayCommand
         var cluster = await ReadAsync(context, cancellationToken);
         var export = await ExportFiles.CreateAsync(context, cluster, folder, cancellationToken);
         var script = new ExportScript(cluster, export).Write();
-        export.Add(ScriptFile, $"#!/usr/bin/env bash\n{script}");
+        export.Add(ExportFiles.Script, $"#!/usr/bin/env bash\n{script}");
         export.Write();
 
         var notes = cluster.Notes.Concat(export.Notes).ToList();
         context.Output.Text("Export", new Result(folder, export.Paths, script, notes), () => script);
         notes.ForEach(context.Output.Warn);
-        var run = $"bash {ShellText.Quote(Path.Combine(folder, ScriptFile))}";
+        var run = $"bash {ShellText.Quote(Path.Combine(folder, ExportFiles.Script))}";
         context.Output.Hint($"review the files in {folder}, then run the commands above, or: {run}");
         return ExitCodes.Ok;
     }

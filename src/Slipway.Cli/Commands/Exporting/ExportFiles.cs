@@ -25,6 +25,9 @@ internal sealed class ExportFiles
     /// <summary>The commands put credentials, whole machine configs and installers here. Git ignores it.</summary>
     public const string Generated = "generated";
 
+    /// <summary>Git ignores it too, because it has this computer's paths.</summary>
+    public const string Script = "apply.sh";
+
     public const string Values = "cilium/values.yaml";
 
     public const string Policies = "policies.yaml";
@@ -48,7 +51,7 @@ internal sealed class ExportFiles
     public string Folder { get; }
 
     /// <summary>Relative to <see cref="Folder"/>.</summary>
-    public IReadOnlyList<string> Paths => [.. _files.Keys];
+    public IReadOnlyList<string> Paths => [.. _files.Keys.Union(ListExtensions().Select(PathOfExtension))];
 
     public IReadOnlyList<string> Notes => _notes;
 
@@ -68,7 +71,7 @@ internal sealed class ExportFiles
     )
     {
         var export = new ExportFiles(cluster, folder, context.Output.Redactor);
-        export.Add(".gitignore", $"/{Generated}/\n");
+        export.Add(".gitignore", $"/{Generated}/\n/{Script}\n");
         export.AddPatches();
         export.AddSchematics();
         await export.AddInstallersAsync(context, cancellationToken);
@@ -105,11 +108,22 @@ internal sealed class ExportFiles
             PrivateFiles.Write(Path.Combine(Folder, path), text);
         }
 
+        foreach (var archive in ListExtensions())
+        {
+            File.Copy(archive, Path.Combine(Folder, PathOfExtension(archive)));
+        }
+
         if (_cluster.Spec.Cilium.Chart.Kind == ChartSourceKind.StandIn)
         {
             StandInChart.Copy(ChartFolder, _cluster.Spec.Cilium.Version.ToString());
         }
     }
+
+    /// <summary>Returns the path of an extension's archive in the export.</summary>
+    public static string PathOfExtension(string archive) => $"installers/{Path.GetFileName(archive)}";
+
+    private IEnumerable<string> ListExtensions() =>
+        _installers.SelectMany(installer => installer.Run.Unpacked).Select(extension => extension.Archive).Distinct();
 
     private void AddPatches()
     {

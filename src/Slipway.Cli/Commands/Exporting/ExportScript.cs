@@ -29,10 +29,18 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
 
     public string Write()
     {
+        Line($"# These commands need talosctl {Spec.Nodes.Max(Spec.TalosOf)!.Line} or later.");
+        foreach (var note in cluster.Notes.Concat(files.Notes))
+        {
+            Line($"# Note: {note.ReplaceLineEndings(" ")}.");
+        }
+
         Line("umask 077");
         Line(Join(["cd", files.Folder]));
         Line($"mkdir -p {Generated}");
         Line($"export KUBECONFIG=\"$PWD\"/{Generated}/kubeconfig");
+        Line("# Skips a step that an earlier run has completed. Talos appends to lists, so a patch must not be applied twice.");
+        Line($"once() {{ local mark={Generated}/$1.done; shift; if [ ! -e \"$mark\" ]; then \"$@\"; touch \"$mark\"; fi; }}");
         BuildInstallers();
         RegisterSchematics();
         if (cluster.Running is { } running)
@@ -65,7 +73,7 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
             Line(Join(["mkdir", "-p", run.Output, .. run.Unpacked.Select(pair => pair.Folder)]));
             foreach (var (archive, folder) in run.Unpacked)
             {
-                Line(Join(["tar", "-xf", archive, "-C", folder]));
+                Line(Join(["tar", "-xf", ExportFiles.PathOfExtension(archive), "-C", folder]));
             }
 
             Line($"{Join(["docker", .. run.Arguments])} < {profile}");
@@ -102,11 +110,16 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
         {
             string[] target = ["--insecure", "-n", node.Spec.MaintenanceAddress ?? node.Spec.Address];
             string[] pin = node.Spec.MaintenanceFingerprint is { } fingerprint ? ["--cert-fingerprint", fingerprint] : [];
-            Line(Join(["talosctl", "apply-config", .. target, .. pin, "-f", FindBaseConfig(node.Spec), .. ListPatchOptions(node)]));
+            Once(
+                "install",
+                node,
+                Join(["talosctl", "apply-config", .. target, .. pin, "-f", FindBaseConfig(node.Spec), .. ListPatchOptions(node)])
+            );
         }
 
         Section("Bootstrap etcd, and wait for Kubernetes");
-        Line($"until {ForNode(Nodes.First())} bootstrap; do sleep 5; done");
+        Line($"bootstrap() {{ until {ForNode(Nodes.First())} bootstrap; do sleep 5; done; }}");
+        Line("once bootstrap bootstrap");
         Line($"until {ForNode(Nodes.First())} kubeconfig --force \"$KUBECONFIG\"; do sleep 5; done");
         Line($"until {Join(["kubectl", "get", "nodes", .. Nodes.Select(node => node.Spec.Name)])}; do sleep 5; done");
     }
@@ -174,10 +187,10 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
             Section($"Reboot {node.Spec.Name} into its new config. This does not drain the node, or wait for a validator's leader slots");
             if (node.Patches.Count > 0)
             {
-                Line($"{ForNode(node)} {Join(["patch", "machineconfig", "--mode", "staged", .. ListPatchOptions(node)])}");
+                Once("patch", node, $"{ForNode(node)} {Join(["patch", "machineconfig", "--mode", "staged", .. ListPatchOptions(node)])}");
             }
 
-            Line($"{ForNode(node)} reboot{DescribeRebootMode(node, "--mode")}");
+            Once("reboot", node, $"{ForNode(node)} reboot{DescribeRebootMode(node, "--mode")}");
         }
     }
 
@@ -188,7 +201,7 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
             var built = files.Installers.FirstOrDefault(installer => installer.Request.Nodes.Contains(node.Spec.Name));
             var image = built is null ? ShellText.Quote(node.Image.Reference) : Reference(built.Request);
             Section($"Upgrade {node.Spec.Name} to its installer. Use such an installer for its later upgrades too");
-            Line($"{ForNode(node)} upgrade --image {image}{DescribeRebootMode(node, "--reboot-mode")}");
+            Once("upgrade", node, $"{ForNode(node)} upgrade --image {image}{DescribeRebootMode(node, "--reboot-mode")}");
         }
     }
 
@@ -213,6 +226,9 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
     private static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(ShellText.Quote));
 
     private string ForNode(ExportedNode node) => $"{Talosctl} -n {ShellText.Quote(node.Spec.Address)}";
+
+    private void Once(string step, ExportedNode node, string command) =>
+        Line($"once {ShellText.Quote($"{step}-{node.Spec.Name}")} {command}");
 
     private void Section(string title) => Line($"\n# {title.ReplaceLineEndings(" ")}.");
 

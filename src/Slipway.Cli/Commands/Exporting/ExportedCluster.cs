@@ -29,6 +29,9 @@ internal sealed record RunningCluster(TalosconfigNodes Access, LiveCluster Facts
 /// <param name="Running">Null for a spec. Its nodes start from their base configs.</param>
 internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<ExportedNode> Nodes, RunningCluster? Running)
 {
+    private const string ForBlankMachines =
+        "the commands of a spec install blank machines; to export for a running cluster, pass --talosconfig instead";
+
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
     /// <summary>The full paths of the spec's own base configs, by role.</summary>
@@ -60,7 +63,10 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
         }
 
         var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live));
-        return new(desired, [.. nodes], new(access, cluster)) { Notes = [.. imported.LeftOut, .. DescribeMissingPolicies(desired)] };
+        return new(desired, [.. nodes], new(access, cluster))
+        {
+            Notes = [.. imported.LeftOut, .. DescribeOutage(desired, cluster), .. DescribeMissingPolicies(desired)],
+        };
     }
 
     /// <summary>Leaves out the user's patches that may hold a secret. Contacts nothing.</summary>
@@ -93,7 +99,7 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
             BaseConfigs = bases
                 .Where(pair => pair.Value is not null)
                 .ToDictionary(pair => pair.Key, pair => files.Resolve(pair.Value!.Name)),
-            Notes = [.. secret.Select(DescribeLeftOut).Distinct(), .. DescribeValidators(desired.Spec)],
+            Notes = [ForBlankMachines, .. secret.Select(DescribeLeftOut).Distinct(), .. DescribeValidators(desired.Spec)],
         };
 
         ClusterSpec WithoutSecretPatches(ClusterSpec spec)
@@ -144,8 +150,8 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
         files.Read(patch, new List<Diagnostic>()) is { } source && (source.IsDecrypted || PlainSecrets.MayBeIn(source.Text));
 
     private static string DescribeLeftOut(PatchRef patch) =>
-        $"{patch.Path ?? $"the patch at line {patch.Line} of the spec"} may hold a secret, so it is not exported: apply it after the "
-        + "exported patches";
+        $"{patch.Path ?? $"the patch at line {patch.Line} of the spec"} may hold a secret, so it is not exported: fill in any variables, and apply it "
+        + "after the exported patches";
 
     private static IEnumerable<string> DescribeValidators(ClusterSpec spec) =>
         spec.Validators.Select(validator => $"the pods of the validator {validator.Name} are not exported; only its nodes are prepared");
@@ -153,5 +159,10 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
     private static IEnumerable<string> DescribeMissingPolicies(DesiredState desired) =>
         desired.Policies.Count > 0
             ? []
-            : ["no network policies are exported; to get them, run 'slipway import', set policies.enabled to true, and export that spec"];
+            : ["no network policies are exported; 'slipway policy render' prints them for an imported spec with policies.enabled"];
+
+    private static IEnumerable<string> DescribeOutage(DesiredState desired, LiveCluster cluster) =>
+        CniReplacement.FindReplaced(desired, cluster.Cluster) is [_, ..] replaced
+            ? [$"the commands replace {OtherNetworking.Describe(replaced)} with Cilium; pods have no network until their node has rebooted"]
+            : [];
 }
