@@ -1,8 +1,10 @@
 using System.CommandLine;
+using Slipway.Cli.Commands.Importing;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
+using Slipway.Core.Importing;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Formats;
 
@@ -52,8 +54,10 @@ internal sealed class TalosconfigOptions(string purpose)
         try
         {
             context.Output.Note($"no spec: using {known.Path}, context {known.Context}");
-            var session = await ClusterSession.DescribeAsync(context, known, cancellationToken);
-            context.Output.Commands.WithoutSpec = new SpeclessCommands(ListWords(context), session.Spec.Nodes);
+            var cluster = await new LiveClusterReader(context, known).ReadAsync(cancellationToken);
+            var session = ClusterSession.Describe(context, known, cluster);
+            var replacesNetworking = LiveCilium.ReplacesTalosNetworking(cluster.Cluster);
+            context.Output.Commands.WithoutSpec = new SpeclessCommands(ListWords(context), session.Spec.Nodes, replacesNetworking);
             context.Output.Commands.Talosconfig = context.Get(_file) is null ? null : known.Path;
             return session;
         }

@@ -17,15 +17,10 @@ namespace Slipway.Cli.Composition;
 /// <content>A session without a spec, for commands that only read. Its desired state is the running cluster.</content>
 public sealed partial record ClusterSession
 {
-    /// <summary>Reads the cluster as 'import' does, and keeps the result in memory.</summary>
+    /// <summary>Describes the cluster as 'import' does, and keeps the result in memory.</summary>
     /// <param name="known">The session uses its connections, and closes them.</param>
-    internal static async Task<ClusterSession> DescribeAsync(
-        CommandContext context,
-        TalosconfigNodes known,
-        CancellationToken cancellationToken
-    )
+    internal static ClusterSession Describe(CommandContext context, TalosconfigNodes known, LiveCluster cluster)
     {
-        var cluster = await new LiveClusterReader(context, known).ReadAsync(cancellationToken);
         var desired = DescribeState(cluster, context.Environment.Time.GetUtcNow());
         if (cluster.Cluster.Nodes is null)
         {

@@ -4,7 +4,8 @@ namespace Slipway.Cli.Output;
 
 /// <summary>Rewrites suggested Slipway commands for an operator who has a talosconfig, but no spec.</summary>
 /// <param name="options">The words that select the talosconfig and its context.</param>
-internal sealed class SpeclessCommands(IReadOnlyList<string> options, IReadOnlyList<NodeSpec> nodes)
+/// <param name="replacesNetworking">True if 'up' would have to replace flannel or kube-proxy.</param>
+internal sealed class SpeclessCommands(IReadOnlyList<string> options, IReadOnlyList<NodeSpec> nodes, bool replacesNetworking)
 {
     /// <summary>The commands that accept a talosconfig instead of a spec.</summary>
     private static readonly string[] s_reading =
@@ -40,7 +41,8 @@ internal sealed class SpeclessCommands(IReadOnlyList<string> options, IReadOnlyL
         var command = $"{string.Join(' ', words.Skip(1))} ";
         if (!s_reading.Any(name => command.StartsWith($"{name} ", StringComparison.Ordinal)))
         {
-            return ["slipway", "import", .. options, "&&", .. words];
+            string[] approval = replacesNetworking && words is [_, "up"] ? ["--allow-pod-network-outage"] : [];
+            return ["slipway", "import", .. options, "&&", .. words, .. approval];
         }
 
         // Some of these commands know a node only by its address.

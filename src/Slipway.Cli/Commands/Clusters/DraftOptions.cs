@@ -11,12 +11,13 @@ internal sealed class DraftOptions
 {
     private readonly Option<FilterMode?> _filter = Choice.Optional<FilterMode>(
         "--filter",
-        "run the XDP filter on the workers in this mode; guard drops floods, and needs no validator (default: off, or guard with --image)"
+        "run the XDP filter on the workers in this mode; guard drops floods, and needs no validator (default: off; guard with a validator)"
     );
 
     private readonly Option<ValidatorClient?> _profile = Choice.Optional<ValidatorClient>(
         "--profile",
-        "tune the workers for this validator client, and reserve CPUs for it if they have enough (default: agave with --filter or --image)"
+        "tune the workers for this validator client, and reserve CPUs for it if they have enough "
+            + "(default: agave with --filter or a validator)"
     );
 
     private readonly Option<int?> _mtu = ValueOption.Parsed<int?>(

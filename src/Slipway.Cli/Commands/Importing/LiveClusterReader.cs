@@ -41,7 +41,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
                     "; ",
                     first.Select(node => $"{node.Address}: {node.Seen.Failure?.Message ?? "no machine config"}").Take(3)
                 ),
-                Hint = "name control planes with --node, and choose the context with --context",
+                Hint = "name control planes with --node, and choose a context that has that role with --context",
             };
         var (secrets, findings) = SecretsFromConfig.Read(lead.Address, lead.Seen.Config!.Reveal());
         context.Output.Redactor.Register((secrets ?? throw new BadInputException(findings)).Secrets);

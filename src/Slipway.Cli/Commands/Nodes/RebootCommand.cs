@@ -24,8 +24,9 @@ internal sealed class RebootCommand : OperationCommand
         )
     {
         _nodes = NodeChoice.Disturbing(this);
-        // The name in 'talosctl reboot'.
+        // The names in 'talosctl reboot'.
         _mode.Option.Aliases.Add("--mode");
+        _mode.Option.Aliases.Add("-m");
         AddOptions([.. _drain.All, _windows.Option, _mode.Option, .. _check.Program.All]);
     }
 

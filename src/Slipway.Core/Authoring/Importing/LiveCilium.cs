@@ -112,7 +112,7 @@ internal sealed class LiveCilium(JsonObject values)
         if (ReplacesTalosNetworking(cluster))
         {
             output.Note(
-                $"Cilium replaces {OtherNetworking.Describe(others)}. That reboots every node, and interrupts pod traffic until then"
+                $"Cilium replaces {OtherNetworking.Describe(others)}. Every node then reboots, and its pods have no network until it has"
             );
         }
         else if (others.Count > 0)

@@ -44,6 +44,11 @@ internal static class RebootPlanner
             yield return "its validator is down until the node is back";
         }
 
+        if (entry is null && node.RebootMode == RebootMode.Powercycle)
+        {
+            yield return "restarts through its firmware (power cycle)";
+        }
+
         if (entry is null)
         {
             foreach (var consequence in DefaultBootEntry.DescribeReboot(seen, observed.Local))

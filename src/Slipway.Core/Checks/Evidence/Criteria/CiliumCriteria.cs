@@ -195,7 +195,7 @@ internal static class CiliumCriteria
                 left.Count == 0 ? "no kube-proxy" : $"{string.Join(", ", left)} still there",
                 hasCilium
                     ? "delete it with kubectl; Talos does not bring it back"
-                    : "keep it until Cilium replaces it; see docs/reference/cilium.md#replacing-another-cni"
+                    : "they are needed until Cilium is installed; see docs/reference/cilium.md#replacing-another-cni"
             );
         });
         foreach (var proof in answers.PerNode(node => node.Status, Judge))
@@ -280,7 +280,7 @@ internal static class IptablesJudge
 
     /// <summary>The verdict on a node that has flannel's link, and therefore also its rules.</summary>
     public static Verdict FlannelLink { get; } =
-        Verdict.Fail("flannel has run since the node booted", "flannel leaves its rules behind: reboot the node");
+        Verdict.Fail("flannel has run since the node booted", "flannel leaves its rules behind: once it is removed, reboot the node");
 
     /// <param name="tables">The nftables tables that have a NAT chain.</param>
     /// <inheritdoc cref="Judge"/>
