@@ -58,6 +58,8 @@ public sealed class RepairRulesTests
 
         Assert.Null(FindReason(repair));
         Assert.Equal("it installs a machine", FindReason(repair with { Cost = ActionCost.Install }));
+        Assert.Equal("it replaces the pod network", FindReason(repair with { Phase = PhaseIds.Cni }));
+        Assert.Equal("it replaces the pod network", FindReason(repair with { Phase = PhaseIds.OldRules }));
         Assert.True((repair with { Cost = ActionCost.Install }).IsIrreversible);
         Assert.Equal("no rollback could undo it", FindReason(repair with { Disks = [] }));
         Assert.Equal("no rollback could undo it", FindReason(repair with { LosesWayBack = true }));

@@ -104,6 +104,12 @@ public sealed class PodNetworkRefusalsTests
         var refusal = Assert.Single(ChangeRefusals.Find(desired, observed));
 
         Assert.Contains("'slipway up --allow-pod-network-outage'", refusal.Hint, StringComparison.Ordinal);
+        var oneNode = desired with
+        {
+            AllowsPodNetworkOutage = true,
+            Scope = new HashSet<string> { "w1" },
+        };
+        Assert.Equal(refusal.Message, Assert.Single(ChangeRefusals.Find(oneNode, observed)).Message);
         var install = Assert.Single(CniReplacement.PlanInstall(desired, observed, () => []));
         Assert.StartsWith("outage: deletes ", install.Consequences[0], StringComparison.Ordinal);
         Assert.Equal(desired.Spec.Nodes.Count, CniReplacement.PlanReboots(desired, observed).Count);

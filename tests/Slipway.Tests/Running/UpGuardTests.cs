@@ -45,6 +45,30 @@ public sealed class UpGuardTests : RunTests
         Assert.Equal(isDeferred, DeferralRule.Find(desired, Sample.Converged(desired), [s_change with { Cost = cost }]) is not null);
     }
 
+    [Fact]
+    public void Another_CNI_is_not_replaced_while_a_control_plane_cannot_reboot()
+    {
+        var desired = Sample.Desired(controlPlanes: 2);
+        PlannedAction[] actions =
+        [
+            s_change with
+            {
+                Phase = PhaseIds.Cni,
+                Target = "release/cilium",
+            },
+            s_change with
+            {
+                Phase = PhaseIds.OldRules,
+                Cost = ActionCost.Reboot,
+            },
+        ];
+
+        var deferral = DeferralRule.Find(desired, Sample.Converged(desired), actions);
+
+        Assert.NotNull(deferral);
+        Assert.Contains("only works after", DeferralRule.FindRefusal(deferral, actions)?.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false, FailureReason.Unreachable, 2)]
     [InlineData(true, FailureReason.Unsafe, 1)]

@@ -104,12 +104,14 @@ internal static class PodNetworkRefusals
         }
         else if (!desired.AllowsPodNetworkOutage || !desired.Concerns(CiliumPlanner.Target))
         {
+            // A run for single nodes would wait for a Cilium that it does not install.
+            var chosen = desired.Scope is null ? [] : desired.Spec.Nodes.Select(node => node.Name).Where(desired.Concerns);
             yield return new ChangeRefusal(
-                [],
+                [.. chosen],
                 $"Cilium replaces {found}, and pods have no working network until their node has rebooted",
                 "approval of the outage, in a run for the whole cluster",
                 found,
-                $"accept the outage with '{Replace}'"
+                $"accept the outage for the whole cluster with '{Replace}'"
             );
         }
     }

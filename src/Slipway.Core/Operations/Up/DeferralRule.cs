@@ -26,7 +26,7 @@ internal static class DeferralRule
             .DecideAll(desired.Spec, controlPlanes, observed)
             .Where(condition => condition is { IsMissing: true, IsAway: true })
             .ToList();
-        var nodeChanges = actions.Where(action => action.Node is not null && SpecParts.Find(action) == action.Node).ToList();
+        var nodeChanges = actions.Where(IsNodeChange).ToList();
         var controlPlaneChanges = nodeChanges.FindAll(action => controlPlanes.Exists(node => node.Name == action.Node));
         if (missing.Find(condition => members.Any(member => member.IsOn(condition.Node))) is { } missingMember)
         {
@@ -46,18 +46,20 @@ internal static class DeferralRule
 
     /// <summary>
     /// Refuses a change to Cilium's network settings while nodes are deferred. Cilium changes on all nodes at once and may depend on their
-    /// new machine configs, for example on an open firewall port.
+    /// new machine configs, for example on an open firewall port. Replacing another CNI also needs a reboot of every node.
     /// </summary>
-    public static ChangeRefusal? FindRefusal(Deferral deferral, IReadOnlyList<PlannedAction> actions) =>
-        actions.Any(action => action.Phase == PhaseIds.Cilium && action.Risks.HasFlag(Risks.Network))
-            ? new(
-                [],
-                $"Cilium's network settings change after the nodes, and {deferral}",
-                "all nodes change",
-                deferral.Cause,
-                deferral.Step
-            )
-            : null;
+    public static ChangeRefusal? FindRefusal(Deferral deferral, IReadOnlyList<PlannedAction> actions)
+    {
+        if (actions.Any(action => action.Phase == PhaseIds.Cni))
+        {
+            return Refuse("the new pod network only works after the nodes have rebooted");
+        }
+
+        var changesNetwork = actions.Any(action => action.Phase == PhaseIds.Cilium && action.Risks.HasFlag(Risks.Network));
+        return changesNetwork ? Refuse("Cilium's network settings change after the nodes") : null;
+
+        ChangeRefusal Refuse(string reason) => new([], $"{reason}, and {deferral}", "all nodes change", deferral.Cause, deferral.Step);
+    }
 
     public static string Warning(Deferral deferral, IReadOnlyList<PlannedAction> actions)
     {
@@ -69,6 +71,9 @@ internal static class DeferralRule
         var hasCommand = deferral.Step.Options.Any(option => option.Command is not null);
         return hasCommand ? $"{deferral}; {SkippedNodes.SeeFix}" : $"{deferral}; {deferral.Step}";
     }
+
+    private static bool IsNodeChange(PlannedAction action) =>
+        action.Node is not null && (SpecParts.Find(action) == action.Node || action.Phase == PhaseIds.OldRules);
 
     private static Deferral? DeferUntilBack(NodeCondition member, List<string> nodes)
     {
