@@ -14,6 +14,7 @@ internal sealed class CheckGate(DesiredState desired, IFacts latest, StateFolder
     /// <exception cref="SlipwayException">TimedOut: the check did not pass in time.</exception>
     public async Task AwaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
+        TemporarySecretFile.DeleteAbandoned(folder.Path, FilePrefix);
         if (clock.Options.Check is not { } check)
         {
             return;
@@ -27,7 +28,6 @@ internal sealed class CheckGate(DesiredState desired, IFacts latest, StateFolder
         }
 
         // The state directory may have no credentials yet, and the operator's own may belong to another cluster.
-        TemporarySecretFile.DeleteAbandoned(folder.Path, FilePrefix);
         using var kubeconfig = TemporarySecretFile.Create(folder.Path, FilePrefix, desired.Kubernetes.ToKubeconfig());
         using var talosconfig = TemporarySecretFile.Create(folder.Path, FilePrefix, desired.Talosconfig);
         var variables = new Dictionary<string, string> { ["KUBECONFIG"] = kubeconfig.Path, ["TALOSCONFIG"] = talosconfig.Path };

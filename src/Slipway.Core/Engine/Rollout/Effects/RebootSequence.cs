@@ -67,10 +67,18 @@ internal sealed class RebootSequence(
             GuardsEtcd = guardsEtcd && node.Role == NodeRole.ControlPlane && (ranEtcd || turn.IsUpgrade),
             FailedUpgrade = BootLosses.FindHeld(node, latest.Snapshot()),
             Agent = await agents.FindAsync(node, stopBeforeDrain),
-            IsNewCluster = !guardsEtcd,
             IsResumed = latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true },
         };
         await AwaitQuorumAsync(reboot, stopBeforeDrain);
+
+        // A node that an earlier run began to take down has passed the check, and may be the reason why it fails now.
+        var isUnderWay = reboot.IsResumed || before.Stage is NodeStage.Upgrading or NodeStage.Rebooting;
+        var isNewCluster = !guardsEtcd;
+        if (!isNewCluster && !isUnderWay)
+        {
+            await ownCheck.AwaitAsync(node, stopBeforeDrain);
+        }
+
         await effects.EffectAsync(turn.Action, () => RunStepsAsync(reboot, stopBeforeDrain, cancellationToken));
     }
 
@@ -116,13 +124,6 @@ internal sealed class RebootSequence(
     /// <summary>Waits until the validators and etcd can do without the node, and then checks that the run may still continue.</summary>
     private async Task PassGatesAsync(Reboot reboot, CancellationToken cancellationToken)
     {
-        // The check comes first, because it could outlast a gap in the leader schedule. A node that an earlier run drained has passed
-        // it, and may be the reason why it fails now.
-        if (!reboot.IsNewCluster && !reboot.IsResumed)
-        {
-            await ownCheck.AwaitAsync(reboot.Node, cancellationToken);
-        }
-
         await validators.AwaitTurnAsync(reboot.Node, cancellationToken);
         await validators.CheckReturnAsync(reboot.Node, cancellationToken);
         await AwaitQuorumAsync(reboot, cancellationToken);
@@ -306,9 +307,6 @@ internal sealed class RebootSequence(
 
         /// <summary>The node's Cilium agent; null if none was found.</summary>
         public required ClusterPod? Agent { get; init; }
-
-        /// <summary>True while the run is still creating the cluster.</summary>
-        public required bool IsNewCluster { get; init; }
 
         /// <summary>True if an earlier run cordoned the node.</summary>
         public required bool IsResumed { get; init; }
