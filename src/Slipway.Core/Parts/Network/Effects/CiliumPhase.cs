@@ -48,9 +48,7 @@ internal sealed class CiliumPhase(
             return;
         }
 
-        FormerFiles.KeepRelease(effects, latest.Cluster.Release);
-        var values = CiliumPlanner.GetHelmValues(desired, latest.Cluster);
-        effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(values)));
+        KeepInJournal(effects, desired, latest.Cluster);
         await mode.PrepareUpgradeAsync(cancellationToken);
 
         var wasUnfinished = latest.Cluster.Release is { Status: not "deployed" };
@@ -71,4 +69,12 @@ internal sealed class CiliumPhase(
     }
 
     public override Verification Verify() => status.Verify();
+
+    /// <summary>Records the running release for a rollback, and the masked values that replace it.</summary>
+    public static void KeepInJournal(EffectRecorder effects, DesiredState desired, ClusterObservation cluster)
+    {
+        FormerFiles.KeepRelease(effects, cluster.Release);
+        var values = CiliumPlanner.GetHelmValues(desired, cluster);
+        effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(values)));
+    }
 }

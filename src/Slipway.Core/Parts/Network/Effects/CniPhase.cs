@@ -46,7 +46,7 @@ internal sealed class CniPhase(
 
         throwIfHarmful();
         await ownCheck.AwaitAsync(desired.ActiveNodes[0], cancellationToken);
-        FormerFiles.KeepRelease(effects, latest.Cluster.Release);
+        CiliumPhase.KeepInJournal(effects, desired, latest.Cluster);
         await effects.EffectAsync(actions[0], () => ReplaceAsync(cancellationToken));
         _hasInstalled = true;
         await api.ObserveAsync(cancellationToken);
