@@ -189,6 +189,15 @@ public sealed partial class CriteriaTests
         AssertReason("cilium.iptables: 1 of 1 rules", OnRule(new("nat", "PREROUTING", target, null)), EvidenceOutcome.Failed);
 
     [Fact]
+    public void Nftables_that_cannot_be_read_is_reported_without_changing_the_outcome()
+    {
+        var line = Evaluate("cilium.iptables", OnNode(node => node with { NatTables = new("probe", null, "no image") }));
+
+        Assert.Equal(EvidenceOutcome.Proven, line.Outcome);
+        Assert.Contains(line.Proofs, proof => proof is { IsSkipped: true, Value: "nftables could not be read: no image" });
+    }
+
+    [Fact]
     public void Masquerading_in_iptables_is_accepted_but_not_proven() =>
         AssertReason("cilium.iptables: selects iptables masquerading", WithValue("bpf/masquerade", false), EvidenceOutcome.NotApplicable);
 

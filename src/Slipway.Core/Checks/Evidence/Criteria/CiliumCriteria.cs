@@ -8,7 +8,7 @@ namespace Slipway.Core.Evidence.Criteria;
 /// <summary>Criteria that Cilium is healthy and has replaced kube-proxy and iptables.</summary>
 internal static class CiliumCriteria
 {
-    private static readonly string[] s_replacedWorkloads = ["kube-proxy", "kube-flannel"];
+    private static readonly string[] s_replacedWorkloads = [OtherNetworking.KubeProxy, CniReplacement.Flannel];
 
     public static IReadOnlyList<Criterion> All { get; } =
     [
@@ -69,10 +69,10 @@ internal static class CiliumCriteria
         return
         [
             .. answers.PerNode(node => node.Iptables, rules => IptablesJudge.Judge(rules, masquerades)),
-            .. Proof.PerNode(
-                answers.Nodes.Where(node => node.NatTables is not null),
-                node => node.NatTables!,
-                tables => IptablesJudge.JudgeNftables(tables, masquerades)
+            .. Proof.Group(
+                from node in answers.Nodes
+                where node.NatTables is not null
+                select (node.Node, (string?)node.NatTables!.Command, JudgeNftables(node.NatTables, masquerades))
             ),
             .. Proof.Group(withFlannel.Select(node => (node.Node, (string?)"talosctl get links", IptablesJudge.FlannelLink))),
         ];
@@ -183,6 +183,12 @@ internal static class CiliumCriteria
             ? Verdict.Counted(packets, "packets forwarded")
             : Verdict.Fail("no packet was forwarded", "'cilium-dbg status' in the agent shows why its programs are not attached");
     }
+
+    /// <summary>A node that cannot run the probe pod leaves the criterion unmeasured, without changing the exit code.</summary>
+    private static Verdict JudgeNftables(Answer<IReadOnlyList<string>> answer, bool masquerades) =>
+        answer.Value is { } tables
+            ? IptablesJudge.JudgeNftables(tables, masquerades)
+            : Verdict.Skipped($"nftables could not be read: {answer.Problem}");
 
     private static IEnumerable<Proof> JudgeReplacement(ClusterAnswers answers)
     {

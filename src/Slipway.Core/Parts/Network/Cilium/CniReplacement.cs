@@ -9,7 +9,7 @@ namespace Slipway.Core.Cilium;
 /// </summary>
 internal static class CniReplacement
 {
-    private const string Flannel = "kube-flannel";
+    public const string Flannel = "kube-flannel";
 
     /// <summary>Lists the DaemonSets that Talos installs by default and that Cilium replaces.</summary>
     public static IReadOnlyList<ManifestId> ListReplaceable(DesiredState desired)
