@@ -46,6 +46,11 @@ internal sealed class DoctorCommand : SlipwayCommand
             await using (strangers)
             {
                 context.Output.Note($"no spec: checking nodes against their own config ({strangers.Path}, context {strangers.Context})");
+                if (names.Length == 0)
+                {
+                    context.Output.Note($"only the nodes of that context are checked; 'slipway nodes' lists all nodes");
+                }
+
                 return PrintReport(context, await Checkup.RunAsync(strangers.Fleet, null, strangers.Nodes, cancellationToken));
             }
         }

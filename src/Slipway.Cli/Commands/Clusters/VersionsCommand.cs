@@ -24,7 +24,7 @@ internal sealed class VersionsCommand : SlipwayCommand
         : base(
             "versions",
             "Show the running Talos, Kubernetes, Cilium and Agave versions. Also shows the newest known releases and the next upgrade "
-                + "step. Exits with code 5 if a version could not be read"
+                + "step. Exits with code 5 if a version of the spec's cluster, or of a cluster that an option names, could not be read"
         ) => AddOptions([_known, _offline, _nodes, .. _talosconfig.All]);
 
     public override IReadOnlyList<Example> Examples { get; } =
