@@ -4,6 +4,7 @@ using Slipway.Core.Preparing;
 using Slipway.Core.Proxies;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Pki;
@@ -46,6 +47,9 @@ public sealed record SpecInput
     /// <inheritdoc cref="SpecFolder.OnFile"/>
     internal Action<string>? OnFile { get; init; }
 
+    /// <inheritdoc cref="SpecFolder.OnSecrets"/>
+    internal Action<IEnumerable<Sensitive>>? OnSecrets { get; init; }
+
     internal Sops Sops { get; init; } = new(Environment.GetEnvironmentVariable);
 
     /// <summary>True leaves encrypted secrets unread, which only a check can afford.</summary>
@@ -66,7 +70,13 @@ public sealed record SpecInput
     internal string FullPath => Path.Combine(Folder, Path.GetFileName(File));
 
     /// <summary>Creates the reader of the files that the spec names.</summary>
-    internal SpecFolder OpenFolder() => new(File, Folder) { OnFile = OnFile, Sops = Sops.Read };
+    internal SpecFolder OpenFolder() =>
+        new(File, Folder)
+        {
+            OnFile = OnFile,
+            OnSecrets = OnSecrets,
+            Sops = Sops.Read,
+        };
 
     /// <summary>Reads the spec that -f names.</summary>
     /// <exception cref="BadInputException">The file cannot be read.</exception>
@@ -98,6 +108,7 @@ public sealed record SpecInput
         {
             File = piped ? "<stdin>" : file,
             Text = text,
+            OnSecrets = context.Output.Redactor.Register,
             Folder = piped ? context.Environment.WorkingFolder : Path.GetDirectoryName(context.FullPath(file))!,
             StateFolder = StateFolders.Find(context).Path,
             Time = context.Environment.Time,

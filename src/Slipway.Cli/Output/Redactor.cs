@@ -14,7 +14,7 @@ namespace Slipway.Cli.Output;
 public sealed partial class Redactor
 {
     /// <summary>Shorter texts are not secrets, and would match inside ordinary words.</summary>
-    private const int Shortest = 8;
+    internal const int Shortest = 8;
 
     private readonly Lock _lock = new();
     private readonly HashSet<string> _secrets = new(StringComparer.Ordinal);

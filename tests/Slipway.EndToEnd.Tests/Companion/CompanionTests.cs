@@ -70,6 +70,9 @@ public sealed class CompanionTests
         );
         Assert.Contains("gpu1 does not run Talos", said, StringComparison.Ordinal);
         Assert.DoesNotContain("node remove", said, StringComparison.Ordinal);
+
+        var closed = await user.RunAsync("sed -i 's/^policies:/&\\n  hostFirewall: true/' cluster.yaml; slipway up --yes || test $? = 7");
+        Assert.Contains("gpu1 does not run Talos, so the spec cannot list it: open its ports", closed, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -102,6 +105,11 @@ public sealed class CompanionTests
 
         var said = await user.RunAsync($"printf '#!/bin/sh\\n{FindFlannel}' > check; {Up}");
         Assert.Contains("skipping the check command", said, StringComparison.Ordinal);
+        Assert.Equal(
+            "agents and operator are ready",
+            Regex.Matches(said[said.IndexOf("==>")..], "agents and operator are ready|: cordon")[0].Value
+        );
+        Assert.Contains("previous pod network stays replaced", await user.RunAsync("slipway rollback --dry-run || true"));
     }
 
     private static async Task AssertConfigsAreThoseOfUpAsync(TalosctlUser user, string spec)
@@ -152,5 +160,6 @@ public sealed class CompanionTests
         Assert.False(Directory.Exists(Path.Combine(user.Home, ".slipway")));
         user.Lab.Host.Machines[1].PowerCut(TimeSpan.FromDays(100));
         Assert.Contains(user.Worker, await user.RunAsync("slipway nodes || test $? = 5"), StringComparison.Ordinal);
+        Assert.Contains("nothing was exported", await user.RunAsync("slipway export --dir again || test $? = 5"), StringComparison.Ordinal);
     }
 }

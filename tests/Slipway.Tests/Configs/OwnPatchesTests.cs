@@ -1,6 +1,7 @@
 using Slipway.Cli;
 using Slipway.Core.Files;
 using Slipway.Core.Secrets;
+using Slipway.Core.Support;
 using Slipway.Tests.Cli;
 using Slipway.Tests.Extension;
 using Slipway.Tests.Pki;
@@ -113,9 +114,48 @@ public sealed class OwnPatchesTests : IDisposable
 
         Assert.Contains(word, await RenderAsync(), StringComparison.Ordinal);
         Assert.DoesNotContain(word, await RunAsync(ExitCodes.Ok, "config", "render", "--node", "w1"), StringComparison.Ordinal);
-        Assert.Contains("would hold a secret", await RunAsync(ExitCodes.BadInput, "export"), StringComparison.Ordinal);
-        Assert.False(Directory.Exists(_folder["exported"]));
+
+        WriteSpec("variableFiles: [values.yaml]", "machine: {time: {bootTimeout: '${word}'}}");
+        Assert.DoesNotContain(word, await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [Trait("Needs", "sops")]
+    [InlineData("values.yaml", "${word}")]
+    [InlineData("patch.yaml", "s3cr3t")]
+    public async Task An_export_leaves_out_what_was_encrypted_even_if_it_is_short(string encrypted, string label)
+    {
+        using var sops = new SopsKey();
+        _environment["SLIPWAY_SOPS"] = sops.Program;
+        sops.WriteRule(_folder.Path);
+        WriteSpec("variableFiles: [values.yaml]", $"machine: {{nodeLabels: {{team: '{label}'}}}}");
+        await sops.ShellAsync(_folder.Path, $"echo 'word: s3cr3t' > values.yaml; sops encrypt -i {encrypted}");
+
+        var said = await RunAsync(ExitCodes.Ok, "export");
+
+        Assert.Contains("patch.yaml may hold a secret", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("s3cr3t", ReadExport(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_export_leaves_out_secret_Helm_values()
+    {
+        WriteSpec("", "machine: {nodeLabels: {team: blue}}");
+        const string Values = "v1.20.6, values: {azure: {clientSecret: hunter2hunter2}}";
+        File.WriteAllText(_folder["cluster.yaml"], File.ReadAllText(_folder["cluster.yaml"]).Replace("v1.20.6", Values));
+
+        var said = await RunAsync(ExitCodes.Ok, "export");
+
+        Assert.Contains("lacks the entries of cilium.values", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", ReadExport(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("variables: {login: hunter2hunter2}", false)]
+    [InlineData("nodes: [{variables: {login: hunter2hunter2}}]", false)]
+    [InlineData("login: hunter2hunter2", true)]
+    public void Variables_are_treated_as_secrets_in_support_bundles_and_manifests(string text, bool isVariableFile) =>
+        Assert.True(new SpecSecrets(text, isVariableFile).HasAny);
 
     [Fact]
     public async Task An_export_has_the_harmless_patches_of_the_user_and_names_the_others()
@@ -129,7 +169,7 @@ public sealed class OwnPatchesTests : IDisposable
 
         var said = await RunAsync(ExitCodes.Ok, "export");
 
-        var files = string.Concat(Directory.GetFiles(_folder["exported"], "*", SearchOption.AllDirectories).Select(File.ReadAllText));
+        var files = ReadExport();
         Assert.Contains("team: blue", files, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", files, StringComparison.Ordinal);
         Assert.Contains("login.yaml may hold a secret", said, StringComparison.Ordinal);
@@ -185,6 +225,9 @@ public sealed class OwnPatchesTests : IDisposable
             """
         );
     }
+
+    private string ReadExport() =>
+        string.Concat(Directory.GetFiles(_folder["exported"], "*", SearchOption.AllDirectories).Select(File.ReadAllText));
 
     private async Task<string> RenderAsync()
     {

@@ -122,6 +122,18 @@ public sealed class ImportCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_topf_value_that_may_be_secret_stays_out_of_the_spec()
+    {
+        Write("all/disk.yaml", "machine: {install: {disk: /dev/sda}}");
+        Write("all/login.yaml.tpl", "machine:\n  env:\n    LOGIN: {{ .Data.login }}\n");
+        const string Nodes = "data: {login: hunter2hunter2}\nnodes: [{host: cp1, ip: 192.0.2.11, role: control-plane}]";
+
+        await ImportAsync(ExitCodes.Ok, Head.Replace("endpoint", "clusterEndpoint", StringComparison.Ordinal) + Nodes);
+
+        Assert.DoesNotContain("hunter2", Read("cluster.yaml"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_topf_template_becomes_one_shared_patch_and_variables_of_the_nodes()
     {
         Write("all/disk.yaml", "machine: {install: {disk: /dev/sda}}");

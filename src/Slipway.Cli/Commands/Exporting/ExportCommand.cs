@@ -51,7 +51,7 @@ internal sealed class ExportCommand : SlipwayCommand
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{folder} already exists; nothing was written")
             {
-                Hint = "choose another directory with --dir",
+                Hint = "delete it, or choose another directory with --dir",
             };
         }
 

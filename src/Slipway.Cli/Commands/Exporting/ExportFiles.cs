@@ -32,9 +32,6 @@ internal sealed class ExportFiles
 
     public const string Policies = "policies.yaml";
 
-    /// <summary>Shorter texts would match inside ordinary words.</summary>
-    private const int ShortestSecret = 8;
-
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
 
     private readonly List<string> _notes = [];
@@ -103,7 +100,7 @@ internal sealed class ExportFiles
 
     public void Write()
     {
-        foreach (var (path, text) in _files)
+        foreach (var (path, text) in _files.Where(file => file.Key != Script))
         {
             PrivateFiles.Write(Path.Combine(Folder, path), text);
         }
@@ -117,6 +114,9 @@ internal sealed class ExportFiles
         {
             StandInChart.Copy(ChartFolder, _cluster.Spec.Cilium.Version.ToString());
         }
+
+        // The script comes last, so that an incomplete export cannot be applied.
+        PrivateFiles.Write(Path.Combine(Folder, Script), _files[Script]);
     }
 
     /// <summary>Returns the path of an extension's archive in the export.</summary>
@@ -151,7 +151,7 @@ internal sealed class ExportFiles
         }
 
         var hidden = OperatorFiles.FindHidden(config, ConfigRedactor.Redact(config)).Select(value => value.Reveal());
-        return [.. hidden.Where(value => value.Length >= ShortestSecret && value != CiliumPlanner.ReleaseNamespace)];
+        return [.. hidden.Where(value => value.Length >= Redactor.Shortest && value != CiliumPlanner.ReleaseNamespace)];
     }
 
     private void AddSchematics()

@@ -47,9 +47,8 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
         {
             Section("Get access to Kubernetes");
             Line($"{ForNode(Nodes.First())} kubeconfig --force \"$KUBECONFIG\"");
-            var replaced = CniReplacement.FindReplaced(cluster.Desired, running.Facts.Cluster);
-            InstallCilium(replaced);
-            PatchNodes(hasOldRules: replaced.Count > 0);
+            InstallCilium(CniReplacement.FindReplaced(cluster.Desired, running.Facts.Cluster));
+            PatchNodes();
         }
         else
         {
@@ -160,8 +159,11 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
             return;
         }
 
+        string[] chart = ["cilium", .. ListChart(), "-n", "kube-system", "-f", ExportFiles.Values];
         if (replaced.Count > 0)
         {
+            Section("Check that helm can get and render the chart");
+            Line($"{Join(["helm", "install", "--dry-run=client", .. chart])} > /dev/null");
             Section("Remove what Cilium replaces. Pods have no working network until their node has rebooted");
             Line(Join(["kubectl", "-n", "kube-system", "delete", "--ignore-not-found", "daemonset", .. replaced.Select(id => id.Name)]));
         }
@@ -170,7 +172,7 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
 
         // The file lacks the running values that may be secrets.
         string[] reuse = release is null ? [] : ["--reset-then-reuse-values"];
-        Line(Join(["helm", "upgrade", "--install", "cilium", .. ListChart(), "-n", "kube-system", "-f", ExportFiles.Values, .. reuse]));
+        Line(Join(["helm", "upgrade", "--install", .. chart, .. reuse]));
         Line("kubectl -n kube-system rollout status daemonset/cilium");
     }
 
@@ -180,9 +182,9 @@ internal sealed class ExportScript(ExportedCluster cluster, ExportFiles files)
             : ChartArguments.For(Spec.Cilium.Chart, $"{Spec.Cilium.Version}", files.ChartFolder);
 
     /// <summary>A staged config reboots nothing by itself, and talosctl waits for each reboot, so one node is down at a time.</summary>
-    private void PatchNodes(bool hasOldRules)
+    private void PatchNodes()
     {
-        foreach (var node in Nodes.Where(node => hasOldRules || node.Patches.Count > 0))
+        foreach (var node in Nodes.Where(node => node.HasOldRules || node.Patches.Count > 0))
         {
             Section($"Reboot {node.Spec.Name} into its new config. This does not drain the node, or wait for a validator's leader slots");
             if (node.Patches.Count > 0)

@@ -3,6 +3,7 @@ using Slipway.Cli.Input;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Generation;
+using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Importing;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
@@ -20,7 +21,11 @@ namespace Slipway.Cli.Commands.Exporting;
 
 /// <summary>A node of an export.</summary>
 /// <param name="Patches">They turn the config that the node starts from into the one that 'up' would send.</param>
-internal sealed record ExportedNode(NodeSpec Spec, NodeImage Image, IReadOnlyList<Sensitive> Patches, bool NeedsUpgrade);
+internal sealed record ExportedNode(NodeSpec Spec, NodeImage Image, IReadOnlyList<Sensitive> Patches, bool NeedsUpgrade)
+{
+    /// <summary>True if the node must reboot to lose the rules of flannel or kube-proxy.</summary>
+    public bool HasOldRules { get; init; }
+}
 
 /// <summary>The running cluster of an export, and how talosctl reaches it.</summary>
 internal sealed record RunningCluster(TalosconfigNodes Access, LiveCluster Facts);
@@ -62,7 +67,7 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
             );
         }
 
-        var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live));
+        var nodes = desired.Spec.Nodes.Zip(cluster.Nodes, (node, live) => Compare(desired, node, live, cluster.Cluster));
         return new(desired, [.. nodes], new(access, cluster))
         {
             Notes = [.. imported.LeftOut, .. DescribeOutage(desired, cluster), .. DescribeMissingPolicies(desired)],
@@ -73,15 +78,11 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
     public static async Task<ExportedCluster> FromSpecAsync(CommandContext context, SpecInput input)
     {
         var files = input.OpenFolder();
-        var secret = new List<PatchRef>();
-        await using var session = ClusterSession.Open(
-            context,
-            input with
-            {
-                NewSecrets = SecretsOptions.ThrowAway,
-                Place = WithoutSecretPatches,
-            }
-        );
+        var read = SpecReader.Read(input.File, input.Text);
+        SpecFolder.ThrowIfClosed(read.Findings);
+        var secret = ListSecretPatches(read.Spec!, files);
+        var harmless = input with { Read = read, NewSecrets = SecretsOptions.ThrowAway, Place = spec => RemovePatches(spec, secret) };
+        await using var session = ClusterSession.Open(context, harmless);
         var desired = session.Desired;
         SpecFolder.ThrowIfErrors(desired.Faults);
         var bases = files.ReadBaseConfigs(desired.Spec, new List<Diagnostic>());
@@ -101,33 +102,22 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
                 .ToDictionary(pair => pair.Key, pair => files.Resolve(pair.Value!.Name)),
             Notes = [ForBlankMachines, .. secret.Select(DescribeLeftOut).Distinct(), .. DescribeValidators(desired.Spec)],
         };
-
-        ClusterSpec WithoutSecretPatches(ClusterSpec spec)
-        {
-            secret = [.. spec.AllPatches.Where(patch => MayHoldSecret(files, patch))];
-            return spec with
-            {
-                Patches = Without(spec.Patches),
-                ControlPlanePatches = Without(spec.ControlPlanePatches),
-                WorkerPatches = Without(spec.WorkerPatches),
-                Nodes = [.. spec.Nodes.Select(node => node with { Patches = Without(node.Patches) })],
-            };
-        }
-
-        List<PatchRef> Without(IEnumerable<PatchRef> patches) => [.. patches.Where(patch => !secret.Contains(patch))];
     }
 
     /// <summary>The version whose format 'talosctl gen config' must write for a node.</summary>
     public static ReleaseVersion FindConfigFormat(ClusterSpec spec, NodeSpec node) =>
         spec.Configs.Contract is { } contract && contract < spec.TalosOf(node) ? contract : spec.TalosOf(node);
 
-    private static ExportedNode Compare(DesiredState desired, NodeSpec node, LiveNode live)
+    private static ExportedNode Compare(DesiredState desired, NodeSpec node, LiveNode live, ClusterObservation cluster)
     {
         var image = NodeImage.Select(desired.Spec, node);
         var wanted = ConfigPlanner.Wanted(desired, node, live.Seen);
         var installed = live.Seen.Boot?.Extensions.Select(extension => extension.Name) ?? [];
         var needsUpgrade = image.Extensions.Except(installed).Any() || KernelArgumentCheck.Missing(desired.Spec, node, live.Seen).Count > 0;
-        return new(node, image, ConfigPatchWriter.Between(live.Config.Reveal(), wanted.Reveal(), live.Talos), needsUpgrade);
+        return new(node, image, ConfigPatchWriter.Between(live.Config.Reveal(), wanted.Reveal(), live.Talos), needsUpgrade)
+        {
+            HasOldRules = CniReplacement.FindReplaced(desired, cluster).Count > 0 || CniReplacement.HasFlannelLink(live.Seen.Links),
+        };
     }
 
     /// <summary>Generates what 'talosctl gen config' writes without patches, so with Talos' default address ranges.</summary>
@@ -145,9 +135,33 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
             }
         );
 
-    /// <summary>A patch that cannot be read stays in the spec, so that loading the spec reports it.</summary>
-    private static bool MayHoldSecret(SpecFolder files, PatchRef patch) =>
-        files.Read(patch, new List<Diagnostic>()) is { } source && (source.IsDecrypted || PlainSecrets.MayBeIn(source.Text));
+    /// <summary>A file that cannot be read counts as harmless here, so that loading the spec reports it.</summary>
+    private static List<PatchRef> ListSecretPatches(ClusterSpec spec, SpecFolder files)
+    {
+        var ignored = new List<Diagnostic>();
+        var decrypted = spec
+            .VariableFiles.Select(file => files.Read(file.Path, file.Line, ignored))
+            .Where(file => file is { IsDecrypted: true })
+            .SelectMany(file => UserVariables.ReadFile(file!, ignored).Keys)
+            .ToHashSet();
+        return [.. spec.AllPatches.Where(patch => files.Read(patch, ignored) is { } source && MayHoldSecret(source))];
+
+        bool MayHoldSecret(PatchSource patch) =>
+            patch.IsDecrypted || Substitution.ListNames(patch.Text).Any(decrypted.Contains) || PlainSecrets.MayBeIn(patch.Text);
+    }
+
+    private static ClusterSpec RemovePatches(ClusterSpec spec, List<PatchRef> removed)
+    {
+        return spec with
+        {
+            Patches = Remaining(spec.Patches),
+            ControlPlanePatches = Remaining(spec.ControlPlanePatches),
+            WorkerPatches = Remaining(spec.WorkerPatches),
+            Nodes = [.. spec.Nodes.Select(node => node with { Patches = Remaining(node.Patches) })],
+        };
+
+        List<PatchRef> Remaining(IEnumerable<PatchRef> patches) => [.. patches.Where(patch => !removed.Contains(patch))];
+    }
 
     private static string DescribeLeftOut(PatchRef patch) =>
         $"{patch.Path ?? $"the patch at line {patch.Line} of the spec"} may hold a secret, so it is not exported: fill in any variables, and apply it "

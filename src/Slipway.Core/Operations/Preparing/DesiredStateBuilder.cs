@@ -132,7 +132,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
                 BaseConfig = bases[node.Role],
                 ReadBase = read.GetValueOrDefault(node.Role),
                 Firewall = firewall,
-                Patches = variables.Fill([.. all, .. byRole[node.Role], .. Patches(node.Patches, findings)], node, findings),
+                Patches = variables.FillForNode([.. all, .. byRole[node.Role], .. Patches(node.Patches, findings)], node, findings),
             }),
         ];
     }
@@ -157,10 +157,9 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
     private void KeepSecret(IEnumerable<string> texts)
     {
         var shown = string.Join(' ', spec.Nodes.Select(node => $"{node.Name} {node.Address}").Append($"{spec.Name} {spec.Endpoint}"));
-        foreach (var text in texts.Where(text => !shown.Contains(text, StringComparison.Ordinal)))
-        {
-            _texts.TryAdd(text, new Sensitive(text));
-        }
+        var secrets = texts.Where(text => !shown.Contains(text, StringComparison.Ordinal)).Select(text => new Sensitive(text)).ToList();
+        secrets.ForEach(secret => _texts.TryAdd(secret.Reveal(), secret));
+        folder.OnSecrets?.Invoke(secrets);
     }
 
     private Dictionary<string, Sensitive> Configs(

@@ -20,6 +20,9 @@ public sealed class SpecFolder(string file, string folder)
     /// <summary>Null leaves an encrypted file as it is, and its parser then reports it.</summary>
     internal SopsReader? Sops { get; init; }
 
+    /// <summary>Gets decrypted variables before any finding can quote them.</summary>
+    internal Action<IEnumerable<Sensitive>>? OnSecrets { get; init; }
+
     /// <summary>Files that exist only in memory, by their paths in the spec.</summary>
     internal IReadOnlyDictionary<string, Sensitive>? InMemory { get; init; }
 

@@ -74,7 +74,7 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
     }
 
     /// <param name="findings">Gets an error for a name that only other nodes have, and a warning for one that looks misspelled.</param>
-    public List<PatchSource> Fill(IEnumerable<PatchSource> patches, NodeSpec node, ICollection<Diagnostic> findings)
+    public List<PatchSource> FillForNode(IEnumerable<PatchSource> patches, NodeSpec node, ICollection<Diagnostic> findings)
     {
         if (known.Count == 0)
         {
