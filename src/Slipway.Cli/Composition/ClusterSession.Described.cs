@@ -1,5 +1,4 @@
 using Slipway.Cli.Commands;
-using Slipway.Cli.Commands.Importing;
 using Slipway.Core.Access;
 using Slipway.Core.Cilium;
 using Slipway.Core.Importing;

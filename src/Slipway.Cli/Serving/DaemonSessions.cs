@@ -1,6 +1,5 @@
 using Slipway.Cli.Commands;
 using Slipway.Cli.Composition;
-using Slipway.Core.Doctor;
 using Slipway.Core.Ports;
 using Slipway.MachineConfig.Diagnostics;
 

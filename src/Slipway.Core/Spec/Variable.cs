@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;

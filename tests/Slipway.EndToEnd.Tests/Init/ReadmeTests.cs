@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Slipway.Cli.Input;
 using Slipway.Cli.Installers;
-using Slipway.Core.Installers;
 using Slipway.Tests;
 using Slipway.Tests.Extension;
 using Slipway.Tests.Installers;

@@ -3,9 +3,7 @@ using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Commands.Importing;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
-using Slipway.Cli.Input;
 using Slipway.Core.Failures;
-using Slipway.Core.Files;
 using Slipway.Core.Importing;
 using Slipway.MachineConfig.Diagnostics;
 

@@ -42,8 +42,12 @@ internal sealed class ExportFiles
 
     private readonly Redactor _redactor;
 
-    private ExportFiles(ExportedCluster cluster, string folder, Redactor redactor) =>
-        (_cluster, Folder, _redactor) = (cluster, folder, redactor);
+    private ExportFiles(ExportedCluster cluster, string folder, Redactor redactor)
+    {
+        _cluster = cluster;
+        Folder = folder;
+        _redactor = redactor;
+    }
 
     public string Folder { get; }
 

@@ -164,8 +164,8 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
     }
 
     private static string DescribeLeftOut(PatchRef patch) =>
-        $"{patch.Path ?? $"the patch at line {patch.Line} of the spec"} may hold a secret, so it is not exported: fill in any variables, and apply it "
-        + "after the exported patches";
+        $"{patch.Path ?? $"the patch at line {patch.Line} of the spec"} may hold a secret, so it is not exported: fill in any "
+        + "variables, and apply it after the exported patches";
 
     private static IEnumerable<string> DescribeValidators(ClusterSpec spec) =>
         spec.Validators.Select(validator => $"the pods of the validator {validator.Name} are not exported; only its nodes are prepared");
@@ -173,7 +173,7 @@ internal sealed record ExportedCluster(DesiredState Desired, IReadOnlyList<Expor
     private static IEnumerable<string> DescribeMissingPolicies(DesiredState desired) =>
         desired.Policies.Count > 0
             ? []
-            : ["no network policies are exported; 'slipway policy render' prints them for an imported spec with policies.enabled"];
+            : ["no network policies are exported; 'slipway policy render' prints them after an import, with policies.enabled: true"];
 
     private static IEnumerable<string> DescribeOutage(DesiredState desired, LiveCluster cluster) =>
         CniReplacement.FindReplaced(desired, cluster.Cluster) is [_, ..] replaced

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Slipway.Cli.Composition;
 using Slipway.Cli.Filter;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;

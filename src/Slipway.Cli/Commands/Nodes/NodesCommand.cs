@@ -1,4 +1,3 @@
-using Slipway.Cli.Composition;
 using Slipway.Cli.Output;
 using Slipway.Core.Observing.Effects;
 using Spectre.Console;

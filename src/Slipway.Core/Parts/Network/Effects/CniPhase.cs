@@ -1,4 +1,3 @@
-using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Rollouts;
 
 namespace Slipway.Core.Cilium.Effects;

@@ -1,5 +1,4 @@
 using Slipway.Core.Spec.Reading;
-using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
