@@ -79,7 +79,7 @@ internal static class NodeTree
             $"NAME=\"Talos\"\nID=talos\nVERSION_ID={node.Traits.Version}\nPRETTY_NAME=\"Talos ({node.Traits.Version})\"\n";
         files["/etc/resolv.conf"] = "nameserver 127.0.0.53\n";
         files["/var/lib/kubelet/pki/kubelet.crt"] = "\n";
-        if (node.KubernetesReady)
+        if (node.HasCniConfig)
         {
             files[$"/etc/cni/net.d/{(node.NetworkTraces.HasFlannel ? "10-flannel" : "05-cilium")}.conflist"] = "{}\n";
         }

@@ -144,6 +144,7 @@ internal sealed partial class RehearsedNode
         _wasReady = false;
         TimeSynced = false;
         KubernetesReady = false;
+        HasCniConfig = false;
         NetworkTraces.Clear();
         _bootstrapIntent = false;
         Install = InstallPhase.None;

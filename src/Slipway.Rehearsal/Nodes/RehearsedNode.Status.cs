@@ -26,6 +26,9 @@ internal sealed partial class RehearsedNode
 
     public NetworkTraces NetworkTraces { get; } = new();
 
+    /// <summary>A CNI's config file stays until the next boot, even if the Node is deleted.</summary>
+    public bool HasCniConfig { get; private set; }
+
     /// <summary>True once Talos can read its Node from Kubernetes.</summary>
     public bool HasNodeStatus => _active is not null && Cluster is { KubernetesBorn: true };
 
@@ -87,6 +90,7 @@ internal sealed partial class RehearsedNode
         if (KubernetesReady != ready && Api == ApiPresence.Cluster)
         {
             KubernetesReady = ready;
+            HasCniConfig |= ready;
             Changed(ResourceTypes.NodeStatus);
             StatusChanged();
         }
