@@ -15,12 +15,19 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
     private const int MaxWords = 2048;
 
+    /// <summary>A script with more lines that need a shell gets one error for all of them.</summary>
+    private const int MaxShellProblems = 2;
+
     private const string Name = "(?<name>[A-Za-z_][A-Za-z0-9_]*)";
 
     private const string Variable = @"\$(?:" + Name + @"|\{" + Name + @"\}|\(" + Name + @"\))";
 
     private readonly List<ArgumentWord> _words = [];
     private readonly List<ScriptProblem> _problems = [];
+
+    /// <summary>The problems of lines that only a shell could run.</summary>
+    private readonly List<ScriptProblem> _shellProblems = [];
+
     private readonly Dictionary<string, ArgumentWord> _assigned = [];
     private readonly HashSet<string> _exported = [];
     private readonly HashSet<string> _used = [];
@@ -65,7 +72,8 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         // The script's PATH lists the folders of another machine.
         _assigned.Remove("PATH");
         var exports = ReadExports();
-        _problems.AddRange(_doubts.Where(doubt => doubt.Matters()).Select(doubt => doubt.Problem));
+        _shellProblems.AddRange(_doubts.Where(doubt => doubt.Matters()).Select(doubt => doubt.Problem));
+        _problems.AddRange(SummarizeShellProblems());
         if (texts is [var only] && SystemdUnit.IsOne(only.Value!))
         {
             _problems.AddRange(FindSystemdPlaceholders());
@@ -84,6 +92,21 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             Inserted = _inserted,
             Problems = [.. _problems.DistinctBy(problem => problem.Place)],
         };
+    }
+
+    private List<ScriptProblem> SummarizeShellProblems()
+    {
+        var problems = _shellProblems.DistinctBy(problem => problem.Place).OrderBy(problem => problem.Place).ToList();
+        if (problems.Count <= MaxShellProblems)
+        {
+            return problems;
+        }
+
+        var lines = ShortList.Names([.. problems.Select(problem => $"{problem.Place.Line}").Distinct()], most: 5);
+        const string Hint =
+            "keep only the client's options and lines of the form NAME=value. On a machine that runs this script, "
+            + "'ps -ww -o args= -C agave-validator' prints a command line that you can paste instead";
+        return [new(problems[0].Place, $"this script needs a shell (lines {lines}), but Slipway does not run one", Hint)];
     }
 
     private void ReadListItem(YamlScalarNode text)
@@ -184,7 +207,8 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         else if (token.Groups["refused"].Success)
         {
             var (message, hint) = Explain(token.Value);
-            _problems.Add(new(place, message, hint));
+            var isShellSyntax = token.Value[0] is '$' or '`' or '{' or '(' or ')' or '|' or '&' or '<' or '>';
+            (isShellSyntax ? _shellProblems : _problems).Add(new(place, message, hint));
         }
         else if (_expanded <= MaxCharacters && _assigned.TryGetValue(token.Groups["name"].Value, out var value))
         {
@@ -207,6 +231,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             '{' => ("these braces need a shell or a template engine, but Slipway runs neither", "write each value"),
             ';' => ("';' ends the command before this option", "remove it, or put the comment on a separate line"),
             '(' or ')' => ("arrays and functions need a shell, but Slipway does not run one", "write one option per line"),
+            '|' or '&' when refused.Length > 1 => ($"'{refused}' needs a shell, but Slipway does not run one", "remove this condition"),
             '|' or '&' or '<' or '>' => (
                 $"'{refused}' needs a shell, but Slipway does not run one",
                 "remove it, since Kubernetes keeps the log; put quotes around a value that has this character"
@@ -364,7 +389,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             | {{Variable}}
             | (?<refused> \{[{%] | \{[\w.-]*(?:,|\.\.) )            # a template, or a list such as {2,3}
             | (?<text>[^\s'"\\$`|&;<>(){\u2013\u2014\u2018-\u201f\p{C}]+ | \{)
-            | (?<refused>\$[({]?|.)
+            | (?<refused>\$[({]?|\|\||&&|.)
             """,
         RegexOptions.IgnorePatternWhitespace
     )]

@@ -75,6 +75,7 @@ public sealed class PastedScriptTests
     [InlineData("set -e exec agave-validator --rpc-threads 8", "reads only")]
     [InlineData("export A=1 exec agave-validator --rpc-threads 8", "reads only")]
     [InlineData("--private-rpc\nexec agave-validator", "before all options")]
+    [InlineData("test -d a || exit 1", "remove this condition")]
     [InlineData("if [ -d a ]; then", "the branch that applies")]
     [InlineData("exec taskset -c 2 agave-validator", "the words before")]
     [InlineData("--vote-account $HOME/vote.json", "under voteAccount")]
@@ -100,6 +101,23 @@ public sealed class PastedScriptTests
 
         Assert.Contains(findings, one => one.Message.Contains("a shell", StringComparison.Ordinal));
         Assert.DoesNotContain(findings, one => one.Line > With(array).Split('\n').Length);
+    }
+
+    [Fact]
+    public void A_script_that_needs_a_shell_throughout_gets_one_error()
+    {
+        const string Script = """
+            test -d /mnt/ledger || exit 1
+            rpc=(
+              --rpc-threads 12
+            )
+            exec agave-validator "${rpc[@]}" > log
+            """;
+
+        var error = Assert.Single(SpecReader.ReadForValidation("c", With(Script)).Findings, one => one.Line > Spec.Split('\n').Length);
+
+        Assert.Contains("this script needs a shell (lines 16, 17, 19, 20)", error.Message, StringComparison.Ordinal);
+        Assert.Contains("keep only the client's options", error.Hint, StringComparison.Ordinal);
     }
 
     [Fact]
