@@ -1,7 +1,9 @@
 using Slipway.Core.Observing;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Tests.Planning;
 using static Slipway.Tests.Validators.DeployedPair;
@@ -190,6 +192,28 @@ public sealed class PairRulesTests
     }
 
     private static string EditSpec(string from, string to) => DeployedPair.SpecText.Replace(from, to, StringComparison.Ordinal);
+
+    [Fact]
+    public void The_plan_of_a_repair_names_both_pods_while_the_other_record_is_unread()
+    {
+        var pair = Pair(Holder("w1"), Unread("w2"));
+
+        var action = new SwitchDescription(pair, new(PairBench.Validator, "w1")).CreateAction(new());
+
+        Assert.All(["w1", "w2"], node => Assert.Contains(action.Consequences, line => line.Contains(node) && line.Contains("is deleted")));
+    }
+
+    [Fact]
+    public void A_switch_to_the_other_holder_is_not_suggested_while_the_target_may_be_the_newer_one()
+    {
+        var silentHolder = Holder("w2") with { Identity = null };
+        var starting = Spare("w1") with { Identity = null };
+
+        Assert.Equal("w2", TargetObstacles.FindHolderToRestart(Pair(starting, silentHolder), starting));
+        Assert.Null(TargetObstacles.FindHolderToRestart(Pair(Unread("w1"), silentHolder), Unread("w1")));
+    }
+
+    private static PairMember Unread(string node) => Spare(node) with { Identity = null, Record = null, Problem = "its client has exited" };
 
     private static PairMember Spare(string node, PairNode state = PairNode.Healthy)
     {

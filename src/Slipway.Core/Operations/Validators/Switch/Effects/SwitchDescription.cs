@@ -17,7 +17,7 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
         return PlannedAction.Execute(ValidatorObjects.TargetOf(pair.Name), Summarize()) with
         {
             TargetKind = TargetKind.KubernetesObject,
-            Consequences = keepsIdentity ? terminations : DescribeMove(terminations, window),
+            Consequences = keepsIdentity ? [.. terminations, .. DescribePossibleDeletions()] : DescribeMove(terminations, window),
         };
     }
 
@@ -75,6 +75,23 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
 
         lines.Add("a validator that does not release or take the identity within seconds is terminated, and restarts as a spare");
         return lines;
+    }
+
+    /// <summary>Two holders terminate each other in turns, so the run may find more than the plan has seen.</summary>
+    private IEnumerable<string> DescribePossibleDeletions()
+    {
+        foreach (var member in pair.Members.Where(member => member.Node != Target && DescribeTermination(member) is null))
+        {
+            if (Handover.StateOf(pair, member) == MemberState.Silent)
+            {
+                yield return $"the validator of {member.Node} does not respond; if it turns out to be a second holder, {Restart}";
+            }
+        }
+
+        if (pair.Rival is not null || pair.Members.Any(member => member.IsUnread))
+        {
+            yield return $"if a second holder has made the client of {Target} exit, its pod is deleted so that it starts again at once";
+        }
     }
 
     /// <returns>Null if the switch does not expect to terminate this member.</returns>

@@ -44,13 +44,14 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
             return trouble.Cause;
         }
 
-        if (pair.Voter is null && pair.Recorded?.Node is { } holder && holder != node)
-        {
-            return $"{silence}; if {holder} hangs, 'slipway validator switch {pair.Name} --to {holder}' restarts it";
-        }
-
-        return silence;
+        return FindHolderToRestart(pair, target) is { } holder
+            ? $"{silence}; if {holder} hangs, 'slipway validator switch {pair.Name} --to {holder}' restarts it"
+            : silence;
     }
+
+    /// <returns>Null while the target's record is unread, because the target may then be the newer holder.</returns>
+    public static string? FindHolderToRestart(PairObservation pair, PairMember target) =>
+        pair.Voter is null && !target.IsUnread && pair.Recorded?.Node != target.Node ? pair.Recorded?.Node : null;
 
     private async Task<Advice?> FindTroubleAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
