@@ -50,6 +50,8 @@ public sealed class ClusterRestartTests
         var reports = JsonNode.Parse((await lab.Lab.SlipwayAsync("validator", "status", "-o", "json")).Out)!["validators"]!.AsArray();
         Assert.Equal(["holder supermajority", "spare supermajority"], reports.Select(one => $"{one!["role"]} {one["startStage"]}"));
 
+        Assert.Contains("cluster halted", (await lab.Lab.SlipwayAsync("validator", "status")).Out, StringComparison.Ordinal);
+
         lab.Lab.Host.BeginPhase(nameof(Misconfiguration.ChainResumes));
         await FollowAsync("4. ");
         await FollowAsync("Verify the result");

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
@@ -18,6 +19,19 @@ public sealed class PreviousLogTests
 
         Assert.Contains($"pod {pod.Name} has no previous log", error.Message, StringComparison.Ordinal);
         Assert.Contains("omit --previous", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_pod_that_was_never_scheduled_has_no_log()
+    {
+        var set = new SetView(PairBench.Sets[0]);
+        var cluster = Stub.Create<PairBench.ILoggingCluster>((_, _) => Task.FromResult<JsonObject?>(set.Template.Json.AsObject()));
+        var reader = new PodLog(cluster, new(Tail: null, Follows: false, IsPrevious: false));
+        var token = TestContext.Current.CancellationToken;
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => reader.ReadValidatorAsync(set, token).ToListAsync(token).AsTask());
+
+        Assert.Contains("is not scheduled", error.Message, StringComparison.Ordinal);
     }
 
     private static async IAsyncEnumerable<string> RefuseAsync()

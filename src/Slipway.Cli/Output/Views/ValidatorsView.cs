@@ -86,6 +86,7 @@ internal static class ValidatorsView
     public static string Health(ValidatorReport report) =>
         report.State switch
         {
+            _ when report is { ClusterHalted: true, StartStage: StartProgress.Supermajority } => "cluster halted",
             _ when report.Starting => "starting",
             _ when report.StoppedOnPurpose => "stopped on purpose",
             _ when report.ClusterHalted => "cluster halted",

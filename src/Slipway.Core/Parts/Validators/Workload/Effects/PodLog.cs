@@ -19,6 +19,14 @@ internal sealed class PodLog(ICluster kubernetes, LogQuery query)
             );
         }
 
+        if (pod is { Node: null })
+        {
+            throw new SlipwayException(
+                FailureReason.NotYet,
+                "its validator's pod is not scheduled, and so has no log; 'slipway validator status' says why"
+            );
+        }
+
         var unfinished = pod?.InitContainers.FirstOrDefault(one => !one.IsReady && pod.Phase == PodPhase.Pending);
         var lines = pod is null
             ? ReadAsync(WorkPod.IdOf(set), WorkPod.Container, cancellationToken)
