@@ -33,6 +33,9 @@ public sealed class SuccessorTests
         await RefuseAsync($"{Pair}, memory: 9Ti", "up", "its pod needs 9216Gi of memory");
         await RefuseAsync($"{Pair}, secret: misnamed", "up", "has no key identity.json");
         await RefuseAsync($"{Pair}, secret: w2-keys", "up", "and the staked identity is");
+        var status = JsonNode.Parse((await lab.Lab.SlipwayAsync("validator", "status", "w2", "-o", "json")).Out);
+        var spare = status!["validators"]![0]!["identity"];
+        await RefuseAsync($"{Pair}, arguments: [--votor-peer-overrides={spare}]", "up", "its own identity as a spare");
         await RefuseAsync("nodes: [w2]", "node remove w1", "is the holder of main");
         await RefuseAsync("nodes: [w2]", "reboot w1", "is the holder of main");
         await lab.KubectlAsync("label", "--overwrite", "namespace", "validators", "pod-security.kubernetes.io/enforce=baseline");

@@ -74,11 +74,13 @@ public sealed class SuccessorTests
         Assert.Equal(expected, string.Join(',', all[false].Select(one => $"{one.Id.Kind} {one.Id.Name} {one.Key}")));
     }
 
-    [Fact]
-    public void A_holder_cannot_start_with_itself_among_its_known_validators()
+    [Theory]
+    [InlineData("--known-validator")]
+    [InlineData("--votor-peer-overrides")]
+    public void A_node_cannot_start_with_one_of_its_identities_among_its_peers(string option)
     {
         var next = Create();
-        PodJson.FindContainer(next.Pod)!["args"]!.AsArray().Add((JsonNode)"--known-validator=own");
+        PodJson.FindContainer(next.Pod)!["args"]!.AsArray().Add((JsonNode)$"{option}=own");
         var file = PodReference.FindIdentity(next.Pod, "validators")!;
 
         Assert.Null((next with { Key = new(file, "other", ["other"]) }).FindObstacle());
@@ -87,6 +89,8 @@ public sealed class SuccessorTests
             (next with { Key = new(file, "own", ["own"]) }).FindObstacle()?.Cause,
             StringComparison.Ordinal
         );
+        var spare = next with { Key = new(file, "other", ["other"]) { Unstaked = "own" } };
+        Assert.Contains("its own identity as a spare", spare.FindObstacle()?.Cause, StringComparison.Ordinal);
     }
 
     [Fact]

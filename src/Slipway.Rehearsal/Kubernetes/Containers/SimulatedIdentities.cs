@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
+using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
@@ -20,7 +22,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     /// <summary>A client panics when it takes the identity this close to a leader slot.</summary>
     private const int PanicSlots = 2;
 
-    private const string OtherKey = "Another111111111111111111111111111111111111";
+    private static readonly string s_otherKey = DeriveKey("another key");
 
     private const ClientFaults NoVotes = ClientFaults.Starting | ClientFaults.Frozen | ClientFaults.Mute;
 
@@ -57,6 +59,11 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
     /// <summary>Checks whether the node's container waits for a term, and has started no client.</summary>
     public bool IsWaiting(string node) => _running.GetValueOrDefault(node)?.IsWaiting == true;
+
+    /// <summary>Derives a valid public key from any text.</summary>
+    public static string DeriveKey(string seed) => SolanaKey.Format(SHA256.HashData(Encoding.UTF8.GetBytes(seed)));
+
+    public static string UnstakedKey(string node) => DeriveKey($"unstaked key of {node}");
 
     public bool IsHolder(string node) => _running.GetValueOrDefault(node)?.IsStaked == true;
 
@@ -131,7 +138,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
         if (Has(node, ClientFaults.WrongKey))
         {
-            secretKey = OtherKey;
+            secretKey = s_otherKey;
         }
 
         var client = _running.GetValueOrDefault(node);
@@ -149,7 +156,7 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
         if (arguments.Step == "show")
         {
-            var unstakedKey = IsHolder(node) ? OtherKey : identity;
+            var unstakedKey = IsHolder(node) ? UnstakedKey(node) : identity;
             return Succeed($"{ReadRecord(arguments.RecordKey)}\n{secretKey}\n{unstakedKey}\n");
         }
 

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Ports;
 using Slipway.Core.Validators;
@@ -138,6 +136,14 @@ internal sealed class SimulatedValidators(
             return new(1, "", "slipway: connect: Connection refused\n");
         }
 
+        // Firedancer: UNIMPLEMENTED in src/discof/rpc/fd_rpc_tile.c.
+        var method = $"{JsonNode.Parse(request)!["method"]}";
+        var isUnimplemented = method is "getLeaderSchedule" or "getVoteAccounts" or "getMaxShredInsertSlot" or "getBlockProduction";
+        if (isUnimplemented && has(Misconfiguration.FiredancerRpc, node))
+        {
+            return new(0, "HTTP/1.1 501 Not Implemented\r\nContent-Length: 0\r\n\r\n", "");
+        }
+
         var head = $"HTTP/1.0 200 OK\r\ncontent-type: application/json\r\ndate: {time.GetUtcNow():R}\r\n\r\n";
         return own.IsFrozen ? new(124, "", "") : new(0, $"{head}{Answer(JsonNode.Parse(request)!, own, ReadLedger(node, own))}\n", "");
     }
@@ -192,6 +198,11 @@ internal sealed class SimulatedValidators(
     private string Answer(JsonNode request, SimulatedKeys own, Ledger ledger) =>
         request["method"]!.ToString() switch
         {
+            _ when request["params"] is JsonArray and [JsonValue first] && first.TryGetValue(out bool _) => Error(
+                -32602,
+                "Invalid params",
+                null
+            ),
             "getIdentity" => Result(new JsonObject { ["identity"] = own.Identity }),
             "getHealth" when ledger.Received == 0 && !own.WaitsForSupermajority => Error(
                 -32005,
@@ -368,10 +379,5 @@ internal sealed record SimulatedKeys(string Identity, string Staked, string Vote
         return new(identity, identity, Key($"vote account of {secret}"));
     }
 
-    /// <summary>It has the length and the letters of a public key in base58.</summary>
-    public static string Key(string secret)
-    {
-        const string Letters = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
-        return string.Concat(SHA512.HashData(Encoding.UTF8.GetBytes(secret)).Take(44).Select(value => Letters[value % Letters.Length]));
-    }
+    public static string Key(string secret) => SimulatedIdentities.DeriveKey(secret);
 }

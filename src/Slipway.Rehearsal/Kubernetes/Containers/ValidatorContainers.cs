@@ -195,7 +195,7 @@ internal sealed class ValidatorContainers
                 return withoutAccount;
             }
 
-            var identity = _identities.IsHolder(node) ? keys.Staked : SimulatedKeys.Key($"unstaked key of {node}");
+            var identity = _identities.IsHolder(node) ? keys.Staked : SimulatedIdentities.UnstakedKey(node);
             return new(identity, keys.Staked, account)
             {
                 LastVote = _identities.FindLastVote(account) ?? 0,

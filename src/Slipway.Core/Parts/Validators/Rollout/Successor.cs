@@ -85,12 +85,27 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
             )
             : null;
 
-    /// <summary>Finds the identity among its own peers. A spare starts with that, and a holder ends (Agave: validators_set).</summary>
-    private Advice? CheckPeers() =>
-        Key?.Found is { } own
-        && PodJson.ReadOptions(Pod).FirstOrDefault(option => option.NamesPeers && option.Values.Contains(own)) is { } peers
-            ? new($"{peers.Written} names its own identity {own}, and Agave refuses that", $"remove it from that list, and {Apply}")
+    /// <summary>Agave exits if a list of peers has the identity that it starts with (commands/run/execute.rs, validators_set).</summary>
+    private Advice? CheckPeers()
+    {
+        var peers = PodJson.ReadOptions(Pod).Where(option => option.NamesPeers).ToList();
+        if (FindList(Key?.Found) is { } withStaked)
+        {
+            return new(
+                $"{withStaked} names its own identity {Key!.Found}, and Agave refuses that",
+                $"remove it from that list, and {Apply}"
+            );
+        }
+
+        return FindList(Key?.Unstaked) is { } withUnstaked
+            ? new(
+                $"{withUnstaked} names {Key!.Unstaked}, its own identity as a spare, and Agave refuses that",
+                $"list that identity only in the nodeArguments of the other node, and {Apply}"
+            )
             : null;
+
+        string? FindList(string? identity) => peers.Find(option => option.Values.Contains(identity))?.Written;
+    }
 
     private Advice? CheckAdmission() =>
         Rejection is null ? null : new($"Kubernetes would refuse its pod: {Rejection}", $"correct that, and {Apply}");
@@ -271,4 +286,8 @@ internal enum StartMoment
 /// <summary>This is the key that a successor would vote with.</summary>
 /// <param name="Found">Its public key; null when the file is no keypair.</param>
 /// <param name="Staked">The keys that are right. They differ only during a change of identity.</param>
-internal sealed record IdentityKey(PodReference File, string? Found, IReadOnlyList<string> Staked);
+internal sealed record IdentityKey(PodReference File, string? Found, IReadOnlyList<string> Staked)
+{
+    /// <summary>The public key with which the node starts as a spare; null if it is not known.</summary>
+    public string? Unstaked { get; init; }
+}

@@ -43,7 +43,7 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
         ["--tvu-host-addr"] = "--public-tvu-address",
     };
 
-    /// <summary>The last two are Jito's.</summary>
+    /// <summary>Plain Agave lacks the last two.</summary>
     private static readonly HashSet<string> s_repeatable =
     [
         "--account-index",
@@ -148,7 +148,8 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
     /// <summary>The two that limit the ledger have a default.</summary>
     public bool NeedsValue => IsKnown && !IsSwitch && Name is not (LedgerSize or BlockstoreSize);
 
-    public bool NamesPeers => Name is KnownValidator or "--repair-validator" or "--gossip-validator" or "--repair-whitelist";
+    public bool NamesPeers =>
+        Name is KnownValidator or "--repair-validator" or "--gossip-validator" or "--repair-whitelist" or "--votor-peer-overrides";
 
     /// <summary>Its value is a folder or a file that the client fills.</summary>
     public bool NamesDataPath =>

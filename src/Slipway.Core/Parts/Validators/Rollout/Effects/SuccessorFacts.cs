@@ -119,7 +119,10 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
         var isSpare = holder.Node != set.Node;
         var next = isSpare ? pair.AccountIdentity ?? identity : identity;
         var content = await ReadAsync(file);
-        var key = new IdentityKey(file, IdentityFile.ReadPublicKey(content), [identity, voting, next]);
+        var key = new IdentityKey(file, IdentityFile.ReadPublicKey(content), [identity, voting, next])
+        {
+            Unstaked = pair.On(set.Node)?.UnstakedKey,
+        };
         if (key.Found is not null || PodReference.FindIdentity(present.Spec, set.Id.Namespace) is not { } mounted)
         {
             return key;
