@@ -228,9 +228,10 @@ internal sealed partial class PairGame
         await OrderAsync("validator", "stop", "main");
         await KeepOutAsync("a stop");
         await NeedOutputAsync(["validator", "status"], "slipway validator start main");
-        if (empties)
+        var emptied = empties ? _random.Pick([holder, spare, "main"]) : null;
+        if (emptied is not null)
         {
-            await OrderAsync("validator", "empty", _random.Pick([holder, spare, "main"]));
+            await OrderAsync("validator", "empty", emptied);
         }
 
         if (_random.OneIn(2))
@@ -244,6 +245,10 @@ internal sealed partial class PairGame
         await OrderAsync("validator", "start", "main");
         await NeedVotesAsync();
         ForbidNews(NewsKind.NeedsPerson);
+        if (emptied is "main" || emptied == holder)
+        {
+            ForbidNews(NewsKind.FailingOver);
+        }
     }
 
     private async Task PauseAsync()
@@ -296,7 +301,7 @@ internal sealed partial class PairGame
         await ExecuteAsync(s_switch, killedAt: PreparedLine);
         Daemons.KillLeader(TimeSpan.Zero);
         await PassAsync(3 + IdentityLock.Duration.TotalSeconds);
-        await FailOverAsync(LosePower, seconds: 90);
+        await FailOverAsync(_random.Pick<Action<Machine>>([LosePower, Freeze]));
     }
 
     private async Task WatchAsync(Sheet spec, Fence fence)
@@ -315,6 +320,12 @@ internal sealed partial class PairGame
         await NeedAsync("both nodes are well", () => IsWell && _site.Clock.Elapsed >= _site.ApiReturns, 180);
         await PassPromptlyAsync(30);
         Daemons.Bans.Clear();
+        if (Daemons.News is [.., { Kind: NewsKind.Mended }])
+        {
+            // A new leader may have closed its predecessor's failover only just now.
+            await NeedAsync("the daemon reports the state after its repair", () => Daemons.News[^1].Kind != NewsKind.Mended, 10);
+        }
+
         if (
             Daemons.News is [.., var last]
             && last is not { Kind: NewsKind.ResumedVoting or NewsKind.WellAgain, Command: null }

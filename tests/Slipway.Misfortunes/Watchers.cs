@@ -26,6 +26,9 @@ internal enum Fence
 /// <summary>These daemons each run a <see cref="VoteWatch"/> whenever time passes, also during a command. The oldest one leads.</summary>
 internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
 {
+    /// <summary>Counting the slots anew takes 8 s. A poll and an observation take up to 5 s each while a node is down.</summary>
+    private static readonly TimeSpan s_maxTimeToNotice = TimeSpan.FromSeconds(18);
+
     private readonly Referee _referee = new(site, story) { JudgesFailovers = true };
     private readonly List<CancellationTokenSource> _processes = [];
 
@@ -126,6 +129,7 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
         {
             Journal = file => new Journal(file.Folder, this, killed),
         };
+        _ = CheckVigilanceAsync(watch, killed);
         while (!killed.IsCancellationRequested)
         {
             var wait = TimeSpan.FromSeconds(2);
@@ -146,6 +150,35 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
 
             await Task.Delay(wait, site.Clock, killed);
         }
+    }
+
+    /// <summary>Checks the invariant that the watch notices missing votes in the usual time, whatever else the daemon is doing.</summary>
+    private async Task CheckVigilanceAsync(VoteWatch watch, CancellationToken killed)
+    {
+        var noticeableSince = site.Reply.PromptTime;
+        while (true)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), site.Clock, killed);
+            if (watch.Health.IsSuspect || !CanSeeMissingVotes())
+            {
+                noticeableSince = site.Reply.PromptTime;
+            }
+            else if (site.Reply.PromptTime - noticeableSince > s_maxTimeToNotice)
+            {
+                story.Fault($"the daemon has not noticed missing votes for {s_maxTimeToNotice.TotalSeconds} s");
+                return;
+            }
+        }
+    }
+
+    private bool CanSeeMissingVotes()
+    {
+        var pods = site.Pair!;
+        var isOverdue = pods.Slot - pods.Identities.FindLastVote(PairPods.VoteAccount) > VoteTally.Limit;
+        return isOverdue && pods.IsAdmitted && site.Clock.Elapsed >= site.ApiReturns && site.Machines[1..].Exists(IsWitness);
+
+        bool IsWitness(Machine machine) =>
+            machine is { Reach: Reach.All, Kubelet: KubeletTrouble.None } && pods.On(machine) is { KeepsUp: true, Trouble: Trouble.None };
     }
 
     private void Tell(ValidatorNews news, NewsReferee judge)

@@ -31,6 +31,9 @@ internal sealed class ValidatorMetrics
             One("conflict", "1 if two nodes use the validator's identity, or if its pair has no holder that is up or voting.", report =>
                 report.Identity is null ? null : Flag(report.Conflict is not null)
             ),
+            One("votes_missing", "1 while a spare sees no votes, and its holder is unreachable or starting.", report =>
+                report.MissesVotesOfHolder ? 1 : null
+            ),
             One("leader_slots", "The validator's leader slots in this epoch so far.", report => report.LeaderSlots),
             One("skipped_slots", "Leader slots in this epoch in which the validator produced no block.", report => report.SkippedSlots),
             One("identity_balance_sol", "Balance of the validator's staked identity.", report => report.IdentityLamports / LamportsPerSol),

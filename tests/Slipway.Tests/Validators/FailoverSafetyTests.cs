@@ -27,6 +27,7 @@ public sealed class FailoverSafetyTests
     [InlineData("w1 Mute, no finality", "")]
     [InlineData("w1 Mute, immutable history", "")]
     [InlineData("w1 Mute, w2 DiskFull", "prepare w2")]
+    [InlineData("w1 released, w1 records released 1 x emptied", "")]
     [InlineData("term 5", "record w1, term")]
     [InlineData("term 5", "", "On", false)]
     public async Task Only_a_leader_that_may_act_changes_a_failed_pair(
@@ -167,6 +168,40 @@ public sealed class FailoverSafetyTests
         await WatchAsync(bench, mode, leads);
 
         Assert.Equal(isClosed, (await history.FindLastAsync(PairBench.Validator, Cancel))!.HasRecovered);
+    }
+
+    [Fact]
+    public async Task A_holder_that_freezes_while_a_failed_switch_is_closed_is_replaced_in_the_usual_time()
+    {
+        using var bench = PairBench.Create("");
+        var last = new SwitchEntry(default, "w1", "w2", "test", "test") { Result = SwitchResult.Failed };
+        await new SwitchHistory(bench.Context.Kubernetes).AddAsync(PairBench.Validator, last, Cancel);
+        var time = bench.Runner.Ports.Time;
+        using var freeze = time.CreateTimer(_ => bench.Arrange("w1 Frozen"), null, TimeSpan.FromSeconds(2.5), Timeout.InfiniteTimeSpan);
+
+        var news = await WatchAsync(bench, "On", leads: true);
+
+        Assert.Contains(NewsKind.FailedOver, news);
+    }
+
+    [Fact]
+    public async Task A_start_after_emptying_gets_time_to_choose_the_holder()
+    {
+        using var bench = PairBench.Create("w1 released, w1 records released 1 x emptied");
+
+        Assert.Empty(await WatchAsync(bench, "Off", leads: true));
+    }
+
+    [Fact]
+    public async Task A_plan_does_not_mistake_a_running_switch_for_a_lost_term()
+    {
+        using var bench = PairBench.Create("w1 records holder 5");
+        var time = bench.Runner.Ports.Time;
+        using var lastStep = time.CreateTimer(_ => bench.Arrange("term 5"), null, TimeSpan.FromSeconds(1), Timeout.InfiniteTimeSpan);
+
+        var pair = await PairAccess.For(bench.Context).ObserveSettledAsync(PairBench.Validator, new(), Cancel);
+
+        Assert.Null(RecordFault.Find(pair));
     }
 
     [Fact]

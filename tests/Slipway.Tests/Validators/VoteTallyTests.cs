@@ -71,10 +71,10 @@ public sealed class VoteTallyTests
     [Fact]
     public void An_account_that_gets_its_stake_has_32_slots_for_its_first_vote()
     {
-        for (var slot = 1008; slot <= 1232; slot += 8)
+        for (var slot = 1008; slot <= 1240; slot += 8)
         {
             Look(null, new(slot, 1000, HasStake: slot > 1200));
-            Assert.Equal(slot == 1232, _tally.IsSuspect);
+            Assert.Equal(slot == 1240, _tally.IsSuspect);
         }
     }
 

@@ -74,6 +74,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'slipway_validator_conflict{node="w1"}', values: "1x60"}
+      # A spare whose holder is unreachable.
+      - {series: 'slipway_validator_conflict{node="w3"}', values: "1x60"}
+      - {series: 'slipway_validator_votes_missing{node="w3"}', values: "1x60"}
       - {series: 'slipway_validator_lacks_own_block{node="w1",pair="main"}', values: "1x60"}
       - {series: 'slipway_validator_skipped_slots{node="w1"}', values: "40x20 44x20 48x18"}
       # Full within a day, and full already.
@@ -92,6 +95,7 @@ tests:
           - {labels: '{alertname="ValidatorIdentityBalanceLow"}', value: 1}
           - {labels: '{alertname="ValidatorIdentityConflict"}', value: 1}
           - {labels: '{alertname="ValidatorLacksOwnBlock"}', value: 1}
+          - {labels: '{alertname="ValidatorNotVoting"}', value: 1}
           - {labels: '{alertname="ValidatorSkipsSlots"}', value: 1}
           - {labels: '{alertname="ValidatorVoteBalanceLow"}', value: 1}
 

@@ -127,8 +127,15 @@ groups:
             The validator still votes, but produces no blocks. It cannot fetch the missing block, and stays in this state until it runs with
             another identity. If it is not in the spec, give it an identity without stake until it has caught up. Otherwise run:
             slipway validator switch {{ $labels.pair }}
+      - alert: ValidatorNotVoting
+        expr: slipway_validator_votes_missing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "the spare on {{ $labels.node }} sees no votes of its validator"
+          description: "The holder is unreachable or still starting. Run: slipway validator status"
       - alert: ValidatorIdentityConflict
-        expr: slipway_validator_conflict == 1
+        expr: slipway_validator_conflict == 1 unless slipway_validator_votes_missing == 1
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -87,12 +87,12 @@ internal static class FailoverRule
             };
         }
 
-        if (IsBeingStarted(last))
+        if (IsBeingStarted(pair, last))
         {
             return null;
         }
 
-        var previousHolder = handover.Source?.Node ?? pair.EmptiedHolder?.Node ?? FindSourceOfOpenSwitch(last);
+        var previousHolder = handover.Source?.Node ?? FindSourceOfOpenSwitch(last);
         return new(OutageKind.NoHolder, previousHolder, target, lastVote);
     }
 
@@ -104,11 +104,11 @@ internal static class FailoverRule
     }
 
     /// <summary>
-    /// Checks that the validator has had a holder and is not stopped. Only an operator starts a stopped validator, or chooses the first
-    /// holder, because the identity may still run elsewhere.
+    /// Checks that the validator has had a holder, and is neither stopped nor emptied. Only an operator starts such a validator, or chooses
+    /// the first holder, because the identity may still run elsewhere.
     /// </summary>
     private static bool IsMeantToVote(PairObservation pair, SwitchEntry? last) =>
-        (pair.HasHadHolder || last is { Result: SwitchResult.Done }) && !IsStopped(pair);
+        (pair.HasHadHolder || last is { Result: SwitchResult.Done }) && !IsStopped(pair) && pair.EmptiedHolder is null;
 
     public static bool IsStopped(PairObservation pair) => pair.Members.Any(member => member.Set.IsScaledToZero);
 
@@ -189,8 +189,9 @@ internal static class FailoverRule
         return pair.Voter is null && (isOpenTarget || tally.WasSpare(node));
     }
 
-    /// <summary>Checks whether 'up' or 'validator start' is giving the identity to a node.</summary>
-    private static bool IsBeingStarted(SwitchEntry? last) => last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
+    /// <summary>Checks whether 'up' or 'validator start' is giving the identity to a node, or has yet to do so.</summary>
+    public static bool IsBeingStarted(PairObservation pair, SwitchEntry? last) =>
+        pair.EmptiedHolder is not null || last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
 
     private static bool IsOpenFailover([NotNullWhen(true)] SwitchEntry? last) => last is { IsFailover: true } && last.IsOpen();
 

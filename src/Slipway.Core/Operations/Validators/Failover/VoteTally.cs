@@ -109,7 +109,7 @@ internal sealed class VoteTally
     private static Count Advance(Count? last, Pulse pulse, long replayed, long replayedByFastest)
     {
         // Counting starts when the account has stake, because it then needs time for its first vote.
-        if (!pulse.HasStake)
+        if (!pulse.HasStake || last is { Pulse.HasStake: false })
         {
             return new(pulse, replayed);
         }

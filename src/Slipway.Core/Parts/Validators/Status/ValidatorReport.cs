@@ -51,6 +51,9 @@ public sealed record ValidatorReport
     [JsonInclude]
     internal string? Conflict { get; init; }
 
+    /// <summary>True if the <see cref="Conflict"/> is only that this spare sees no votes of an unreachable or starting holder.</summary>
+    internal bool MissesVotesOfHolder { get; init; }
+
     /// <summary>In words: the next step for an operator. Null when there is none.</summary>
     [JsonInclude]
     internal string? Advice => Step?.ToString();

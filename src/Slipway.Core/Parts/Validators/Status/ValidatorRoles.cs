@@ -18,13 +18,7 @@ internal static class ValidatorRoles
     /// <summary>Adds to each report its conflict, its next step and the state of its pair.</summary>
     public static List<ValidatorReport> JudgeAll(IReadOnlyList<ValidatorSpec> specs, List<ValidatorReport> reports)
     {
-        var judged = reports.ConvertAll(one =>
-            one with
-            {
-                Conflict = FindConflict(one, reports.FindAll(other => other.Node != one.Node)),
-                Step = FindOwnStep(one),
-            }
-        );
+        var judged = reports.ConvertAll(one => Judge(one, reports.FindAll(other => other.Node != one.Node)));
         var conditions = ValidatorCondition.DecideAll(specs, judged, []);
         return
         [
@@ -39,9 +33,24 @@ internal static class ValidatorRoles
     }
 
     /// <param name="others">Of these, only identity, pair, role and state count.</param>
-    /// <returns>Follows "its validator" in a sentence; null when none was seen.</returns>
-    private static string? FindConflict(ValidatorReport report, List<ValidatorReport> others) =>
-        SharesIdentity(report, others) ?? IsOneOfTwoHolders(report) ?? FindConflictOfSpare(report, others);
+    private static ValidatorReport Judge(ValidatorReport report, List<ValidatorReport> others)
+    {
+        var conflict = SharesIdentity(report, others) ?? IsOneOfTwoHolders(report);
+        string? missingVotes = null;
+        if (conflict is null && report is { Role: Spare, Pair: not null })
+        {
+            var holders = others.FindAll(other => other.Pair == report.Pair && MayHold(other, report.AccountIdentity));
+            conflict = holders.Count == 0 ? DescribeMissingHolder(report) : null;
+            missingVotes = holders.Count > 0 ? SpareSeesNoVotes(report, holders) : null;
+        }
+
+        return report with
+        {
+            Conflict = conflict ?? missingVotes,
+            MissesVotesOfHolder = missingVotes is not null,
+            Step = FindOwnStep(report),
+        };
+    }
 
     private static string? SharesIdentity(ValidatorReport report, List<ValidatorReport> others)
     {
@@ -52,17 +61,6 @@ internal static class ValidatorRoles
 
     private static string? IsOneOfTwoHolders(ValidatorReport report) =>
         report.RecordFault is { Kind: RecordFaultKind.TwoHolders } ? "is one of two holders" : null;
-
-    private static string? FindConflictOfSpare(ValidatorReport report, List<ValidatorReport> others)
-    {
-        if (report.Role != Spare || report.Pair is null)
-        {
-            return null;
-        }
-
-        var holders = others.FindAll(other => other.Pair == report.Pair && MayHold(other, report.AccountIdentity));
-        return holders.Count == 0 ? DescribeMissingHolder(report) : SpareSeesNoVotes(report, holders);
-    }
 
     private static string DescribeMissingHolder(ValidatorReport spare)
     {
@@ -106,7 +104,7 @@ internal static class ValidatorRoles
     private static bool MayHold(ValidatorReport report, string? staked) =>
         report switch
         {
-            { Identity: null } => report.State == ValidatorState.Silent,
+            { Identity: null } => report.State == ValidatorState.Silent || report is { Loss: not null, StoppedOnPurpose: false },
             { Role: { } role } => role == Holder,
             _ => staked is null || report.Identity == staked,
         };

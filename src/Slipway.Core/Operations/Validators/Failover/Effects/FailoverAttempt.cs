@@ -6,7 +6,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Examines a validator whose tally has reached its limit, and then runs the switch or says why it does not.</summary>
+/// <summary>Examines a validator whose tally has reached its limit, and either plans a failover or says why there is none.</summary>
 /// <param name="notify">Receives the steps of the failover, but not the validator's state.</param>
 internal sealed class FailoverAttempt(
     ValidatorSpec validator,
@@ -19,8 +19,9 @@ internal sealed class FailoverAttempt(
 {
     private string Name => validator.Name;
 
+    /// <summary>Decides whether to fail over. It changes nothing.</summary>
     /// <param name="pair">A fresh observation.</param>
-    public async Task<AttemptResult> RunAsync(PairObservation pair, VoteTally tally, CancellationToken cancellationToken)
+    public async Task<AttemptResult> DecideAsync(PairObservation pair, VoteTally tally, CancellationToken cancellationToken)
     {
         var seenAt = new Moment(runner.Ports.Time);
         var history = FindLastSwitchAsync(cancellationToken);
@@ -64,7 +65,10 @@ internal sealed class FailoverAttempt(
             LeavesEndingPod = pair.Voter is { Pod.IsEnding: true },
         };
 
-        return await runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, pair, cancellationToken), cancellationToken);
+        return new(AttemptEnd.Due)
+        {
+            FailOverAsync = token => runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, pair, token), token),
+        };
     }
 
     /// <summary>Checks whether the history ends with an unsuccessful switch that a recovery would close.</summary>
@@ -75,13 +79,14 @@ internal sealed class FailoverAttempt(
     }
 
     /// <summary>Closes an unsuccessful switch once the validator works again, so that it does not block the next failover.</summary>
+    /// <param name="replaying">The nodes whose replay has advanced since the previous poll.</param>
     /// <param name="isFirstMessage">True if this daemon has reported no state, so the last message may be another daemon's alert.</param>
-    public async Task CloseIfRecoveredAsync(VoteTally tally, bool isFirstMessage, CancellationToken cancellationToken)
+    public async Task CloseIfRecoveredAsync(IReadOnlyList<string> replaying, bool isFirstMessage, CancellationToken cancellationToken)
     {
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
 
         // Votes alone prove no recovery, because a stalled holder votes too.
-        var holderReplays = pair.Voter is { } voter && tally.Replays(voter.Node);
+        var holderReplays = pair.Voter is { } voter && replaying.Contains(voter.Node);
         if (pair.IsSeenVacant || holderReplays)
         {
             await runner.RunUnattendedAsync(run => CloseSwitchAsync(run, isFirstMessage, cancellationToken), cancellationToken);
@@ -181,8 +186,8 @@ internal sealed class FailoverAttempt(
 /// <param name="Remark">Explains why the daemon does not restore the votes; null if the validator's state explains it.</param>
 internal sealed record AttemptResult(AttemptEnd End, string? Remark = null)
 {
-    /// <summary>True if a switch has run, whatever its result.</summary>
-    public bool HasSwitchRun => End is AttemptEnd.Over or AttemptEnd.BrokenOff or AttemptEnd.Failed;
+    /// <summary>Runs the failover, and returns how the attempt has ended. Null unless the failover is due.</summary>
+    public Func<CancellationToken, Task<AttemptResult>>? FailOverAsync { get; init; }
 }
 
 internal enum AttemptEnd
@@ -194,6 +199,9 @@ internal enum AttemptEnd
     Declined,
 
     Reported,
+
+    /// <summary>The failover is planned, and has not run yet.</summary>
+    Due,
 
     /// <summary>The failover is done, or was called off.</summary>
     Over,

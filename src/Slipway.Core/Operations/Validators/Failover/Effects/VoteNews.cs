@@ -21,6 +21,12 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
     /// <summary>A holder that has just started lags for a while, which needs no operator.</summary>
     private static readonly TimeSpan s_catchUpDelay = TimeSpan.FromMinutes(1);
 
+    /// <summary>A start gives the identity to a node only after it has watched for other voters. An interrupted start never does.</summary>
+    private static readonly TimeSpan s_startDelay = TimeSpan.FromMinutes(2);
+
+    /// <summary>An action reports its steps while the watch reports the state.</summary>
+    private readonly Lock _lock = new();
+
     /// <summary>The announcements of the current failover, so that its retries do not repeat them every minute.</summary>
     private readonly HashSet<ValidatorNews> _announced = [];
 
@@ -40,6 +46,7 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
     /// <summary>Reports a problem of the daemon itself. A fault of the validator is reported again afterwards.</summary>
     public void ReportDaemonProblem(ValidatorNews news)
     {
+        using var scope = _lock.EnterScope();
         if (_reported != Summary.Healthy)
         {
             _reported = null;
@@ -50,6 +57,7 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
 
     public void ReportAction(ValidatorNews action)
     {
+        using var scope = _lock.EnterScope();
         var isAdvanceNotice = action.Kind is NewsKind.FailingOver or NewsKind.CuttingPower;
         if (!isAdvanceNotice)
         {
@@ -69,6 +77,7 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
     /// <summary>Reports the state once it has lasted long enough, unless operators already know it.</summary>
     public void NoteState(ValidatorCondition condition, Asked asked, NewsContext context)
     {
+        using var scope = _lock.EnterScope();
         if (condition.Votes && !context.HasNewVote)
         {
             return;
@@ -191,6 +200,11 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
 
     private TimeSpan FindOutageDelay(NewsContext context)
     {
+        if (context.IsBeingStarted)
+        {
+            return s_startDelay;
+        }
+
         var mayPassByItself = context.Attempt?.Remark is null;
         if (mayPassByItself && context.HasNewVote)
         {
@@ -225,6 +239,9 @@ internal sealed record NewsContext
 
     /// <summary>True if a node is unreachable, and a failover would fence it.</summary>
     public bool MayCutPower { get; init; }
+
+    /// <summary>True if the pair has no holder yet, because an operator's command is starting the validator.</summary>
+    public bool IsBeingStarted { get; init; }
 
     /// <summary>True if no operator may be needed: a failover is about to begin, or the daemon merely cannot observe the pair.</summary>
     public bool IsInDoubt { get; init; }

@@ -8,7 +8,7 @@ namespace Slipway.Core.Failover.Effects;
 
 /// <summary>
 /// Watches one vote account for the daemon. It polls the validator's clients, starts a <see cref="FailoverAttempt"/> when the holder
-/// appears to have failed, and passes the validator's state to <see cref="VoteNews"/>.
+/// appears to have failed, and passes the validator's state to <see cref="VoteNews"/>. It keeps polling while the daemon acts.
 /// </summary>
 /// <param name="notify">Sends a notification. It must not block.</param>
 internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify, TimeProvider time)
@@ -32,6 +32,12 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     /// <summary>True once this leader has found no switch to close in the history since the last outage.</summary>
     private bool _isHistoryClosed;
 
+    /// <summary>True while a failover runs, which may first have to wait for the validator's lock.</summary>
+    private bool _isFailingOver;
+
+    /// <summary>True once the running failover has sent a message. From then on, it reports the validator's state itself.</summary>
+    private volatile bool _isFailoverAnnounced;
+
     /// <summary>Lists the latest reports of all nodes, because a node outside the pair may run with the same identity.</summary>
     public Func<IReadOnlyList<ValidatorReport>> ListReports { get; init; } = () => [];
 
@@ -46,11 +52,38 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     /// <summary>True if the last poll showed a new vote, and no stalled holder.</summary>
     private bool IsWorking => _tally.HasNewVote && !_tally.Pulses.Keys.Any(_tally.WasStalledHolder);
 
-    /// <summary>Polls once and acts on the result. A standby counts and notifies too, so that it can act as soon as it leads.</summary>
+    /// <summary>Polls and acts on the result. A standby counts and notifies too, so that it can act as soon as it leads.</summary>
     /// <param name="cancellationToken">Cancelled when the daemon loses its leadership.</param>
     /// <returns>The delay before the next call.</returns>
     /// <exception cref="SlipwayException">A Kubernetes request failed. The next call continues.</exception>
     public async Task<TimeSpan> StepAsync(ValidatorSpec validator, OperationRunner runner, bool leads, CancellationToken cancellationToken)
+    {
+        var loop = new WatchLoop(token => WatchAsync(validator, runner, leads, token), time);
+        var pass = await WatchAsync(validator, runner, leads, cancellationToken);
+        if (pass.RepairAsync is { } repairAsync)
+        {
+            pass = await loop.RunRepairAsync(repairAsync, pass.Pause, cancellationToken);
+        }
+
+        if (pass.FailOverAsync is { } failOverAsync)
+        {
+            await FailOverAsync(failOverAsync, loop, cancellationToken);
+            return PulsePoll.FastInterval;
+        }
+
+        return pass.Pause;
+    }
+
+    /// <inheritdoc cref="VoteNews.ReportDaemonProblem"/>
+    public void ReportDaemonProblem(ValidatorNews news) => _news.ReportDaemonProblem(news);
+
+    /// <summary>Polls once, and observes the pair if that is due. It changes nothing in the cluster.</summary>
+    private async Task<WatchPass> WatchAsync(
+        ValidatorSpec validator,
+        OperationRunner runner,
+        bool leads,
+        CancellationToken cancellationToken
+    )
     {
         var readOnly = runner.ReadOnlyContext();
         var poll = new PulsePoll(validator, readOnly.Kubernetes, readOnly.Desired.Spec.Policies, _tally, time);
@@ -58,31 +91,24 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var (sets, asked) = await time.AskAsync(() => poll.RunAsync(cancellationToken));
         TrackVotes(sets, began);
         TrackOutage(leads);
+        if (_isFailoverAnnounced)
+        {
+            return new(s_interval);
+        }
 
-        var usualInterval = validator.Failover == FailoverMode.Off ? s_intervalWithoutFailover : s_interval;
         if (sets is null or [])
         {
             ReportMissingSets(validator, isApiDown: sets is null, asked);
-            return usualInterval;
+            return new(UsualInterval(validator));
         }
 
-        if (NeedsMorePulses(asked))
-        {
-            return PulsePoll.FastInterval;
-        }
-
-        var outcome = await ObserveAndActAsync(validator, runner, sets, leads, cancellationToken);
-        if (outcome == ObservationOutcome.ObserveAgain)
-        {
-            _schedule.RequestObservation();
-            return PulsePoll.FastInterval;
-        }
-
-        return usualInterval;
+        return NeedsMorePulses(asked)
+            ? new(PulsePoll.FastInterval)
+            : await ObserveAndDecideAsync(validator, runner, sets, leads, cancellationToken);
     }
 
-    /// <inheritdoc cref="VoteNews.ReportDaemonProblem"/>
-    public void ReportDaemonProblem(ValidatorNews news) => _news.ReportDaemonProblem(news);
+    private static TimeSpan UsualInterval(ValidatorSpec validator) =>
+        validator.Failover == FailoverMode.Off ? s_intervalWithoutFailover : s_interval;
 
     private void TrackVotes(List<SetView>? sets, Moment polledAt)
     {
@@ -132,8 +158,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         return !IsWorking && !_schedule.IsVoteOverdue(asked);
     }
 
-    /// <summary>Observes the pair if that is due. Then it fails over if needed, reports the state, and repairs the records.</summary>
-    private async Task<ObservationOutcome> ObserveAndActAsync(
+    /// <summary>Observes the pair if that is due. Then it either plans a failover, or reports the state and plans repairs.</summary>
+    private async Task<WatchPass> ObserveAndDecideAsync(
         ValidatorSpec validator,
         OperationRunner runner,
         List<SetView> sets,
@@ -141,40 +167,54 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         CancellationToken cancellationToken
     )
     {
+        var pass = new WatchPass(UsualInterval(validator));
         var readOnly = runner.ReadOnlyContext();
         var wasBackingOff = _backoff.Current is not null;
-        var mayAttempt = leads && validator.Failover != FailoverMode.Off && !wasBackingOff;
+        var mayAttempt = leads && validator.Failover != FailoverMode.Off && !wasBackingOff && !_isFailingOver;
         if (!await IsObservationDueAsync(validator, readOnly, leads, mayAttempt, cancellationToken))
         {
-            return ObservationOutcome.NotDue;
+            return pass;
         }
 
         var pairs = PairAccess.For(readOnly);
         var (pair, asked) = await time.AskAsync(() => ObserveAsync(validator, pairs, sets, cancellationToken));
         _backoff.ResetIfNodeReturned(pair);
 
-        // If the backoff has ended during the observation, mayAttempt is out of date, and the next step decides again.
+        // If the backoff has ended during the observation, mayAttempt is out of date, and the next pass decides again.
         var hasBackoffEnded = _backoff.Current is null && wasBackingOff;
         if (hasBackoffEnded)
         {
-            return ObservationOutcome.ObserveAgain;
+            _schedule.RequestObservation();
+            return new(PulsePoll.FastInterval);
         }
 
-        var attempt = new FailoverAttempt(validator, runner, pairs, readOnly.Kubernetes, fence, _news.ReportAction);
-        var hasSwitchRun = mayAttempt && await FailOverIfNeededAsync(attempt, pair, cancellationToken);
-        if (hasSwitchRun)
+        var attempt = new FailoverAttempt(validator, runner, pairs, readOnly.Kubernetes, fence, ReportStep);
+        var suspectsOutage = _tally.IsSuspect || pair.Voter is { Pod.IsEnding: true };
+        if (mayAttempt && suspectsOutage)
         {
-            return ObservationOutcome.ObserveAgain;
+            var decision = await attempt.DecideAsync(pair, _tally, cancellationToken);
+            if (decision.FailOverAsync is not null)
+            {
+                return pass with { FailOverAsync = decision.FailOverAsync };
+            }
+
+            _backoff.Start(decision);
         }
 
         await ReportStateAsync(validator, readOnly, pair, asked, leads, cancellationToken);
-        if (leads)
-        {
-            await CloseHistoryAsync(validator, attempt, cancellationToken);
-            await Records.RepairAsync(validator, runner, pair, asked, cancellationToken);
-        }
+        return leads ? pass with { RepairAsync = RepairAsync } : pass;
 
-        return ObservationOutcome.Reported;
+        async Task RepairAsync(CancellationToken token)
+        {
+            await CloseHistoryAsync(validator, attempt, token);
+            await Records.RepairAsync(validator, runner, pair, asked, token);
+        }
+    }
+
+    private void ReportStep(ValidatorNews step)
+    {
+        _isFailoverAnnounced = _isFailingOver;
+        _news.ReportAction(step);
     }
 
     private Task<PairObservation> ObserveAsync(
@@ -214,16 +254,27 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         return _schedule.TryBegin(triggers, isHealthy: _news.IsCalm);
     }
 
-    /// <returns>True if a switch has run, whatever its result.</returns>
-    private async Task<bool> FailOverIfNeededAsync(FailoverAttempt attempt, PairObservation pair, CancellationToken cancellationToken)
+    private async Task FailOverAsync(
+        Func<CancellationToken, Task<AttemptResult>> failOverAsync,
+        WatchLoop loop,
+        CancellationToken cancellationToken
+    )
     {
-        var suspectsOutage = _tally.IsSuspect || pair.Voter is { Pod.IsEnding: true };
-        if (!suspectsOutage)
+        AttemptResult result;
+        var wasInOutage = _isInOutage;
+        _isFailingOver = true;
+        try
         {
-            return false;
+            result = await loop.RunFailoverAsync(failOverAsync, s_interval, cancellationToken);
+        }
+        finally
+        {
+            _isFailingOver = false;
+            _isFailoverAnnounced = false;
         }
 
-        var result = await attempt.RunAsync(pair, _tally, cancellationToken);
+        // If the votes have resumed meanwhile, the next poll must still end this attempt's backoff.
+        _isInOutage |= wasInOutage;
         _backoff.Start(result);
         if (result.End == AttemptEnd.Over)
         {
@@ -231,7 +282,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             _tally.Restart();
         }
 
-        return result.HasSwitchRun;
+        _schedule.RequestObservation();
     }
 
     private async Task CloseHistoryAsync(ValidatorSpec validator, FailoverAttempt attempt, CancellationToken cancellationToken)
@@ -241,11 +292,13 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             return;
         }
 
+        // The watch changes the tally as soon as this method waits.
+        List<string> replaying = [.. _tally.Pulses.Keys.Where(_tally.Replays)];
         var isFirstMessage = !_news.HasReported;
         if (await attempt.HasOpenSwitchAsync(cancellationToken))
         {
             // The switch may stay open, so the next observation reads the history again.
-            await attempt.CloseIfRecoveredAsync(_tally, isFirstMessage, cancellationToken);
+            await attempt.CloseIfRecoveredAsync(replaying, isFirstMessage, cancellationToken);
         }
         else
         {
@@ -282,8 +335,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var hasReadySpare = reports.Any(report => report is { Role: ValidatorRoles.Spare, State: ValidatorState.CaughtUp });
         var mayFailOver = validator.Failover != FailoverMode.Off && condition.NeedsSwitch && hasReadySpare;
 
-        // Only the leader knows whether an operator has to switch.
-        if (mayFailOver && !leads)
+        // Only the leader knows whether an operator has to switch, and only once its failover has ended.
+        if (mayFailOver && (!leads || _isFailingOver))
         {
             condition = condition.WithoutSwitch();
         }
@@ -293,9 +346,29 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             Attempt = lastAttempt,
             HasNewVote = IsWorking,
             MayCutPower = validator.Failover == FailoverMode.On && fence is not null && hasUnreachableNode,
+            IsBeingStarted = await IsBeingStartedAsync(validator, readOnly, pair, cancellationToken),
             IsInDoubt = mayFailOver && leads,
         };
-        _news.NoteState(condition, asked, context);
+        if (!_isFailoverAnnounced)
+        {
+            _news.NoteState(condition, asked, context);
+        }
+    }
+
+    private static async Task<bool> IsBeingStartedAsync(
+        ValidatorSpec validator,
+        RunContext readOnly,
+        PairObservation pair,
+        CancellationToken cancellationToken
+    )
+    {
+        if (pair.Voter is not null || FailoverRule.IsStopped(pair))
+        {
+            return false;
+        }
+
+        var last = await new SwitchHistory(readOnly.Kubernetes).FindLastAsync(validator, cancellationToken);
+        return FailoverRule.IsBeingStarted(pair, last);
     }
 
     /// <summary>Decides the condition as 'validator status' does, and adds what only the daemon knows.</summary>
@@ -316,16 +389,6 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         }
 
         return condition.WithApproval(ListApprovals());
-    }
-
-    private enum ObservationOutcome
-    {
-        NotDue,
-
-        Reported,
-
-        /// <summary>A switch has run or the backoff has ended, so the pair must be observed again immediately.</summary>
-        ObserveAgain,
     }
 }
 

@@ -70,7 +70,7 @@ internal sealed class ValidatorFacts(
         CancellationToken cancellationToken
     )
     {
-        var pair = await pairs.ObserveAsync(validator, new() { Sets = sets }, cancellationToken) with
+        var pair = await pairs.ObserveSettledAsync(validator, new() { Sets = sets }, cancellationToken) with
         {
             Service = await kubernetes.GetAsync(RpcService.IdOf(validator), cancellationToken),
         };

@@ -16,6 +16,28 @@ public static class ValidatorSurvey
         CancellationToken cancellationToken
     )
     {
+        var reports = await AskOnceAsync(run, nodes, cancellationToken);
+        if (!reports.GroupBy(report => report.Pair).Any(MayBeSwitching))
+        {
+            return reports;
+        }
+
+        await Task.Delay(PairAccess.SwitchTime, run.Ports.Time, cancellationToken);
+        return await AskOnceAsync(run, nodes, cancellationToken);
+    }
+
+    /// <summary>During a switch, a pair whose clients respond may appear to have an outdated term, no holder or two holders.</summary>
+    private static bool MayBeSwitching(IGrouping<string?, ValidatorReport> pair) =>
+        pair.Key is not null
+        && pair.All(report => report.Identity is not null)
+        && pair.Any(report => report.RecordFault is not null || (report.Conflict is not null && !report.MissesVotesOfHolder));
+
+    private static async Task<IReadOnlyList<ValidatorReport>> AskOnceAsync(
+        RunContext run,
+        IReadOnlyList<NodeSpec> nodes,
+        CancellationToken cancellationToken
+    )
+    {
         if (run.Facts.Cluster is { ApiReady: false, Gaps.Kubernetes: null })
         {
             await KubernetesFacts.For(run).ObserveAsync(cancellationToken);

@@ -12,6 +12,9 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     /// <summary>The timeout for a node that is presumed dead. It includes the 2 seconds that a frozen client takes.</summary>
     public static TimeSpan ShortTimeout { get; } = TimeSpan.FromSeconds(4);
 
+    /// <summary>A switch between two responsive clients completes its steps within this time.</summary>
+    public static TimeSpan SwitchTime { get; } = TimeSpan.FromSeconds(3);
+
     public static PairAccess For(RunContext run) =>
         new(run.Desired.Spec, run.Kubernetes, ValidatorRpcFinder.For(run), DiskRecords.For(run), run.Ports.Time);
 
@@ -28,6 +31,25 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
 
         // Two holders are confirmed by a second observation, because responses from before and after a switch look the same.
         return pair.Rival is null ? pair : await ObserveOnceAsync(validator, options with { Known = [] }, cancellationToken);
+    }
+
+    /// <summary>Observes a pair for a plan. A state that a running switch would explain is observed again once that has passed.</summary>
+    public async Task<PairObservation> ObserveSettledAsync(
+        ValidatorSpec validator,
+        ObservationOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var pair = await ObserveAsync(validator, options, cancellationToken);
+        var allRespond = pair.Members.All(member => member.Identity is not null);
+        var isBetweenSteps = RecordFault.Find(pair) is not null || (pair.HasLostHolder && Handover.Find(pair).Source is not null);
+        if (!allRespond || !isBetweenSteps)
+        {
+            return pair;
+        }
+
+        await Task.Delay(SwitchTime, time, cancellationToken);
+        return await ObserveAsync(validator, options, cancellationToken);
     }
 
     /// <summary>Observes some members again, and checks whether any of them has a holder's record.</summary>
