@@ -69,6 +69,8 @@ internal static class XdpSlots
         var clientDefault = node.Client == ValidatorClient.Firedancer ? Follow : Own;
         return node.Layout?.XdpSlot ?? clientDefault;
     }
+
+    public static bool IsOccupiedByFilter(ClusterSpec spec, NodeSpec node) => spec.Xdp.Mode != FilterMode.Off && Choose(node) == Own;
 }
 
 /// <summary>How a machine starts Talos, which decides where kernel arguments have to stand.</summary>

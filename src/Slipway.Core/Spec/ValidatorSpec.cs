@@ -7,6 +7,9 @@ internal sealed record ValidatorSpec
 
     public required string Image { get; init; }
 
+    /// <summary>Null lets Slipway guess the build from the image.</summary>
+    public ClientBuild? Build { get; init; }
+
     /// <summary>Names of one or two nodes. The first gets the identity while none has had it.</summary>
     public required IReadOnlyList<string> Nodes { get; init; }
 
@@ -61,6 +64,7 @@ internal sealed record ValidatorSpec
             .. VariablesFrom,
             .. KnownValidators,
             .. HasRpcService ? [RpcServiceName(Name)] : (string[])[],
+            .. Build is null ? (string[])[] : [$"build {Build.Name}"],
         ];
 }
 

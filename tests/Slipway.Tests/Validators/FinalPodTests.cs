@@ -233,7 +233,7 @@ public sealed class FinalPodTests
 
         Assert.Empty(Check(With(Agave).Replace(Known, hint.Split(" add ")[1], StringComparison.Ordinal)));
         Assert.All(
-            PublicCluster.All.SelectMany(cluster => cluster.KnownValidators.Concat(JitoOptions.ListKeys(cluster).Select(one => one.Key))),
+            PublicCluster.All.SelectMany(cluster => cluster.KnownValidators.Concat(TipOptions.ListKeys(cluster).Select(one => one.Key))),
             key => Assert.True(SolanaKey.IsValid(key), key)
         );
     }

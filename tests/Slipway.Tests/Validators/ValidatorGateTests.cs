@@ -2,6 +2,7 @@ using Slipway.Core.Draining;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
@@ -69,10 +70,26 @@ public sealed class ValidatorGateTests : IAsyncLifetime
         Assert.Single(_world.Nodes["w1"].UpgradedTo);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Firedancer_is_refused_at_once_unless_it_has_the_RPC_of_Agave(bool isFrankendancer)
+    {
+        var spec = _world.Desired.Spec;
+        NodeSpec[] nodes = [.. spec.Nodes.Select(node => node.Name == "w1" ? node with { Profile = "firedancer" } : node)];
+        _world.Desired = _world.Desired with { Spec = spec with { Nodes = nodes } };
+        Run(Misconfiguration.ValidatorLeads, isFrankendancer ? null : Misconfiguration.FiredancerRpc);
+
+        var error = (SlipwayException?)await Record.ExceptionAsync(UpAsync);
+
+        Assert.Equal(isFrankendancer ? null : "its RPC lacks getLeaderSchedule and getVoteAccounts", error?.Found);
+        Assert.Equal(isFrankendancer ? 1 : 0, _world.Nodes["w1"].UpgradedTo.Count);
+    }
+
     [Fact]
     public async Task Where_none_runs_nobody_waits()
     {
-        Run(null);
+        Run();
         var started = _world.Time.GetUtcNow();
 
         await UpAsync();
@@ -81,9 +98,9 @@ public sealed class ValidatorGateTests : IAsyncLifetime
         Assert.Equal(271, (int)(_world.Time.GetUtcNow() - started).TotalSeconds);
     }
 
-    private void Run(Misconfiguration? validator)
+    private void Run(params Misconfiguration?[] faults)
     {
-        var validators = new Lazy<SimulatedValidators>(() => new SimulatedValidators(_world.Time, (fault, _) => fault == validator));
+        var validators = new Lazy<SimulatedValidators>(() => new SimulatedValidators(_world.Time, (fault, _) => faults.Contains(fault)));
         _world.OnExec = (node, words) => node == "w1" ? validators.Value.Run(node, words) : null;
     }
 

@@ -124,6 +124,27 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         Assert.Equal(isMissing, report.IsFailing);
     }
 
+    [Fact]
+    public async Task A_pair_that_is_seen_in_the_middle_of_a_switch_is_asked_again()
+    {
+        _keys["w1"] = Unstaked("w1");
+        using var take = _world.Time.CreateTimer(_ => _keys["w2"] = s_staked, null, TimeSpan.FromSeconds(2), Timeout.InfiniteTimeSpan);
+
+        var reports = await AskAsync("w1", "w2");
+
+        Assert.Equal([("spare", null), ("holder", null)], reports.Select(report => (report.Role, report.Conflict)));
+    }
+
+    [Fact]
+    public async Task A_client_without_the_methods_for_shreds_and_votes_can_still_catch_up()
+    {
+        _world.OnExec = new SimulatedValidators(_world.Time, (fault, _) =>
+            fault is Misconfiguration.ValidatorLeads or Misconfiguration.FiredancerRpc
+        ).Run;
+
+        Assert.Equal(ValidatorState.CaughtUp, (await AskAsync("w1"))[0].State);
+    }
+
     [Theory]
     [InlineData(0, true)]
     [InlineData(120, false)]

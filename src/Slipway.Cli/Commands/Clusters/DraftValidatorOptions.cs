@@ -14,7 +14,7 @@ internal sealed class DraftValidatorOptions
     private readonly Option<string?> _image = new("--image")
     {
         Description =
-            "container image of Agave or Jito; adds a validator on the first two workers, with data disks, network "
+            "container image of a build of Agave; adds a validator on the first two workers, with data disks, network "
             + "policies and the XDP filter",
         HelpName = "image",
     };
@@ -61,16 +61,14 @@ internal sealed class DraftValidatorOptions
         var cluster = PublicCluster.Find(name)
             ?? throw TextFiles.Bad(_cluster.Name, $"'{name}' is not a public Solana cluster", "mainnet, testnet or devnet");
         var image = CheckedText.Image(_image.Name, context.Get(_image)!);
-        if (
-            new ValidatorRequest { Image = image }.IsJito
-            && !arguments.Any(word => word.Contains(JitoOptions.Commission, StringComparison.Ordinal))
-        )
+        var hasCommission = arguments.Any(word => word.Contains(TipOptions.Commission, StringComparison.Ordinal));
+        if (ClientBuild.Choose(named: null, image).HasTips && !hasCommission)
         {
             throw TextFiles.Bad(
                 _image.Name,
                 "Jito requires your commission on tips",
                 null,
-                $"for 8 %, add '-- {JitoOptions.Commission} 800'"
+                $"for 8 %, add '-- {TipOptions.Commission} 800'"
             );
         }
 

@@ -96,6 +96,15 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
 
         yield return "  isolation: interrupts";
         yield return "  governor: performance";
+        if (ClientBuild.ForClient(client).HugePages is { } pages)
+        {
+            // The kernel spreads the pages over all NUMA nodes, but a validator on one node can only use that node's share.
+            var shares = NumaNode is null ? 1 : NumaNodeCount;
+            yield return "hugepages: # enough for Frankendancer's defaults; 'fdctl mem' or 'firedancer mem' prints what your config needs";
+            yield return string.Create(CultureInfo.InvariantCulture, $"  1Gi: {pages.Gigantic * shares}");
+            yield return string.Create(CultureInfo.InvariantCulture, $"  2Mi: {pages.Huge * shares}");
+        }
+
         if (Queues is { } queues)
         {
             yield return "nic:";

@@ -60,6 +60,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
 
         findings.AddRange(PolicySet.Check(spec, folder.File));
         findings.AddRange(FilterRules.CheckValidators(spec, folder.File));
+        findings.AddRange(ProfileRules.CheckHugePages(spec, folder.File));
         findings.AddRange(FilterRules.CheckQuarantine(spec, folder.File));
         findings.AddRange(FilterRules.CheckMarks(spec, folder.File));
         // The pod of a script that was not understood would only add noise.

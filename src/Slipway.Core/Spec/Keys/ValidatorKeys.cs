@@ -75,6 +75,13 @@ internal static class ValidatorKeys
                     + "options by it.",
                 (validator, image) => validator with { Image = image }
             )
+            .Key(
+                "build",
+                Choice<ClientBuild>([.. ClientBuild.OfAgave.Select(build => (build.Name, build))]),
+                "The build of Agave in the image. It determines which options Slipway adds and accepts. With other, Slipway adds none "
+                    + "of a build's own options, and accepts any. By default, Slipway guesses the build from the image's name and tag.",
+                (validator, build) => validator with { Build = build }
+            )
             .Required(
                 "nodes",
                 List(Text(s_node), least: 1, most: 2),

@@ -24,6 +24,18 @@ internal static class ProfileRules
         ["default_hugepagesz"] = "hugepages",
     };
 
+    /// <summary>Warns of a profile without the huge pages that its client needs. They are hard to allocate after the boot.</summary>
+    public static IEnumerable<Diagnostic> CheckHugePages(ClusterSpec spec, string file) =>
+        from node in spec.Nodes.DistinctBy(node => node.Profile)
+        let build = ClientBuild.ForClient(node.Client)
+        where build.HugePages is not null && node.Layout?.HugePages is null or { Gigantic: 0, Huge: 0 }
+        let example = $"{{1Gi: {build.HugePages!.Gigantic}, 2Mi: {build.HugePages.Huge}}}"
+        select Diagnostic.ForFile(file, $"{build.Title} needs huge pages, and this profile reserves none", $"a size such as {example}") with
+        {
+            Severity = Severity.Warning,
+            Path = $"profiles.{node.Profile}.hugepages",
+        };
+
     /// <summary>
     /// A node's profile is declared, or is called after a client; a slip of the pen would leave a validator without its settings.
     /// </summary>

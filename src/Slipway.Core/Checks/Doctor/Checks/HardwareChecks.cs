@@ -261,7 +261,8 @@ internal static class HardwareChecks
             return PassIf(pages >= requested, expected, $"{pages}", Fix, size);
         }
 
-        if (subject.Node.Client == ValidatorClient.Firedancer || (subject.Node.Client == ValidatorClient.AgaveXdp && size == "2M"))
+        var client = subject.Node.Client;
+        if (ClientBuild.ForClient(client).HugePages is not null || (client == ValidatorClient.AgaveXdp && size == "2M"))
         {
             var fix = subject.ChooseFix(
                 $"set the number of pages as hugepages.{size}i in the profile {subject.Node.Profile}, then run 'slipway up'",

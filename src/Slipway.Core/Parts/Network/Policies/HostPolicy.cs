@@ -69,7 +69,8 @@ internal static class HostPolicy
             yield return PolicyJson.From("fromEntities", PolicyJson.Texts("all"), [PolicyJson.Port(68, Udp), PolicyJson.Port(546, Udp)]);
         }
 
-        foreach (var rule in ValidatorTraffic.Rules(spec, PodRouting.For(spec).WithoutTunnel(spec.Policies.Gossip)))
+        PortRange[] udp = [spec.Policies.Gossip, .. ValidatorUdpPorts.ListAdditional(spec, ValidatorNodes.Find(spec))];
+        foreach (var rule in ValidatorTraffic.Rules(spec, udp.SelectMany(PodRouting.For(spec).WithoutTunnel)))
         {
             yield return rule;
         }

@@ -99,6 +99,15 @@ internal static class GateTexts
     public static SlipwayException Silent(NodeSpec node, string found) =>
         NoWindow(node, FailureReason.Unsafe, "its validator does not say when it is leader", found, UnwellHint);
 
+    public static SlipwayException LacksMethods(NodeSpec node, ClientBuild build, IEnumerable<string> methods) =>
+        NoWindow(
+            node,
+            FailureReason.Unsafe,
+            $"Slipway cannot find a restart window for {build.Title}",
+            $"its RPC lacks {string.Join(" and ", methods)}",
+            RetryWith(SkipWindow, $"choose a time without leader slots yourself, and then add {SkipWindow}")
+        );
+
     public static SlipwayException NeedsNoRestart(NodeSpec node, Advice trouble) =>
         NoWindow(node, FailureReason.Unsafe, "its validator is stalled, and a restart would not fix that", trouble.Cause, trouble.Step);
 

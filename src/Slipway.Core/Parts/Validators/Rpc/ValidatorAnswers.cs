@@ -18,14 +18,25 @@ internal static class ValidatorAnswers
     private const long MethodNotFound = -32601;
 
     /// <param name="response">HTTP, from its status line on.</param>
-    /// <returns>The body; null when the answer is no success.</returns>
+    /// <returns>The body; null when the answer is no success. Firedancer's status 501 becomes Agave's error for a missing method.</returns>
     public static string? Body(string response)
     {
         var end = response.IndexOf("\r\n\r\n", StringComparison.Ordinal);
-        return end > 0 && response.StartsWith("HTTP/1.", StringComparison.Ordinal) && response.Split(' ', 3) is [_, "200", ..]
-            ? response[(end + 4)..]
-            : null;
+        if (end <= 0 || !response.StartsWith("HTTP/1.", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        return response.Split(' ', 3) switch
+        {
+            [_, "200", ..] => response[(end + 4)..],
+            [_, "501", ..] => $$$"""{"error":{"code":{{{MethodNotFound}}}}}""",
+            _ => null,
+        };
     }
+
+    public static bool IsMethodMissing(string body) =>
+        JsonAnswer.Read(body, answer => answer["error"]["code"].Number == MethodNotFound ? body : null) is not null;
 
     public static string? Identity(string body) => JsonAnswer.Read(body, answer => Key(answer["result"]["identity"]));
 
@@ -77,8 +88,7 @@ internal static class ValidatorAnswers
         JsonAnswer.Read(body, answer => answer["result"].Number is >= 0 and var slot ? new SlotCount(slot) : null);
 
     /// <returns>No slot when the client does not have the method.</returns>
-    public static SlotCount? OptionalSlot(string body) =>
-        Slot(body) ?? JsonAnswer.Read(body, answer => answer["error"]["code"].Number == MethodNotFound ? new SlotCount(null) : null);
+    public static SlotCount? OptionalSlot(string body) => IsMethodMissing(body) ? new(null) : Slot(body);
 
     /// <summary>Reads the Clock sysvar from getAccountInfo, and the node's time from the header Date.</summary>
     /// <param name="response">HTTP, from its status line on.</param>
@@ -95,9 +105,14 @@ internal static class ValidatorAnswers
     }
 
     /// <summary>Reads from getVoteAccounts by how many slots the validator's last vote is older than that of half of the others.</summary>
-    /// <returns>No values for a validator without a vote account.</returns>
+    /// <returns>No values for a validator without a vote account, and for a client without this method.</returns>
     public static VoteRecord? Votes(string body, string identity) => JsonAnswer.Read(body, answer =>
         {
+            if (answer["error"]["code"].Number == MethodNotFound)
+            {
+                return new VoteRecord(null, null);
+            }
+
             var current = answer["result"]["current"];
             var delinquent = answer["result"]["delinquent"];
             var own = current.Items.Concat(delinquent.Items).Where(IsOwn).Where(IsAdmitted).Max(account => account["lastVote"].Number);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Spec.Formats;
+using Slipway.MachineConfig.Schema;
 using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
@@ -27,8 +28,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
                 ?? PathFindings.Check(pod, option)
                 ?? AddressFindings.Check(pod, option)
                 ?? ChainValueFindings.Check(pod, option)
-                ?? JitoFindings.Check(pod, option)
-                ?? CheckKnown(option)
+                ?? BuildFindings.Check(pod, option)
             )
             .Append(PathFindings.CheckSharedFolder(pod))
             .OfType<PodFinding>();
@@ -85,7 +85,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             return Error(option, $"is unknown to Agave {_request.Version}", expected, hint);
         }
 
-        if (JitoFindings.Accepts(pod, option))
+        if (BuildFindings.Accepts(pod, option))
         {
             return null;
         }
@@ -95,8 +95,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             && _request.Version?.IsAtLeast(gone.Major, gone.Minor) == true
         )
         {
-            var expected = option.IsAboutXdp ? name : "a command line without it";
-            return Error(option, $"was removed in Agave {gone}, and {_request.Version} ends on it", expected);
+            return DescribeRemoved(option, gone);
         }
 
         var nameInRelease = AgaveOption.NameIn(_request, name);
@@ -104,16 +103,18 @@ internal sealed class ArgumentFindings(FinalPod pod)
         return needsOlderName ? Error(option, $"is unknown to Agave {_request.Version}", nameInRelease) : null;
     }
 
-    /// <summary>Only a warning: other builds have options of their own, and so had releases before 4.2.</summary>
-    private PodFinding? CheckKnown(AgaveOption option) =>
-        !option.IsKnown && !JitoFindings.Accepts(pod, option) && _request.IsAtLeast(4, 2)
-            ? Warning(
-                option,
-                "is no option of Agave that Slipway knows, and Agave ends on one that it lacks",
-                null,
-                DidYouMean.Hint(option.Name, AgaveOption.Names.Concat(JitoOptions.Names).Except([option.Name]))
-            )
-            : null;
+    /// <summary>An unknown build may have kept the option, as Jito's has kept --gossip-host.</summary>
+    private PodFinding? DescribeRemoved(AgaveOption option, ReleaseLine release)
+    {
+        var expected = option.IsAboutXdp ? option.Name : "a command line without it";
+        if (_request.Build != ClientBuild.Other)
+        {
+            return Error(option, $"was removed in Agave {release}, and {_request.Version} ends on it", expected);
+        }
+
+        var message = $"was removed in Agave {release}, so check that your build still has it";
+        return _request.NamedBuild is null ? Warning(option, message, expected, BuildFindings.SuggestBuildKey(pod)) : null;
+    }
 
     /// <summary>The defaults are those of Agave's changelog. Without incremental snapshots there is only one interval.</summary>
     private PodFinding? CheckInterval(AgaveOption option)

@@ -189,7 +189,7 @@ internal static class SpecValidatorFindings
                 return Error(option, $"belongs to {other.Name}", $"none, or the one for {cluster!.Name}");
             }
 
-            if (JitoFindings.BelongsTo(option, other))
+            if (BuildFindings.BelongsTo(option, other))
             {
                 return Warning(option, $"belongs to {other.Name}", $"one that belongs to {cluster!.Name}");
             }

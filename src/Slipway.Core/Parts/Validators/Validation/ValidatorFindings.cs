@@ -32,7 +32,7 @@ public static class ValidatorFindings
                 .. CheckDefaults(pod),
                 .. AgaveVersions.Check(pod.Request),
                 .. new ArgumentFindings(pod).Find(),
-                .. JitoFindings.CheckBuild(pod),
+                .. BuildFindings.CheckRequired(pod),
             ];
     }
 

@@ -28,7 +28,7 @@ internal static class ZeroCopy
 
     private static IEnumerable<(string Problem, string Expected)> FindObstacles(FinalPod pod)
     {
-        if (pod.Spec.Xdp.Mode != FilterMode.Off && XdpSlots.Choose(pod.Node) == XdpSlots.Own)
+        if (XdpSlots.IsOccupiedByFilter(pod.Spec, pod.Node))
         {
             yield return (
                 "needs the XDP slot of the NIC, which the XDP filter uses",

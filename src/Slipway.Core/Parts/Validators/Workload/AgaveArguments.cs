@@ -23,6 +23,21 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
 
     public bool UsesXdp => node.Client == ValidatorClient.AgaveXdp && Find(AgaveOption.NoXdp) is null;
 
+    /// <summary>
+    /// True if Slipway adds --no-xdp-zero-copy. A release that has this option may choose zero copy by itself, and would then not start
+    /// while the filter occupies the XDP slot.
+    /// </summary>
+    public bool DisablesZeroCopy
+    {
+        get
+        {
+            var since = AgaveOptionHistory.Added[AgaveOption.NoXdpZeroCopy];
+            var hasOption = request.Version?.IsAtLeast(since.Major, since.Minor) == true;
+            var isChosen = (Find(AgaveOption.XdpZeroCopy) ?? Find(AgaveOption.NoXdpZeroCopy)) is not null;
+            return UsesXdp && hasOption && !isChosen && XdpSlots.IsOccupiedByFilter(spec, node);
+        }
+    }
+
     /// <summary>CPUs that the operator gave to PoH or XDP; the other of the two must not get them.</summary>
     public CpuSet TakenCpus => CpusOf(AgaveOption.XdpCpus).Union(request.PinsPohByCpuId ? CpusOf(AgaveOption.PohCpu) : CpuSet.Empty);
 
@@ -79,7 +94,8 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
             yield return $"{AgaveOption.RpcAddress}={AnyAddress}";
         }
 
-        if (node.Client == ValidatorClient.Rpc || (request.IsJito && (Find("--vote-account") ?? Find("--check-vote-account")) is null))
+        var hasVoteAccount = (Find("--vote-account") ?? Find("--check-vote-account")) is not null;
+        if (node.Client == ValidatorClient.Rpc || (request.Build.HasTips && !hasVoteAccount))
         {
             yield return "--no-voting";
         }
@@ -98,6 +114,11 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
         {
             // Without the capabilities for XDP it would not start.
             yield return AgaveOption.NoXdp;
+        }
+
+        if (DisablesZeroCopy)
+        {
+            yield return AgaveOption.NoXdpZeroCopy;
         }
 
         yield return "--log=-";

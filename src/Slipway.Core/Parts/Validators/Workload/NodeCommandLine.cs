@@ -45,6 +45,7 @@ internal sealed class NodeCommandLine
         Request = new()
         {
             Image = validator.Image,
+            NamedBuild = validator.Build,
             Namespace = validator.Namespace,
             Arguments = [.. Arguments.Select(argument => argument.Text)],
             Environment = environment,
@@ -96,14 +97,21 @@ internal sealed class NodeCommandLine
         // A spare has the staked key as its voter from the start, so a switch changes the identity alone.
         yield return new($"--authorized-voter={HolderScripts.StakedKey}", "voteAccount");
 
-        // Jito's build cannot vote without a commission, and Agave refuses one. That tells them apart better than an image's name.
-        if (Parse(given).Any(option => option.Name == JitoOptions.Commission))
+        if (NeedsTipKeys(validator, given))
         {
-            foreach (var (name, key) in JitoOptions.ListKeys(validator.Cluster))
+            foreach (var (name, key) in TipOptions.ListKeys(validator.Cluster))
             {
                 yield return new($"{name}={key}", "cluster");
             }
         }
+    }
+
+    /// <summary>Only Jito's build and its forks accept a commission. That identifies them if neither the spec nor the image does.</summary>
+    private static bool NeedsTipKeys(ValidatorSpec validator, List<Argument> given)
+    {
+        var build = ClientBuild.Choose(validator.Build, validator.Image);
+        var isUnidentified = validator.Build is null && build.Options.Count == 0;
+        return (build.HasTips || isUnidentified) && Parse(given).Any(option => option.Name == TipOptions.Commission);
     }
 
     private static IEnumerable<Argument> ListKnownValidators(ValidatorSpec validator, List<Argument> given) =>

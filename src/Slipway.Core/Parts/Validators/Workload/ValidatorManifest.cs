@@ -127,8 +127,10 @@ public sealed record ValidatorRequest
 
     internal bool HasPoh => Version?.IsAtLeast(5, 0) != true;
 
-    /// <summary>Jito's build takes itself for voting unless it gets --no-voting, and then ends without the options for tips.</summary>
-    internal bool IsJito => Image.Contains("jito", StringComparison.OrdinalIgnoreCase);
+    /// <summary>The build that the spec names; null if it names none.</summary>
+    internal ClientBuild? NamedBuild { get; init; }
+
+    internal ClientBuild Build => ClientBuild.Choose(NamedBuild, Image);
 
     /// <summary>MINIMUM_VALIDATOR_PORT_RANGE_WIDTH of Agave's net-utils, and the range's last port, which is not used.</summary>
     internal int LeastPorts =>

@@ -50,7 +50,8 @@ internal static class ValidatorObjects
     /// <param name="live">What is there, or null. Its selector cannot change, and its checksum stays while the settings do.</param>
     public static Manifest StatefulSet(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, PairMember? live = null)
     {
-        var set = Create(spec, validator, node, memory, live?.Set.Selector);
+        var request = new NodeCommandLine(spec, validator, node.Name).Request with { Memory = memory };
+        var set = Create(spec, validator, node, request, live?.Set.Selector);
         var template = set.Content["spec"]!["template"]!.AsObject();
         var settings = HashWithScriptsOf(null);
         var same = Array.Find([live?.Pod, live?.Set.Template], HasSameSettings);
@@ -74,6 +75,12 @@ internal static class ValidatorObjects
         {
             var copy = template.DeepClone().AsObject();
             CopyScripts(other?.Spec, copy["spec"]!);
+            if (new AgaveArguments(spec, node, request).DisablesZeroCopy)
+            {
+                // This option only protects the next start, so it is no reason to restart a client that runs.
+                PodJson.FindContainer(copy["spec"])!["args"]!.AsArray().RemoveAll(word => $"{word}" == AgaveOption.NoXdpZeroCopy);
+            }
+
             Patch(copy);
             return Hash(copy);
         }
@@ -94,9 +101,8 @@ internal static class ValidatorObjects
     public static JsonObject ReadPatch(ValidatorSpec validator) =>
         validator.Patch?.Inline is { } text && YamlValues.ReadAll("patch", text, []) is [var patch] ? patch : [];
 
-    private static Manifest Create(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, JsonObject? selector)
+    private static Manifest Create(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, ValidatorRequest request, JsonObject? selector)
     {
-        var request = new NodeCommandLine(spec, validator, node.Name).Request with { Memory = memory };
         var votes = validator.VoteAccount is not null;
         var set = ValidatorManifest.Create(
             spec,

@@ -18,7 +18,7 @@ internal static class ValidatorSecrets
 
     public static bool IsInVariable(string name, string value) => name != "RUST_LOG" || IsInText(value);
 
-    public static bool IsKnown(AgaveOption option) => option.IsKnown || JitoOptions.Names.Contains(option.Name);
+    public static bool IsKnown(AgaveOption option) => option.IsKnown || ClientBuild.AllOptions.ContainsKey(option.Name);
 
     /// <param name="variables">Those that the option's values may be made of.</param>
     public static bool IsInOption(AgaveOption option, IEnumerable<KeyValuePair<string, string>> variables)

@@ -102,6 +102,24 @@ internal static class FirewallFacts
             ]
             : [];
 
+    /// <summary>Creates the rule for the fixed ports of a client such as Firedancer.</summary>
+    public static IEnumerable<YamlMappingNode> ClientPorts(ClusterSpec spec, NodeSpec node)
+    {
+        var ports = ValidatorUdpPorts.ListAdditional(spec, [node]);
+        if (ports.Count == 0 || !TalosFirewall.IsOn(spec, node) || !ValidatorNodes.Contains(node))
+        {
+            yield break;
+        }
+
+        var opened = ports.SelectMany(PodRouting.For(spec).WithoutTunnel);
+        yield return Tree.Document(
+            "NetworkRuleConfig",
+            ("name", Tree.Text("slipway-client-udp")),
+            ("portSelector", Tree.Map(("ports", Tree.List(opened.Select(Ports))), ("protocol", Tree.Text("udp")))),
+            ("ingress", Everybody(spec))
+        );
+    }
+
     /// <summary>The rules for <c>policies.open</c>. Talos has none for GRE.</summary>
     public static IEnumerable<YamlMappingNode> Openings(ClusterSpec spec, NodeSpec node) =>
         spec.Policies.Open.Count == 0 || !TalosFirewall.IsOn(spec, node) || !ValidatorNodes.Contains(node)

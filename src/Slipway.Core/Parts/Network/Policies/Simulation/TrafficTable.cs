@@ -129,6 +129,8 @@ public static class TrafficTable
         [
             new("gossip", spec.Policies.Gossip, Transport.Udp),
             new("gossip", spec.Policies.Gossip, Transport.Tcp),
+            .. from ports in ValidatorUdpPorts.ListAdditional(spec, ValidatorNodes.Find(spec))
+            select new TrafficPort("validator", ports, Transport.Udp),
             new("RPC", spec.Policies.Rpc, Transport.Tcp),
         ];
         var opened =

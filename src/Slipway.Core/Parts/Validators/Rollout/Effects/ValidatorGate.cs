@@ -321,6 +321,13 @@ internal sealed class ValidatorGate(
         }
 
         var rpc = await clients.FindAsync(node, cancellationToken);
+        var build = ClientBuild.ForClient(node.Client);
+        var missing = await rpc.FindMissingMethodsAsync(build.MissingRpcMethods, cancellationToken);
+        if (missing.Intersect(RestartWindow.RpcMethods).ToList() is [_, ..] needed)
+        {
+            throw GateTexts.LacksMethods(node, build, needed);
+        }
+
         var (busy, asked) = await clock.AskAsync(() => rpc.FindObstacleAsync(Options, cancellationToken));
         if (busy is null)
         {

@@ -153,6 +153,23 @@ internal sealed class ValidatorRpc(
     public async Task<bool> VotesAsync(string identity, CancellationToken cancellationToken) =>
         (await AskVoteRecordAsync(identity, cancellationToken)).Value?.Lag <= CatchUp.MaxSlotsBehind;
 
+    /// <returns>Those of the methods that the client reports as missing.</returns>
+    public async Task<IReadOnlyList<string>> FindMissingMethodsAsync(IReadOnlyList<string> methods, CancellationToken cancellationToken)
+    {
+        List<string> missing = [];
+        foreach (var method in methods)
+        {
+            // The parameter is invalid, so a client that has the method responds with a short error instead of megabytes.
+            var answer = await AskAsync(method, "[false]", body => body, cancellationToken);
+            if (answer.Value is { } body && ValidatorAnswers.IsMethodMissing(body))
+            {
+                missing.Add(method);
+            }
+        }
+
+        return missing;
+    }
+
     /// <returns>Why a validator that runs should not restart now; null when it may.</returns>
     public async Task<RestartObstacle?> FindObstacleAsync(RestartWindowOptions options, CancellationToken cancellationToken)
     {
