@@ -34,11 +34,7 @@ internal sealed partial record ClientBuild(string Name, string Title)
                 ["--trust-block-engine-packets"] = OptionValue.None,
                 ["--trust-relayer-packets"] = OptionValue.None,
             },
-            Required = new(
-                [TipOptions.Payment, TipOptions.Distribution, TipOptions.Authority, TipOptions.Commission],
-                Consequence: "exits",
-                Hint: "Jito's documentation has them"
-            ),
+            Required = new(TipOptions.All, Consequence: "exits", Hint: "add them as Jito's documentation describes"),
         };
 
     /// <summary>Source: harmonic/salsa 4.1, validator/src/commands/run/args.rs and harmonic-scheduler/README.md.</summary>
@@ -49,19 +45,18 @@ internal sealed partial record ClientBuild(string Name, string Title)
             {
                 ["--shred-receiver-address"] = OptionValue.Receivers,
                 ["--shred-retransmit-receiver-address"] = OptionValue.Receivers,
-                ["--advertised-ip"] = OptionValue.Text,
                 ["--disable-multicast-shred-check"] = OptionValue.None,
             },
             Required = new(
                 ["--enable-scheduler-bindings", "--shred-receiver-address"],
                 Consequence: "cannot use its scheduler",
-                Hint: "Harmonic's documentation lists the address for each region"
+                Hint: "add them as Harmonic's documentation describes"
             ),
         };
 
     /// <summary>
-    /// Covers Firedancer and Frankendancer, which only a profile selects. Source: Firedancer 26.08, the two default.toml files,
-    /// book/api/cli.md and src/discof/rpc/fd_rpc_tile.c.
+    /// Covers Firedancer and Frankendancer, which only a profile selects. Source: the two default.toml files of Firedancer
+    /// 26.08 and its main branch, and src/discof/rpc/fd_rpc_tile.c.
     /// </summary>
     public static ClientBuild Firedancer { get; } =
         new("firedancer", "Firedancer")
@@ -75,10 +70,11 @@ internal sealed partial record ClientBuild(string Name, string Title)
                 new(9001, 9001), // Transactions over UDP.
                 new(9006, 9007), // Responses to its own QUIC connections, and transactions over QUIC.
             ],
+            TcpPorts = [new(8001, 8001)], // Gossip's port check.
 
-            // The documented examples of Frankendancer need up to 26 pages of 1 GiB and 117 of 2 MiB.
-            HugePages = new() { Gigantic = 26, Huge = 128 },
-            MissingRpcMethods = ["getLeaderSchedule", "getVoteAccounts", "getMaxShredInsertSlot"],
+            // Frankendancer's defaults need 89 pages of 1 GiB (pull request 10586), and 6 of 2 MiB per tile for the stacks alone.
+            HugePages = new() { Gigantic = 96, Huge = 512 },
+            MissingRpcMethods = ["getLeaderSchedule", "getVoteAccounts"],
         };
 
     /// <summary>Any build of Agave whose options Slipway does not know.</summary>
@@ -100,13 +96,16 @@ internal sealed partial record ClientBuild(string Name, string Title)
     /// <summary>The default ports that the build uses whatever <c>policies.gossip</c> says.</summary>
     public IReadOnlyList<PortRange> UdpPorts { get; private init; } = [];
 
+    /// <inheritdoc cref="UdpPorts"/>
+    public IReadOnlyList<PortRange> TcpPorts { get; private init; } = [];
+
     /// <summary>The pages that 'init' reserves; null if the build needs none.</summary>
     public HugePagesSpec? HugePages { get; private init; }
 
-    /// <summary>The methods that the build may lack. Frankendancer has them all, so only a response can tell.</summary>
+    /// <summary>The methods for a restart window that the build may lack. Frankendancer has them, so only a response can tell.</summary>
     public IReadOnlyList<string> MissingRpcMethods { get; private init; } = [];
 
-    /// <summary>True if the build distributes tips. It then assumes that it votes unless it gets --no-voting.</summary>
+    /// <summary>True if the build distributes tips.</summary>
     public bool HasTips => Options.ContainsKey(TipOptions.Commission);
 
     /// <summary>Returns the build that a node is prepared for. All builds of Agave need the same of a node.</summary>
@@ -124,18 +123,22 @@ internal sealed partial record ClientBuild(string Name, string Title)
 
     private static ClientBuild Guess(string image)
     {
+        // Harmonic's build began as a fork of Jito's, so a name may mention both.
+        if (HarmonicImage().IsMatch(image))
+        {
+            return Harmonic;
+        }
+
         if (image.Contains(Jito.Name, StringComparison.OrdinalIgnoreCase))
         {
             return Jito;
         }
 
-        if (image.Contains(Harmonic.Name, StringComparison.OrdinalIgnoreCase))
-        {
-            return Harmonic;
-        }
-
         return PlainAgaveImage().IsMatch(image) ? Agave : Other;
     }
+
+    [GeneratedRegex("(harmonic|salsa)[^/]*$", RegexOptions.IgnoreCase)]
+    private static partial Regex HarmonicImage();
 
     /// <summary>Forks often keep "agave" in their names, and add their own to the repository or the tag.</summary>
     [GeneratedRegex(@"(^|/)agave(-validator)?(:(latest|v?[\d.]+(-(alpha|beta|rc)[\d.]*)?))?(@|$)")]
@@ -168,6 +171,8 @@ internal static class TipOptions
     public const string Payment = "--tip-payment-program-pubkey";
     public const string Distribution = "--tip-distribution-program-pubkey";
     public const string Authority = "--merkle-root-upload-authority";
+
+    public static IReadOnlyList<string> All { get; } = [Payment, Distribution, Authority, Commission];
 
     public static IEnumerable<(string Option, string Key)> ListKeys(PublicCluster? cluster) =>
         cluster?.Jito is { } keys

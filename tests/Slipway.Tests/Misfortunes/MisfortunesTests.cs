@@ -50,11 +50,11 @@ public sealed class OperationMisfortunesTests : MisfortunesTests
 public sealed class PairMisfortunesTests : MisfortunesTests
 {
     private const string FailedBefore =
-        "33 48 54 76 77 101 128 154 168 177 178 184 194 204 214 219 224 237 274 282 284 304 314 324 344 404 434 474 507 537";
+        "33 48 54 76 77 89 101 128 154 168 177 178 184 194 204 214 219 224 237 274 282 284 304 314 324 344 404 434 474 507 537 624";
 
     [Fact]
     public Task An_identity_never_has_two_holders_and_always_has_a_way_back_to_voting() =>
-        PlayAsync($"--pairs --seeds 32 --and {FailedBefore}", "62 seeds, 0 failed");
+        PlayAsync($"--pairs --seeds 32 --and {FailedBefore}", "64 seeds, 0 failed");
 }
 
 [Trait("Runs", "idly")]

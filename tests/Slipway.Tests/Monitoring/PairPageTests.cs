@@ -80,6 +80,22 @@ public sealed class PairPageTests
     }
 
     [Theory]
+    [InlineData(ValidatorState.Silent, null)]
+    [InlineData(ValidatorState.Stopped, "its node is unreachable")]
+    public async Task A_holder_that_is_only_unreachable_is_reported_as_missing_votes(ValidatorState state, string? loss)
+    {
+        var holder = s_holder with { State = state, Identity = null, Role = null, Loss = loss };
+        var spare = s_holder with { Node = "w2", Identity = "unstaked", Role = ValidatorRoles.Spare, SlotsWithoutVote = 200 };
+        var metrics = new DriftMetrics();
+        using var served = new MemoryStream();
+
+        metrics.Validators.Set([.. ValidatorRoles.JudgeAll([s_main], [holder, spare])], s_asked);
+
+        await metrics.Registry.CollectAndExportAsTextAsync(served, TestContext.Current.CancellationToken);
+        Assert.True(served.ToArray().AsSpan().IndexOf("slipway_validator_votes_missing{node=\"w2\"} 1"u8) >= 0);
+    }
+
+    [Theory]
     [InlineData(true, "warn", "audit (drops nothing)")]
     [InlineData(false, "good", "enforced")]
     [InlineData(null, "none", "mode not checked")]

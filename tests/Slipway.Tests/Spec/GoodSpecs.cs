@@ -116,6 +116,7 @@ public static class GoodSpecs
         validators:
           - name: main
             image: registry.prod.internal/agave:v4.5.0
+            build: agave
             nodes: [sol-1]
             cluster: mainnet
             voteAccount: Vote111111111111111111111111111111111111111

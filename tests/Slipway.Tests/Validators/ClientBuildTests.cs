@@ -10,6 +10,8 @@ public sealed class ClientBuildTests
 {
     private const string Key = "Vote111111111111111111111111111111111111111";
 
+    private const string Authority = "8F4jGUmxF36vQ6yabnsxX6AQVXdKBhs8kGSUuRKSg8Xt";
+
     private const string Nodes = """
         name: prod
         endpoint: https://198.18.0.11:6443
@@ -36,7 +38,10 @@ public sealed class ClientBuildTests
     [InlineData("validator:v4.5.0", "", ForHarmonic, false)]
     [InlineData("validator:v4.5.0", "", "--commission-bps 800", true)]
     [InlineData("agave:v4.5.0", "jito", "--commission-bps 800", true)]
-    [InlineData("jito-fork:v4.5.0", "other", "--commission-bps 800 --own-option 1 --bam-url", false)]
+    [InlineData("jito-fork:v4.5.0", "other", "--own-option 1 --bam-url", false)]
+    [InlineData("salsa:v4.5.0", "", ForHarmonic, false)]
+    [InlineData("jito-solana:v4.5.0-harmonic", "", ForHarmonic, false)]
+    [InlineData("harmonic/validator:v4.5.0", "", "--commission-bps 800", true)]
     [InlineData("jito-fork:v4.5.0", "other", "--experimental-retransmit-own --cuda", false)]
     public void A_build_gets_only_its_own_options_and_no_warning(string image, string build, string arguments, bool getsTipKeys)
     {
@@ -55,6 +60,12 @@ public sealed class ClientBuildTests
     [InlineData("agave:v4.5.0-beta.1", "--own-option", "plain Agave exits on an option that it lacks")]
     [InlineData("agave:v4.5.0-rakurai", "--own-option", "warning: .*is not an option that Slipway knows; hint: .*'build'")]
     [InlineData("rakurai:v4.5.0", "--cuda", "warning: .*check that your build still has it")]
+    [InlineData("agave:v4.5.0", "--commission-bps 800", "--commission-bps is an option of Jito's build.*'build'")]
+    [InlineData("salsa:v4.5.0", ForHarmonic + " --gossip-host 192.0.2.4", "warning: .*--gossip-host is an option of Jito's build.*'build'")]
+    [InlineData("salsa:v4.5.0", ForHarmonic + " --advertised-ip 192.0.2.4", "Harmonic's build exits on it")]
+    [InlineData("jito-mirror/agave:v4.5.0", "", "exits without --commission-bps.*'build'")]
+    [InlineData("rakurai:v4.5.0", $"--merkle-root-upload-authority {Authority}", "only some of Jito's options for tips.*--commission-bps")]
+    [InlineData("frankendancer:v4.5.0", "", "warning: .*Slipway writes no manifest for Firedancer")]
     public void A_finding_claims_an_exit_only_for_a_known_build(string image, string arguments, string pattern)
     {
         var finding = Assert.Single(SpecValidatorFindings.Check(ReadSpec(image, "", arguments), "cluster.yaml"));
@@ -63,11 +74,24 @@ public sealed class ClientBuildTests
     }
 
     [Fact]
-    public void Harmonics_build_had_the_options_for_tips_before_its_release_4()
+    public void A_fork_of_Jito_that_is_named_other_is_told_of_the_keys_that_it_no_longer_gets()
     {
-        var spec = ReadSpec("salsa:v3.1.9-harmonic", "", "--commission-bps 800");
+        var spec = ReadSpec("rakurai:v4.5.0", "other", "--commission-bps 800");
 
-        Assert.True(FinalPod.Build(spec, spec.Nodes[1], spec.Validators[0]).Has("--tip-payment-program-pubkey"));
+        var finding = Assert.Single(SpecValidatorFindings.Check(spec, "cluster.yaml"));
+
+        Assert.Contains("--tip-payment-program-pubkey", finding.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("salsa:v3.1.9-harmonic", true)]
+    [InlineData("salsa:harmonic-latest", true)]
+    [InlineData("salsa:v4.1.0-harmonic", false)]
+    public void Harmonics_build_had_the_options_for_tips_before_its_release_4(string image, bool getsTipKeys)
+    {
+        var spec = ReadSpec(image, "", "--commission-bps 800");
+
+        Assert.Equal(getsTipKeys, FinalPod.Build(spec, spec.Nodes[1], spec.Validators[0]).Has("--tip-payment-program-pubkey"));
     }
 
     [Theory]
@@ -117,6 +141,17 @@ public sealed class ClientBuildTests
         Assert.Equal(["8000-8030", "8701-8702", "8900-8999", "9001", "9006-9007"], filtered);
         Assert.Matches(@"(?s)name: slipway-client-udp\n.{0,80}8701-8702.{0,80}9001.{0,40}9006-9007", config);
         Assert.All(["8701", "9001", "9006"], port => Assert.Contains(port, policies, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Firedancers_gossip_port_is_also_open_on_TCP_outside_the_gossip_range()
+    {
+        using var folder = new CommandFolder(s_firedancer.Replace("8000-8030", "10000-10030", StringComparison.Ordinal));
+
+        var run = await folder.Run("policy", "simulate", "--from", "203.0.113.7", "--to", "w1", "--port", "8001/tcp");
+
+        Assert.True(run.ExitCode == 0, run.Out + run.Error);
+        Assert.DoesNotContain("dropped", run.Out, StringComparison.Ordinal);
     }
 
     [Fact]

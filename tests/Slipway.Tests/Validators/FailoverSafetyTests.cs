@@ -28,6 +28,7 @@ public sealed class FailoverSafetyTests
     [InlineData("w1 Mute, immutable history", "")]
     [InlineData("w1 Mute, w2 DiskFull", "prepare w2")]
     [InlineData("w1 released, w1 records released 1 x emptied", "")]
+    [InlineData("w1 off, w2 records released 1 x emptied", "prepare w2, fence w1, term, delete w1, prepare w2, take w2, term")]
     [InlineData("term 5", "record w1, term")]
     [InlineData("term 5", "", "On", false)]
     public async Task Only_a_leader_that_may_act_changes_a_failed_pair(
@@ -193,6 +194,39 @@ public sealed class FailoverSafetyTests
     }
 
     [Fact]
+    public async Task An_interrupted_start_does_not_delay_the_alert_about_a_later_outage()
+    {
+        using var bench = PairBench.Create("w1 off");
+        var start = new SwitchEntry(default, From: null, "w1", "test", "test");
+        await new SwitchHistory(bench.Context.Kubernetes).AddAsync(PairBench.Validator, start, Cancel);
+
+        Assert.Contains(NewsKind.NeedsPerson, await WatchAsync(bench, "Off", leads: true));
+    }
+
+    [Fact]
+    public async Task A_pause_stops_a_failover_that_waits_for_the_lock()
+    {
+        using var bench = PairBench.Create("w1 off");
+        using var otherRun = HoldLock(bench, seconds: 20, then: () => bench.Arrange("paused"));
+
+        await WatchAsync(bench, "On", leads: true);
+
+        Assert.Equal("", bench.ChangeLog);
+    }
+
+    [Fact]
+    public async Task A_failover_that_waits_for_the_lock_does_not_delay_the_alert()
+    {
+        using var bench = PairBench.Create("w1 Mute");
+        using var otherRun = HoldLock(bench, seconds: 90, then: () => { });
+
+        var news = await WatchAsync(bench, "On", leads: true);
+
+        Assert.Equal([NewsKind.StoppedVoting, NewsKind.FailingOver, NewsKind.FailedOver], news);
+        Assert.Equal(HandedOver, bench.ChangeLog);
+    }
+
+    [Fact]
     public async Task A_plan_does_not_mistake_a_running_switch_for_a_lost_term()
     {
         using var bench = PairBench.Create("w1 records holder 5");
@@ -253,6 +287,26 @@ public sealed class FailoverSafetyTests
         {
             bench.Changes.Add(change);
             return Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Renews the validator's lock every second, as another run would.</summary>
+    private static ITimer HoldLock(PairBench bench, int seconds, Action then)
+    {
+        var second = TimeSpan.FromSeconds(1);
+        return bench.Runner.Ports.Time.CreateTimer(_ => Renew(), null, second, second);
+
+        void Renew()
+        {
+            seconds--;
+            if (seconds > 0)
+            {
+                bench.Lease.GiveTo("another run");
+            }
+            else if (seconds == 0)
+            {
+                then();
+            }
         }
     }
 

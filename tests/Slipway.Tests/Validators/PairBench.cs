@@ -167,7 +167,7 @@ internal sealed partial class PairBench : IDisposable
             var outage = new Outage(kind, "w1", "w2", Slot + CatchUp.LateVoteSlots);
             await Task.Delay(TimeSpan.FromSeconds(10), _time, token);
             var pair = await parts.Pairs.ObserveAsync(Validator, token);
-            var guard = new FailoverGuard(pair, outage, s_spec, parts.Clients, parts.Effects, fence, _ => { }, _time);
+            var guard = new FailoverGuard(pair, outage, s_spec, parts.Clients, new(CreateCluster()), parts.Effects, fence, _ => { }, _time);
             await parts.Identities.MoveAsync(new(Validator, "w2") { MayTerminateUnresponsive = true, Failover = guard }, token);
         });
 

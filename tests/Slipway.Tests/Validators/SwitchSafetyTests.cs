@@ -159,6 +159,7 @@ public sealed class SwitchSafetyTests
                 method.Name switch
                 {
                     nameof(ISwitchGuard.SuperviseAsync) => ((Func<CancellationToken, Task>)args[0]!)(cancel.Token),
+                    nameof(ISwitchGuard.ThrowIfOverAsync) => Task.CompletedTask,
                     nameof(ISwitchGuard.ConfirmAsync) => cancel.CancelAsync(),
                     "get_" + nameof(ISwitchGuard.Suspects) => Array.Empty<string>(),
                     _ => (object?)null,

@@ -89,7 +89,8 @@ internal static class DraftProfiles
             }
 
             lines.Append(0, $"{mark}  {name}:");
-            foreach (var line in proposal.Lines(client ?? node.Client ?? ValidatorClient.Agave))
+            var memoryMib = kind.Min(machine => machine.Key.Detail.MemoryMib);
+            foreach (var line in proposal.Lines(client ?? node.Client ?? ValidatorClient.Agave, memoryMib))
             {
                 lines.Append(0, $"{mark}    {line}");
             }

@@ -76,7 +76,8 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
     }
 
     /// <summary>The keys of a profile, each line without its indentation.</summary>
-    public IEnumerable<string> Lines(ValidatorClient client)
+    /// <param name="memoryMib">The memory of the smallest machine with this profile; null if unknown.</param>
+    public IEnumerable<string> Lines(ValidatorClient client, long? memoryMib)
     {
         yield return $"client: {client.Text()}";
         if (XdpRefusal is not null)
@@ -96,13 +97,11 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
 
         yield return "  isolation: interrupts";
         yield return "  governor: performance";
-        if (ClientBuild.ForClient(client).HugePages is { } pages)
+        if (ProposeHugePages(client, memoryMib) is { } pages)
         {
-            // The kernel spreads the pages over all NUMA nodes, but a validator on one node can only use that node's share.
-            var shares = NumaNode is null ? 1 : NumaNodeCount;
-            yield return "hugepages: # enough for Frankendancer's defaults; 'fdctl mem' or 'firedancer mem' prints what your config needs";
-            yield return string.Create(CultureInfo.InvariantCulture, $"  1Gi: {pages.Gigantic * shares}");
-            yield return string.Create(CultureInfo.InvariantCulture, $"  2Mi: {pages.Huge * shares}");
+            yield return "hugepages: # for Frankendancer's defaults; 'fdctl mem' or 'firedancer mem' prints what your config needs";
+            yield return string.Create(CultureInfo.InvariantCulture, $"  1Gi: {pages.Gigantic}");
+            yield return string.Create(CultureInfo.InvariantCulture, $"  2Mi: {pages.Huge}");
         }
 
         if (Queues is { } queues)
@@ -110,5 +109,20 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
             yield return "nic:";
             yield return string.Create(CultureInfo.InvariantCulture, $"  queues: {queues}");
         }
+    }
+
+    /// <returns>Null if the client needs none, or if they may take more than half of the memory. 'validate' then warns.</returns>
+    private HugePagesSpec? ProposeHugePages(ValidatorClient client, long? memoryMib)
+    {
+        if (ClientBuild.ForClient(client).HugePages is not { } needed)
+        {
+            return null;
+        }
+
+        // The kernel spreads the pages over all NUMA nodes, but a validator on one node can only use that node's share.
+        var shares = NumaNode is null ? 1 : NumaNodeCount;
+        var pages = new HugePagesSpec { Gigantic = needed.Gigantic * shares, Huge = needed.Huge * shares };
+        var reservedMib = (pages.Gigantic * 1024L) + (pages.Huge * 2L);
+        return reservedMib <= memoryMib / 2 ? pages : null;
     }
 }

@@ -29,7 +29,7 @@ public static class AgentConfigJson
     public static IReadOnlyList<string> KnownNetworks(ClusterSpec spec) => [.. spec.Xdp.Known.Union(Opening.NamedNetworks(spec.Policies))];
 
     /// <summary>JSON text that ends with a line break.</summary>
-    public static string Render(ClusterSpec spec, NodeSpec node) => Render(spec, node, ValidatorUdpPorts.ListFiltered(spec, node));
+    public static string Render(ClusterSpec spec, NodeSpec node) => Render(spec, node, ClientPorts.ListFiltered(spec, node));
 
     /// <param name="udp">The validator's UDP ports.</param>
     internal static string Render(ClusterSpec spec, NodeSpec node, IEnumerable<PortRange> udp)

@@ -34,6 +34,7 @@ internal static class ProfileRules
         {
             Severity = Severity.Warning,
             Path = $"profiles.{node.Profile}.hugepages",
+            Hint = $"under profiles, give '{node.Profile}' the keys 'client: {node.Client.Text()}' and 'hugepages', if the memory allows",
         };
 
     /// <summary>

@@ -41,7 +41,7 @@ public sealed class InitTests : IDisposable
 
         Assert.Equal([(client, true), (client, false)], spec.Workers.Select(node => (node.Client, node.Layout?.Cpus is not null)));
         Assert.Equal(mode, spec.Xdp.Mode);
-        Assert.Equal(client == ValidatorClient.Firedancer ? 26 : 0, spec.Workers.First().Layout!.HugePages.Gigantic);
+        Assert.Equal(client == ValidatorClient.Firedancer ? 96 : 0, spec.Workers.First().Layout!.HugePages.Gigantic);
         Assert.Equal([null, null, "0-1"], spec.Nodes.Select(node => node.Interface!.RpsCpus?.ToString()));
     }
 

@@ -197,8 +197,9 @@ public sealed class LayoutRenderingTests
         Assert.Equal("""[{"name":"enp1s0","slot":"follow"}]""", json["interfaces"]!.ToJsonString());
         Assert.Equal("""["10.0.0.21/32"]""", json["clusterNodes"]!.ToJsonString());
         Assert.Equal(
-            """[{"ports":"8000-8002/udp","role":"guarded"},{"ports":"8899-8900/tcp","role":"rpc"}]""",
-            json["ports"]!.ToJsonString()
+            "8000-8002/udp guarded, 8003-8004/udp guarded, 8701-8702/udp guarded, 8900-8999/udp guarded, 9001/udp guarded, "
+                + "9006-9007/udp guarded, 8899-8900/tcp rpc",
+            string.Join(", ", json["ports"]!.AsArray().Select(port => $"{port!["ports"]} {port["role"]}"))
         );
         Assert.Equal(
             ("enforce", """["192.0.2.0/24"]""", """["203.0.113.0/24"]"""),

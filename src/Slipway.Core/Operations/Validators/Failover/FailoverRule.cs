@@ -104,11 +104,11 @@ internal static class FailoverRule
     }
 
     /// <summary>
-    /// Checks that the validator has had a holder, and is neither stopped nor emptied. Only an operator starts such a validator, or chooses
-    /// the first holder, because the identity may still run elsewhere.
+    /// Checks that the validator has had a holder, and is not stopped. Only an operator starts a stopped validator, or chooses the first
+    /// holder, because the identity may still run elsewhere.
     /// </summary>
     private static bool IsMeantToVote(PairObservation pair, SwitchEntry? last) =>
-        (pair.HasHadHolder || last is { Result: SwitchResult.Done }) && !IsStopped(pair) && pair.EmptiedHolder is null;
+        (pair.HasHadHolder || last is { Result: SwitchResult.Done }) && !IsStopped(pair);
 
     public static bool IsStopped(PairObservation pair) => pair.Members.Any(member => member.Set.IsScaledToZero);
 
@@ -190,8 +190,13 @@ internal static class FailoverRule
     }
 
     /// <summary>Checks whether 'up' or 'validator start' is giving the identity to a node, or has yet to do so.</summary>
-    public static bool IsBeingStarted(PairObservation pair, SwitchEntry? last) =>
-        pair.EmptiedHolder is not null || last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
+    public static bool IsBeingStarted(PairObservation pair, SwitchEntry? last)
+    {
+        // The signs of a start can outlast it by months, so they count only while no member may be the holder.
+        var mayHaveHolder = pair.Voter is not null || Handover.Find(pair).FirstUnseen is not null;
+        var isStartOpen = last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
+        return !mayHaveHolder && (isStartOpen || pair.EmptiedHolder is not null);
+    }
 
     private static bool IsOpenFailover([NotNullWhen(true)] SwitchEntry? last) => last is { IsFailover: true } && last.IsOpen();
 

@@ -69,8 +69,9 @@ internal static class HostPolicy
             yield return PolicyJson.From("fromEntities", PolicyJson.Texts("all"), [PolicyJson.Port(68, Udp), PolicyJson.Port(546, Udp)]);
         }
 
-        PortRange[] udp = [spec.Policies.Gossip, .. ValidatorUdpPorts.ListAdditional(spec, ValidatorNodes.Find(spec))];
-        foreach (var rule in ValidatorTraffic.Rules(spec, udp.SelectMany(PodRouting.For(spec).WithoutTunnel)))
+        PortRange[] udp = [spec.Policies.Gossip, .. ClientPorts.ListAdditional(spec, ValidatorNodes.Find(spec), "udp")];
+        var tcp = ClientPorts.ListAdditional(spec, ValidatorNodes.Find(spec), "tcp");
+        foreach (var rule in ValidatorTraffic.Rules(spec, udp.SelectMany(PodRouting.For(spec).WithoutTunnel), tcp))
         {
             yield return rule;
         }

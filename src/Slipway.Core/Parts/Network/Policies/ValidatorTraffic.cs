@@ -8,16 +8,18 @@ internal static class ValidatorTraffic
     private const string Tcp = "TCP";
 
     /// <param name="udp">The UDP ports that are open to everybody.</param>
-    public static IEnumerable<JsonNode> Rules(ClusterSpec spec, IEnumerable<PortRange> udp)
+    /// <param name="additionalTcp">The TCP ports that are open to everybody, apart from those of gossip.</param>
+    public static IEnumerable<JsonNode> Rules(ClusterSpec spec, IEnumerable<PortRange> udp, IEnumerable<PortRange>? additionalTcp = null)
     {
         var policies = spec.Policies;
+        var tcp = GossipOnTcp(policies).Concat(additionalTcp ?? []);
         yield return Icmp();
 
         // The gossip port answers on TCP as well: other validators ask it for their own address and for reachable ports.
         yield return PolicyJson.From(
             "fromEntities",
             PolicyJson.Texts("all"),
-            [.. udp.Select(range => PolicyJson.Port(range, "UDP")), .. GossipOnTcp(policies).Select(range => PolicyJson.Port(range, Tcp))]
+            [.. udp.Select(range => PolicyJson.Port(range, "UDP")), .. tcp.Select(range => PolicyJson.Port(range, Tcp))]
         );
         yield return PolicyJson.From(
             "fromEndpoints",

@@ -8,9 +8,6 @@ namespace Slipway.Core.Validators;
 /// </summary>
 internal static class RestartWindow
 {
-    /// <summary>The methods without which no window can be found.</summary>
-    public static IReadOnlyList<string> RpcMethods { get; } = ["getLeaderSchedule", "getVoteAccounts"];
-
     /// <summary>Half of Agave's shortest slot (runtime/src/slot_params.rs). A gap that lasts even so needs no measuring.</summary>
     public static readonly TimeSpan ShortestSlot = TimeSpan.FromMilliseconds(100);
 

@@ -85,7 +85,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             return Error(option, $"is unknown to Agave {_request.Version}", expected, hint);
         }
 
-        if (BuildFindings.Accepts(pod, option))
+        if (BuildFindings.MayHaveKept(pod, option))
         {
             return null;
         }

@@ -8,8 +8,16 @@ namespace Slipway.Core.Validators;
 /// <summary>Checks a pod's options against its <see cref="ClientBuild"/>.</summary>
 internal static class BuildFindings
 {
+    /// <summary>True if the pod may run a fork that has kept an option which Agave has removed.</summary>
+    public static bool MayHaveKept(FinalPod pod, AgaveOption option)
+    {
+        var optionsOfForks = ClientBuild.AllOptions.Keys.Except(AgaveOptionHistory.Removed.Keys);
+        var mayBeGuessedWrongly = pod.Request.NamedBuild is null && optionsOfForks.Any(pod.Has);
+        return Accepts(pod, option) || (mayBeGuessedWrongly && ClientBuild.AllOptions.ContainsKey(option.Name));
+    }
+
     /// <summary>True if the pod's build has the option, or is unknown and may have it like one of the known builds.</summary>
-    public static bool Accepts(FinalPod pod, AgaveOption option)
+    private static bool Accepts(FinalPod pod, AgaveOption option)
     {
         var build = pod.Request.Build;
         var options = build == ClientBuild.Other ? ClientBuild.AllOptions : build.Options;
@@ -44,14 +52,17 @@ internal static class BuildFindings
     private static PodFinding? CheckKnown(FinalPod pod, AgaveOption option)
     {
         var request = pod.Request;
-        if (option.IsKnown || Accepts(pod, option))
+        var isAddedBySlipway = pod.Origins.ElementAtOrDefault(option.Position) is { Key: "cluster" };
+        if (option.IsKnown || isAddedBySlipway || Accepts(pod, option))
         {
             return null;
         }
 
         var owners = ClientBuild.OfAgave.Where(build => build.Options.ContainsKey(option.Name)).ToList();
-        var wasInAgave = AgaveOptionHistory.Removed.ContainsKey(option.Name);
-        if (owners.Count > 0 && !wasInAgave)
+        var isStillInAgave =
+            AgaveOptionHistory.Removed.TryGetValue(option.Name, out var removed)
+            && request.Version?.IsAtLeast(removed.Major, removed.Minor) != true;
+        if (owners.Count > 0 && !isStillInAgave)
         {
             return Warning(
                 option,
@@ -72,27 +83,52 @@ internal static class BuildFindings
         return Warning(option, $"is not an option that Slipway knows{consequence}", null, similar ?? SuggestBuildKey(pod));
     }
 
-    /// <summary>Warns if a voting validator lacks options that its build needs, and that Slipway does not add.</summary>
+    /// <summary>Warns if a voting validator lacks options that its build needs.</summary>
     public static IEnumerable<PodFinding> CheckRequired(FinalPod pod)
     {
         var build = pod.Request.Build;
         var votes = pod.Has("--vote-account") && !pod.CommandLine.Contains("--no-voting");
-        if (!votes || build.Required is not { } required)
+        if (!votes)
         {
             yield break;
         }
 
-        var implied = ListKeys(pod.Validator?.Cluster).Select(key => key.Option);
-        var missing = required.Names.Except(implied).Where(name => !pod.Has(name)).ToList();
-        if (missing.Count > 0)
+        if (build.Required is { } required && FindMissing(pod, required.Names) is [_, ..] missing)
+        {
+            var hint = missing is [Commission] ? $"add your share of the tips, such as {Commission}=800 for 8 %" : required.Hint;
+            yield return Warning(
+                "arguments",
+                $"the validator votes, and {build.Title} then {required.Consequence} without {string.Join(", ", missing)}",
+                "all options that this build requires",
+                SuggestBuildKey(pod) is { } ofBuild ? $"{hint}. {ofBuild}" : hint
+            );
+        }
+        else if (build == ClientBuild.Other && All.Any(pod.Has) && FindMissing(pod, All) is [_, ..] missingForTips)
         {
             yield return Warning(
                 "arguments",
-                $"{build.Title} votes here, and {required.Consequence} without {string.Join(", ", missing)}",
-                "all options that this build requires",
-                missing is [Commission] ? $"add your share of the tips, such as {Commission}=800 for 8 %" : required.Hint
+                $"the validator has only some of Jito's options for tips, and lacks {string.Join(", ", missingForTips)}",
+                "all of these options, or none"
             );
         }
+    }
+
+    /// <summary>Warns of an image whose name suggests that it has no build of Agave.</summary>
+    public static IEnumerable<PodFinding> CheckImage(FinalPod pod)
+    {
+        var name = pod.Request.Image.Split('/')[^1];
+        if (pod.Request.NamedBuild is null && name.Contains("dancer", StringComparison.OrdinalIgnoreCase))
+        {
+            yield return Warning("image", ValidatorFindings.NoFiredancerManifest, "a build of Agave", ValidatorFindings.FiredancerHint);
+        }
+    }
+
+    /// <summary>Leaves out Jito's keys if Slipway will add them as soon as the commission is there.</summary>
+    private static List<string> FindMissing(FinalPod pod, IEnumerable<string> required)
+    {
+        var addsKeys = pod.Request.NamedBuild != ClientBuild.Other;
+        var added = addsKeys ? ListKeys(pod.Validator?.Cluster).Select(key => key.Option) : [];
+        return [.. required.Except(added).Where(name => !pod.Has(name))];
     }
 
     /// <returns>Null if the spec names the build already, or if the pod is not from the spec.</returns>

@@ -147,7 +147,7 @@ internal static class SpecValidatorFindings
             }
 
             yield return argument.Word!.IsOfScript
-                ? Error(option, message, Expected, "single quotes keep a dollar sign as it is")
+                ? Error(option, message, Expected, "Slipway runs no $(command), so write its result; single quotes keep a literal '$'")
                 : Warning(option, $"{message}, so the client gets the text as it is", Expected);
         }
 

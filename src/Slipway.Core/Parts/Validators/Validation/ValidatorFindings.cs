@@ -7,6 +7,10 @@ namespace Slipway.Core.Validators;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorFindings
 {
+    internal const string NoFiredancerManifest = "Slipway writes no manifest for Firedancer, which needs a config file of its own";
+
+    internal const string FiredancerHint = "docs/reference/validators.md#firedancer explains what a pod of your own needs for it";
+
     /// <summary>The findings about the node, and when it can run a validator, those about the request.</summary>
     /// <param name="file">The name of cluster.yaml in findings.</param>
     public static IReadOnlyList<Diagnostic> Check(ClusterSpec spec, NodeSpec node, ValidatorRequest request, string file) =>
@@ -30,6 +34,7 @@ public static class ValidatorFindings
             [
                 .. ofNode,
                 .. CheckDefaults(pod),
+                .. BuildFindings.CheckImage(pod),
                 .. AgaveVersions.Check(pod.Request),
                 .. new ArgumentFindings(pod).Find(),
                 .. BuildFindings.CheckRequired(pod),
@@ -149,10 +154,7 @@ public static class ValidatorFindings
     {
         if (node.Client == ValidatorClient.Firedancer)
         {
-            return (
-                "Slipway writes no manifest for Firedancer, which needs a config file of its own",
-                "docs/reference/validators.md#firedancer explains what a pod of your own needs for it"
-            );
+            return (NoFiredancerManifest, FiredancerHint);
         }
 
         var hint =

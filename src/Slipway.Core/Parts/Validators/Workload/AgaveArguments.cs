@@ -95,7 +95,7 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
         }
 
         var hasVoteAccount = (Find("--vote-account") ?? Find("--check-vote-account")) is not null;
-        if (node.Client == ValidatorClient.Rpc || (request.Build.HasTips && !hasVoteAccount))
+        if (node.Client == ValidatorClient.Rpc || (request.AssumesThatItVotes && !hasVoteAccount))
         {
             yield return "--no-voting";
         }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Configs.Generation;
 
 namespace Slipway.Core.Validators;
 
@@ -110,8 +111,9 @@ internal sealed class NodeCommandLine
     private static bool NeedsTipKeys(ValidatorSpec validator, List<Argument> given)
     {
         var build = ClientBuild.Choose(validator.Build, validator.Image);
-        var isUnidentified = validator.Build is null && build.Options.Count == 0;
-        return (build.HasTips || isUnidentified) && Parse(given).Any(option => option.Name == TipOptions.Commission);
+        var isHarmonicWithoutTips = build == ClientBuild.Harmonic && Images.VersionOf(validator.Image) is not null;
+        var mayHaveTips = validator.Build is null ? !isHarmonicWithoutTips : build.HasTips;
+        return mayHaveTips && Parse(given).Any(option => option.Name == TipOptions.Commission);
     }
 
     private static IEnumerable<Argument> ListKnownValidators(ValidatorSpec validator, List<Argument> given) =>

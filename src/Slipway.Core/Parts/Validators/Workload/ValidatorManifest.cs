@@ -132,6 +132,10 @@ public sealed record ValidatorRequest
 
     internal ClientBuild Build => ClientBuild.Choose(NamedBuild, Image);
 
+    /// <summary>Jito's build does so unless it gets --no-voting. Guessing this for more images would restart their running pods.</summary>
+    internal bool AssumesThatItVotes =>
+        NamedBuild is null ? Image.Contains(ClientBuild.Jito.Name, StringComparison.OrdinalIgnoreCase) : Build.HasTips;
+
     /// <summary>MINIMUM_VALIDATOR_PORT_RANGE_WIDTH of Agave's net-utils, and the range's last port, which is not used.</summary>
     internal int LeastPorts =>
         IsAtLeast(4, 1) ? PolicySpec.MinGossipPorts

@@ -1,3 +1,4 @@
+using Slipway.Core.Daemon;
 using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
@@ -11,6 +12,7 @@ internal sealed class FailoverGuard(
     Outage outage,
     ClusterSpec spec,
     ValidatorRpcFinder clients,
+    DaemonRecords records,
     EffectRecorder effects,
     IPowerFence? fence,
     Action<ValidatorNews> notify,
@@ -40,7 +42,7 @@ internal sealed class FailoverGuard(
         Outage outage,
         IPowerFence? fence,
         Action<ValidatorNews> notify
-    ) => new(first, outage, run.Desired.Spec, ValidatorRpcFinder.For(run), run.Effects, fence, notify, run.Ports.Time);
+    ) => new(first, outage, run.Desired.Spec, ValidatorRpcFinder.For(run), new(run.Kubernetes), run.Effects, fence, notify, run.Ports.Time);
 
     /// <summary>
     /// Runs the switch, and cancels it if the target's replay stalls. A switch can be cancelled at any step, and its own timeouts are too
@@ -60,7 +62,7 @@ internal sealed class FailoverGuard(
         await switching;
     }
 
-    public void ThrowIfOver(PairObservation pair)
+    public async Task ThrowIfOverAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         if (HasBegun)
         {
@@ -70,6 +72,10 @@ internal sealed class FailoverGuard(
         // A target that has become the holder is no witness of the outage.
         var witness = pair.Voter?.Node == outage.Target ? null : pair.On(outage.Target);
         ThrowUnlessOutageLasts(pair, witness?.Votes, holderSlot: pair.Voter?.Votes?.Slot);
+        if (await records.FindAsync(cancellationToken) is { Pause: not null })
+        {
+            throw Unconfirmed("the daemon is paused");
+        }
     }
 
     public void Begin()

@@ -32,11 +32,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     /// <summary>True once this leader has found no switch to close in the history since the last outage.</summary>
     private bool _isHistoryClosed;
 
-    /// <summary>True while a failover runs, which may first have to wait for the validator's lock.</summary>
-    private bool _isFailingOver;
-
-    /// <summary>True once the running failover has sent a message. From then on, it reports the validator's state itself.</summary>
-    private volatile bool _isFailoverAnnounced;
+    /// <summary>A running failover writes this field, while the watch reads it.</summary>
+    private volatile FailoverStage _failover;
 
     /// <summary>Lists the latest reports of all nodes, because a node outside the pair may run with the same identity.</summary>
     public Func<IReadOnlyList<ValidatorReport>> ListReports { get; init; } = () => [];
@@ -91,7 +88,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var (sets, asked) = await time.AskAsync(() => poll.RunAsync(cancellationToken));
         TrackVotes(sets, began);
         TrackOutage(leads);
-        if (_isFailoverAnnounced)
+        if (_failover == FailoverStage.Announced)
         {
             return new(s_interval);
         }
@@ -170,7 +167,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var pass = new WatchPass(UsualInterval(validator));
         var readOnly = runner.ReadOnlyContext();
         var wasBackingOff = _backoff.Current is not null;
-        var mayAttempt = leads && validator.Failover != FailoverMode.Off && !wasBackingOff && !_isFailingOver;
+        var mayAttempt = leads && validator.Failover != FailoverMode.Off && !wasBackingOff && _failover == FailoverStage.None;
         if (!await IsObservationDueAsync(validator, readOnly, leads, mayAttempt, cancellationToken))
         {
             return pass;
@@ -213,7 +210,11 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
 
     private void ReportStep(ValidatorNews step)
     {
-        _isFailoverAnnounced = _isFailingOver;
+        if (_failover == FailoverStage.Waiting)
+        {
+            _failover = FailoverStage.Announced;
+        }
+
         _news.ReportAction(step);
     }
 
@@ -262,15 +263,14 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     {
         AttemptResult result;
         var wasInOutage = _isInOutage;
-        _isFailingOver = true;
+        _failover = FailoverStage.Waiting;
         try
         {
             result = await loop.RunFailoverAsync(failOverAsync, s_interval, cancellationToken);
         }
         finally
         {
-            _isFailingOver = false;
-            _isFailoverAnnounced = false;
+            _failover = FailoverStage.None;
         }
 
         // If the votes have resumed meanwhile, the next poll must still end this attempt's backoff.
@@ -336,7 +336,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var mayFailOver = validator.Failover != FailoverMode.Off && condition.NeedsSwitch && hasReadySpare;
 
         // Only the leader knows whether an operator has to switch, and only once its failover has ended.
-        if (mayFailOver && (!leads || _isFailingOver))
+        if (mayFailOver && (!leads || _failover != FailoverStage.None))
         {
             condition = condition.WithoutSwitch();
         }
@@ -349,7 +349,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             IsBeingStarted = await IsBeingStartedAsync(validator, readOnly, pair, cancellationToken),
             IsInDoubt = mayFailOver && leads,
         };
-        if (!_isFailoverAnnounced)
+        if (_failover != FailoverStage.Announced)
         {
             _news.NoteState(condition, asked, context);
         }
@@ -389,6 +389,17 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         }
 
         return condition.WithApproval(ListApprovals());
+    }
+
+    private enum FailoverStage
+    {
+        None,
+
+        /// <summary>A failover runs, but may still wait for the validator's lock. The watch keeps reporting the state.</summary>
+        Waiting,
+
+        /// <summary>The failover has sent a message, and reports the state itself until it ends.</summary>
+        Announced,
     }
 }
 

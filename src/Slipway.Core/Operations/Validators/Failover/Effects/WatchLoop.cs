@@ -46,7 +46,6 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
                 pass = await TryWatchAsync(cancellationToken) ?? pass;
                 if (pass.FailOverAsync is not null)
                 {
-                    await interruption.CancelAsync();
                     return pass;
                 }
             }
@@ -54,6 +53,7 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         finally
         {
             // The repair holds the validator's lock until it has ended, so a failover must not start before.
+            await interruption.CancelAsync();
             await repairing.ConfigureAwait(Quietly);
         }
 

@@ -102,22 +102,29 @@ internal static class FirewallFacts
             ]
             : [];
 
-    /// <summary>Creates the rule for the fixed ports of a client such as Firedancer.</summary>
-    public static IEnumerable<YamlMappingNode> ClientPorts(ClusterSpec spec, NodeSpec node)
+    /// <summary>Creates the rules for the fixed ports of a client such as Firedancer.</summary>
+    public static IEnumerable<YamlMappingNode> ForClientPorts(ClusterSpec spec, NodeSpec node)
     {
-        var ports = ValidatorUdpPorts.ListAdditional(spec, [node]);
-        if (ports.Count == 0 || !TalosFirewall.IsOn(spec, node) || !ValidatorNodes.Contains(node))
+        if (!TalosFirewall.IsOn(spec, node) || !ValidatorNodes.Contains(node))
         {
-            yield break;
+            return [];
         }
 
-        var opened = ports.SelectMany(PodRouting.For(spec).WithoutTunnel);
-        yield return Tree.Document(
-            "NetworkRuleConfig",
-            ("name", Tree.Text("slipway-client-udp")),
-            ("portSelector", Tree.Map(("ports", Tree.List(opened.Select(Ports))), ("protocol", Tree.Text("udp")))),
-            ("ingress", Everybody(spec))
-        );
+        List<PortRange> udp = [.. ClientPorts.ListAdditional(spec, [node], "udp").SelectMany(PodRouting.For(spec).WithoutTunnel)];
+        return [.. CreateRule("udp", udp), .. CreateRule("tcp", ClientPorts.ListAdditional(spec, [node], "tcp"))];
+
+        IEnumerable<YamlMappingNode> CreateRule(string protocol, IReadOnlyList<PortRange> ports)
+        {
+            if (ports.Count > 0)
+            {
+                yield return Tree.Document(
+                    "NetworkRuleConfig",
+                    ("name", Tree.Text($"slipway-client-{protocol}")),
+                    ("portSelector", Tree.Map(("ports", Tree.List(ports.Select(Ports))), ("protocol", Tree.Text(protocol)))),
+                    ("ingress", Everybody(spec))
+                );
+            }
+        }
     }
 
     /// <summary>The rules for <c>policies.open</c>. Talos has none for GRE.</summary>

@@ -19,7 +19,7 @@ internal static class NodePatches
             .. InstallPatch.For(config, request),
             .. ClusterSettings(config, request),
             .. FirewallFacts.DnsForPool(request.Spec, request.Node),
-            .. FirewallFacts.ClientPorts(request.Spec, request.Node),
+            .. FirewallFacts.ForClientPorts(request.Spec, request.Node),
             .. FirewallFacts.Openings(request.Spec, request.Node),
             .. FirewallFacts.TalosApiForDaemon(request.Spec, request.Node),
         ];

@@ -109,7 +109,7 @@ internal static class PatchVariables
                     : AgentConfigJson.Render(
                         request.Spec,
                         request.Node,
-                        ValidatorUdpPorts.ListFiltered(request.Spec, request.Node).SelectMany(PodRouting.For(request.Spec).ToFilter)
+                        ClientPorts.ListFiltered(request.Spec, request.Node).SelectMany(PodRouting.For(request.Spec).ToFilter)
                     )
             );
             if (request.StakeList is { } list)

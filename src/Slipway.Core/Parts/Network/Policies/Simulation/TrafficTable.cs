@@ -129,8 +129,10 @@ public static class TrafficTable
         [
             new("gossip", spec.Policies.Gossip, Transport.Udp),
             new("gossip", spec.Policies.Gossip, Transport.Tcp),
-            .. from ports in ValidatorUdpPorts.ListAdditional(spec, ValidatorNodes.Find(spec))
+            .. from ports in ClientPorts.ListAdditional(spec, ValidatorNodes.Find(spec), "udp")
             select new TrafficPort("validator", ports, Transport.Udp),
+            .. from ports in ClientPorts.ListAdditional(spec, ValidatorNodes.Find(spec), "tcp")
+            select new TrafficPort("validator", ports, Transport.Tcp),
             new("RPC", spec.Policies.Rpc, Transport.Tcp),
         ];
         var opened =

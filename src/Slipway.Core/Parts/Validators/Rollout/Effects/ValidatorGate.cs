@@ -322,10 +322,9 @@ internal sealed class ValidatorGate(
 
         var rpc = await clients.FindAsync(node, cancellationToken);
         var build = ClientBuild.ForClient(node.Client);
-        var missing = await rpc.FindMissingMethodsAsync(build.MissingRpcMethods, cancellationToken);
-        if (missing.Intersect(RestartWindow.RpcMethods).ToList() is [_, ..] needed)
+        if (await rpc.FindMissingMethodsAsync(build.MissingRpcMethods, cancellationToken) is [_, ..] missing)
         {
-            throw GateTexts.LacksMethods(node, build, needed);
+            throw GateTexts.LacksMethods(node, build, missing);
         }
 
         var (busy, asked) = await clock.AskAsync(() => rpc.FindObstacleAsync(Options, cancellationToken));

@@ -165,7 +165,7 @@ internal sealed class SwitchLoop(
 
     private async Task<MoveResult> MoveAsync(PairObservation pair, Asked asked, CancellationToken cancellationToken)
     {
-        request.Guard.ThrowIfOver(pair);
+        await request.Guard.ThrowIfOverAsync(pair, cancellationToken);
         var (target, other) = await ChooseTargetAsync(pair, cancellationToken);
         var move = Handover.NextMove(course.StateOf(pair, target), course.StateOf(pair, other));
         if (await DelayIfNeededAsync(move, pair, asked, target, other, cancellationToken) is { } delay)

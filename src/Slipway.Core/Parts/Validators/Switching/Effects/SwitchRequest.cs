@@ -66,8 +66,8 @@ internal interface ISwitchGuard
     Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken);
 
     /// <summary>Checks each observation before the first move, because another run may have held the lock in between.</summary>
-    /// <exception cref="SlipwayException">The observation does not show the outage.</exception>
-    void ThrowIfOver(PairObservation pair);
+    /// <exception cref="SlipwayException">The observation does not show the outage, or the daemon has been paused.</exception>
+    Task ThrowIfOverAsync(PairObservation pair, CancellationToken cancellationToken);
 
     /// <summary>Announces the failover. The caller holds the validator's lock, and is about to make a move.</summary>
     void Begin();
@@ -91,7 +91,7 @@ internal sealed class AttendedGuard(IReadOnlyList<string> switchedOff) : ISwitch
     public Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken) =>
         runSwitch(cancellationToken);
 
-    public void ThrowIfOver(PairObservation pair) { }
+    public Task ThrowIfOverAsync(PairObservation pair, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Begin() { }
 
