@@ -23,7 +23,7 @@ internal static partial class MetricReference
             .Add("[Run the daemon](../how-to/run-the-daemon.md#set-up-alerts-and-dashboards) shows how to get these into Prometheus.")
             .Add("## Alerts")
             .Add("An uppercase word, such as NODE or VALUE, is a placeholder for one of the alert's labels or for its value.")
-            .AddTable(["Alert", "Severity", "Summary", "What to do", "Fires when"], MonitoringFilesTests.Rules().Select(DescribeAlert))
+            .AddTable(["Alert", "Severity", "Summary", "What to do", "Fires when"], AlertRules.Read().Select(DescribeAlert))
             .Add("## Metrics of the daemon")
             .Add("`slipway serve` exposes these metrics at `127.0.0.1:9469/metrics`. Validator metrics have the label `node`.")
             .AddTable(columns, DescribeMetrics(Encoding.UTF8.GetString(served.ToArray())))

@@ -67,10 +67,10 @@ public sealed partial class CriteriaTests
             }
         ),
         ["xdp.priorities: not in the stake table"] = Both(
-            WithTrial(PriorityTrialTests.Trial()),
+            WithTrial(SampleTrials.Trial()),
             OnFilter(filter => filter with { Stake = new(AgeSeconds: 1, HasNode: false) })
         ),
-        ["xdp.priorities: a pod sent twice its rate limit"] = WithTrial(PriorityTrialTests.Trial(lost: 10, strangers: 40_000_000)),
+        ["xdp.priorities: a pod sent twice its rate limit"] = WithTrial(SampleTrials.Trial(lost: 10, strangers: 40_000_000)),
         ["xdp.limits: none was dropped over a rate limit"] = OnTrialEnd(status =>
             status with
             {
@@ -148,12 +148,7 @@ public sealed partial class CriteriaTests
         ["xdp.priorities: the node's own losses"] = OnTrialEnd(status => status with { Observation = new(Seconds: 80) }),
         ["xdp.priorities: agent restarted"] = OnTrialEnd(status => status with { Observation = status.Observation! with { Seconds = 1 } }),
         ["xdp.limits: the packet loss of staked senders"] = OnTrialEnd(status => status with { Observation = new(Seconds: 1) }),
-        ["xdp.limits: agent restarted"] = WithTrial(
-            PriorityTrialTests.Trial() with
-            {
-                Before = ProvenCluster.Filter(0, packets: 1_000_000),
-            }
-        ),
+        ["xdp.limits: agent restarted"] = WithTrial(SampleTrials.Trial() with { Before = ProvenCluster.Filter(0, packets: 1_000_000) }),
         ["performance.bandwidth-manager: timed out"] = OnNode(node => node with { Status = new("status", null, "timed out") }),
         ["performance.cpu-affinity: cpu.layout"] = OnCheck("cpu.layout", CheckOutcome.Unknown),
         ["performance.measured: Latency: not measured"] = WithFigure(new("latency", "Latency", "ms") { AtMost = 1 }),
@@ -318,7 +313,7 @@ public sealed partial class CriteriaTests
 
     private static Fault OnTrialEnd(Func<FilterStatus, FilterStatus> change)
     {
-        var trial = PriorityTrialTests.Trial();
+        var trial = SampleTrials.Trial();
         return WithTrial(trial with { After = change(trial.After) });
     }
 }

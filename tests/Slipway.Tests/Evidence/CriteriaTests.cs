@@ -99,8 +99,8 @@ public sealed partial class CriteriaTests
                 Interfaces = [new("eth0", "own", "driver", null) { RxPackets = 5000 }],
             }
         ),
-        ["xdp.limits: staked over a limit"] = OnNode(node => node with { Trial = Told(PriorityTrialTests.Trial(lost: 1)) }),
-        ["xdp.priorities: equal loss"] = OnNode(node => node with { Trial = Told(PriorityTrialTests.Trial(lost: 5000)) }),
+        ["xdp.limits: staked over a limit"] = OnNode(node => node with { Trial = Told(SampleTrials.Trial(lost: 1)) }),
+        ["xdp.priorities: equal loss"] = OnNode(node => node with { Trial = Told(SampleTrials.Trial(lost: 5000)) }),
         ["xdp.priorities: silent"] = OnFilter(filter => filter with { Stake = new FilterStake(null, false) }),
         ["xdp.priorities: stranger"] = OnFilter(filter => filter with { Stake = new FilterStake(1, false) }),
         ["performance.socket-lb"] = OnStatus(status => status with { SocketLoadBalancing = false }),
@@ -171,7 +171,7 @@ public sealed partial class CriteriaTests
             }
         ),
         ["policies.violations: silent node"] = OnTrace(trace => trace with { Shown = Answer.NotAsked<Flow>() }),
-        ["xdp.priorities: one staked packet"] = OnNode(node => node with { Trial = Told(PriorityTrialTests.Trial(staked: 1)) }),
+        ["xdp.priorities: one staked packet"] = OnNode(node => node with { Trial = Told(SampleTrials.Trial(staked: 1)) }),
         ["node.kernel: a check is missing"] = OnNode(node =>
             node with
             {

@@ -168,7 +168,7 @@ public sealed class GuardTrialTests
             Task.FromResult<IReadOnlyDictionary<string, FileContent>>(
                 new Dictionary<string, FileContent>
                 {
-                    [PortLimits.File] = FileContent.FromText(PriorityTrialTests.Tables("Gossip", limit)),
+                    [PortLimits.File] = FileContent.FromText(SampleTrials.Tables("Gossip", limit)),
                     [FilterExtension.StatusFile] = FileContent.FromText(
                         $$"""
                         {

@@ -28,7 +28,7 @@ public sealed class PriorityTrialTests
     [InlineData(10_000, 0, 40_000, 20_000, 11, EvidenceOutcome.Unknown, "the node lost 11 more")]
     public void The_losses_decide(uint staked, uint lost, uint strangers, uint dropped, int missed, EvidenceOutcome outcome, string told)
     {
-        var line = Evaluate(Trial(staked, lost, strangers, dropped, missed));
+        var line = Evaluate(SampleTrials.Trial(staked, lost, strangers, dropped, missed));
 
         Assert.Equal(outcome, line.Outcome);
         Assert.Contains(told, line.Proofs[0].Value, StringComparison.Ordinal);
@@ -42,13 +42,13 @@ public sealed class PriorityTrialTests
         Assert.True(line.Skipped);
         Assert.StartsWith("not measured", line.Proofs[0].Value, StringComparison.Ordinal);
         Assert.Contains("--provoke-guard", line.Proofs[0].Value, StringComparison.Ordinal);
-        Assert.True(Evaluate(Trial() with { Datagrams = null }).Skipped);
+        Assert.True(Evaluate(SampleTrials.Trial() with { Datagrams = null }).Skipped);
     }
 
     [Fact]
     public void A_guard_that_only_the_load_has_armed_proves_nothing()
     {
-        var trial = Trial();
+        var trial = SampleTrials.Trial();
         var (before, after) = (Read(arms: 0), Read(arms: 1));
 
         var line = Evaluate(trial with { Before = trial.Before with { Guard = before }, After = trial.After with { Guard = after } });
@@ -62,7 +62,7 @@ public sealed class PriorityTrialTests
     [Fact]
     public void A_quarantined_packet_is_not_lost()
     {
-        var trial = Trial(strangers: 30_000);
+        var trial = SampleTrials.Trial(strangers: 30_000);
         FilterCounter[] counters = [.. trial.After.Counters!, new("Unknown", "Quarantine", "QuarantineSource", 10_000) { Role = "Gossip" }];
 
         var line = Evaluate(trial with { After = trial.After with { Counters = counters } });
@@ -77,7 +77,7 @@ public sealed class PriorityTrialTests
     [InlineData("Vote", 1000, false, "")]
     public void The_load_follows_the_limit_in_force_and_is_never_a_flood(string role, int limit, bool hasQuarantine, string command)
     {
-        var load = PriorityTrial.PlanLoad(PortLimits.Read(Tables(role, limit))!, IPAddress.Parse("10.0.0.1"), hasQuarantine);
+        var load = PriorityTrial.PlanLoad(PortLimits.Read(SampleTrials.Tables(role, limit))!, IPAddress.Parse("10.0.0.1"), hasQuarantine);
 
         Assert.Equal(command, string.Join(' ', load?.Arguments ?? []));
     }
@@ -112,39 +112,6 @@ public sealed class PriorityTrialTests
 
         Assert.Equal(rate, load?.Arguments[3]);
     }
-
-    /// <summary>By default this trial proves both limits and priority.</summary>
-    internal static GuardTrial Trial(uint staked = 10_000, uint lost = 0, uint strangers = 40_000, uint dropped = 20_000, int missed = 0)
-    {
-        var before = new FilterStatus
-        {
-            Guard = new(false, 0),
-            Observation = new(60) { Lost = new(7, 0, 0) },
-        };
-        var after = new FilterStatus
-        {
-            Guard = new(true, 1),
-            Observation = new(80) { Lost = new(507, 0, missed) },
-            Counters =
-            [
-                new("Staked", "Pass", "Accepted", staked - lost) { Role = "Tvu" },
-                new("Staked", "Drop", "ClassLimit", lost) { Role = "Tvu" },
-                new("Unknown", "Pass", "Accepted", strangers - dropped) { Role = "Gossip" },
-                new("Unknown", "Drop", "SourceLimit", dropped) { Role = "Gossip" },
-                new("Unknown", "Drop", "SourceLimit", 2000) { Role = "Rpc" },
-                new("Unknown", "Pass", "NotGuarded", 90_000) { Role = "None" },
-            ],
-        };
-        return new GuardTrial(before, after, Sent: 2000) { Datagrams = 40_000, Overflowed = 500 };
-    }
-
-    internal static string Tables(string role, int limit) =>
-        $$"""
-            {
-              "ports": [{"protocol": "udp", "first": 8000, "role": "Tvu"}, {"protocol": "udp", "first": 8001, "role": "{{role}}"}],
-              "limits": [{"role": "{{role}}", "group": "Unknown", "sourceRate": {{limit}}, "sourceBurst": 2048}]
-            }
-            """;
 
     private static EvidenceLine Evaluate(GuardTrial? trial)
     {

@@ -134,7 +134,7 @@ internal static class ProvenCluster
             ValidatorCpus = Told(new CpuPlacement(CpuSet.Parse("4-11"), 8, CpuSet.Parse("4-11"))),
             ExportSize = Told("4096"),
             Filter = Told<IReadOnlyList<FilterStatus>>([Filter(0, 10), Filter(10, 20)]),
-            Trial = name == "w1" ? Told(PriorityTrialTests.Trial()) : null,
+            Trial = name == "w1" ? Told(SampleTrials.Trial()) : null,
             Checks =
             [
                 .. (

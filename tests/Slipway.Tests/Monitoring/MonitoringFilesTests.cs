@@ -43,7 +43,7 @@ public sealed partial class MonitoringFilesTests
     {
         var tested = File.ReadAllText(Path.Combine(s_prometheus, "rules.test.yaml"));
 
-        Assert.All(Rules(), rule => Assert.Contains($"{{alertname=\"{rule["alert"]}\"}}", tested, StringComparison.Ordinal));
+        Assert.All(AlertRules.Read(), rule => Assert.Contains($"{{alertname=\"{rule["alert"]}\"}}", tested, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -70,7 +70,11 @@ public sealed partial class MonitoringFilesTests
             .Append("ALERTS")
             .ToHashSet();
 
-        var asked = Rules().Select(rule => rule["expr"].ToString()).Concat(Dashboards().SelectMany(Queries)).SelectMany(PromQl.Metrics);
+        var asked = AlertRules
+            .Read()
+            .Select(rule => rule["expr"].ToString())
+            .Concat(Dashboards().SelectMany(Queries))
+            .SelectMany(PromQl.Metrics);
 
         Assert.Empty(asked.Distinct().Except(served));
     }
@@ -118,20 +122,13 @@ public sealed partial class MonitoringFilesTests
 
         Assert.Equal("watch", rules["metadata"]["namespace"].ToString());
         Assert.Equal(
-            Rules().Count(),
+            AlertRules.Read().Count(),
             rules["spec"]["groups"].AllNodes.OfType<YamlMappingNode>().Count(node => node.Children.ContainsKey("alert"))
         );
         Assert.Equal(
             Dashboards().Select(dashboard => (string)dashboard["uid"]!).Order(),
             ((YamlMappingNode)dashboards["data"]).Children.Values.Select(text => (string)JsonNode.Parse(text.ToString())!["uid"]!).Order()
         );
-    }
-
-    internal static IEnumerable<YamlNode> Rules()
-    {
-        var yaml = new YamlStream();
-        yaml.Load(new StringReader(MonitoringFiles.All["prometheus/rules.yaml"]));
-        return ((YamlSequenceNode)yaml.Documents[0].RootNode["groups"]).SelectMany(group => (YamlSequenceNode)group["rules"]);
     }
 
     private static IEnumerable<JsonNode> Dashboards() =>

@@ -30,7 +30,7 @@ public sealed class NetworkFirstTests
 
         var first = NetworkFirst.Select(live, wanted, talos)!.Reveal();
 
-        var network = NodeNetworkTests.Read(first);
+        var network = NetworkText.Read(first);
         Assert.Contains(network.Links, link => link.Name == "eth0.4000");
         Assert.Equal("203.0.113.11 203.0.113.11", string.Join(' ', network.KubeletAddresses.Concat(network.EtcdAddresses)));
         Assert.Equal(ActionCost.Reboot, ApplyCost.Estimate(ConfigDiff.Between(first, wanted), talos));

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Core.Failures;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 
@@ -167,34 +166,5 @@ public sealed class ConditionPollerTests
         }
 
         await wait;
-    }
-}
-
-internal sealed class RecordingReporter : IReporter
-{
-    private readonly Lock _gate = new();
-    private readonly List<RunEvent> _events = [];
-
-    public Action<RunEvent>? OnEvent { get; set; }
-
-    public IReadOnlyList<RunEvent> Events
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return [.. _events];
-            }
-        }
-    }
-
-    public void Report(RunEvent runEvent)
-    {
-        lock (_gate)
-        {
-            _events.Add(runEvent);
-        }
-
-        OnEvent?.Invoke(runEvent);
     }
 }

@@ -73,7 +73,7 @@ public sealed class BootstrapTraps : IDisposable
     }
 
     [Theory, Trap(32)]
-    [MemberData(nameof(NodeRendererTests.EveryDialect), MemberType = typeof(NodeRendererTests))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void Trap_32_what_Talos_would_never_take_back_is_not_in_the_first_config(string talos, NodeRole role)
     {
         var config = new Rendered(NodeRenderer.Render(Rendered.Request(talos, role)));

@@ -19,7 +19,7 @@ public sealed class ConfigTraps
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory, Trap(11)]
-    [MemberData(nameof(NodeRendererTests.EveryDialect), MemberType = typeof(NodeRendererTests))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void Trap_11_rendering_onto_what_was_rendered_adds_nothing_and_a_JSON_patch_is_told_why_not(string talos, NodeRole role)
     {
         var request = Rendered.Request(talos, role) with
@@ -93,7 +93,7 @@ public sealed class ConfigTraps
     }
 
     [Theory, Trap(28)]
-    [MemberData(nameof(NodeRendererTests.EveryDialect), MemberType = typeof(NodeRendererTests))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void Trap_28_a_link_that_gets_an_MTU_keeps_its_DHCP(string talos, NodeRole role)
     {
         var config = new Rendered(

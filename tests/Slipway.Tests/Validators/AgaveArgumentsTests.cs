@@ -6,7 +6,7 @@ namespace Slipway.Tests.Validators;
 
 public sealed class AgaveArgumentsTests
 {
-    private static readonly (ClusterSpec Spec, NodeSpec Node) s_cluster = ValidatorManifestTests.Cluster(node => node);
+    private static readonly (ClusterSpec Spec, NodeSpec Node) s_cluster = SampleValidator.Cluster(node => node);
 
     [Theory]
     [InlineData("--limit-ledger-size 50000000", "--limit-ledger-size")]

@@ -67,10 +67,10 @@ public sealed class AppliedManifestTests
 
     private static async Task<string> WriteAsync(RehearsedCluster cluster, string ns)
     {
-        var (spec, node) = ValidatorManifestTests.Cluster(node => node);
+        var (spec, node) = SampleValidator.Cluster(node => node);
         var request = new ValidatorRequest { Image = "registry.example/agave:v3.1.8", Namespace = ns };
         var file = Path.Combine(cluster.Folder.FullName, "validator.yaml");
-        await File.WriteAllTextAsync(file, ValidatorManifestTests.Yaml(spec, node, request), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(file, SampleValidator.Yaml(spec, node, request), TestContext.Current.CancellationToken);
         return file;
     }
 

@@ -1,11 +1,9 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Slipway.Core.Cilium;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.MachineConfig.Diagnostics;
-using Slipway.Tests.Planning;
 
 namespace Slipway.Tests.Validators;
 
@@ -20,7 +18,7 @@ public sealed class ValidatorManifestTests
     [Fact]
     public void A_node_without_what_a_validator_needs_is_refused_with_the_key_to_change()
     {
-        var (spec, node) = Cluster(node => node with { Disks = new Dictionary<string, DataDiskSpec>() });
+        var (spec, node) = SampleValidator.Cluster(node => node with { Disks = new Dictionary<string, DataDiskSpec>() });
         spec = spec with { Policies = new PolicySpec() };
 
         Assert.Equal(
@@ -43,7 +41,7 @@ public sealed class ValidatorManifestTests
     [Fact]
     public void The_pod_has_the_profiles_CPUs_and_pages_and_only_its_clients_rights()
     {
-        var (spec, node) = Cluster(node => node);
+        var (spec, node) = SampleValidator.Cluster(node => node);
         Assert.Empty(ValidatorFindings.Check(spec, node, "cluster.yaml"));
         var pod = Pod(spec, node);
 
@@ -71,7 +69,7 @@ public sealed class ValidatorManifestTests
             Workload = CpuSet.Parse(workload),
             WholeCores = wholeCores,
         };
-        var (spec, node) = Cluster(node => node with { Layout = node.Layout! with { Cpus = cpus } });
+        var (spec, node) = SampleValidator.Cluster(node => node with { Layout = node.Layout! with { Cpus = cpus } });
 
         Assert.Equal(expected, (int?)Limits(Pod(spec, node), "containers")["cpu"]);
     }
@@ -84,7 +82,12 @@ public sealed class ValidatorManifestTests
     [InlineData(8, 6, null)]
     public void Memory_follows_the_machine(int machineGib, int giganticPages, string? expected)
     {
-        var (_, node) = Cluster(node => node with { Layout = node.Layout! with { HugePages = new() { Gigantic = giganticPages } } });
+        var (_, node) = SampleValidator.Cluster(node =>
+            node with
+            {
+                Layout = node.Layout! with { HugePages = new() { Gigantic = giganticPages } },
+            }
+        );
 
         Assert.Equal(expected, ValidatorMemory.Choose(node, machineGib * 1024L));
     }
@@ -92,7 +95,7 @@ public sealed class ValidatorManifestTests
     [Fact]
     public void The_pod_is_never_evicted_from_a_node_that_has_lost_the_API()
     {
-        var (spec, node) = Cluster(node => node with { Taints = new Dictionary<string, string>() });
+        var (spec, node) = SampleValidator.Cluster(node => node with { Taints = new Dictionary<string, string>() });
 
         Assert.Equal(
             [
@@ -106,7 +109,7 @@ public sealed class ValidatorManifestTests
     [Fact]
     public void Only_a_name_that_is_too_long_is_shortened_and_it_stays_unique()
     {
-        var (spec, node) = Cluster(node => node);
+        var (spec, node) = SampleValidator.Cluster(node => node);
         var name = new string('n', 52);
 
         Assert.Equal(name, Name(name));
@@ -119,7 +122,7 @@ public sealed class ValidatorManifestTests
     [Fact]
     public void Its_RPC_listens_to_others_only_when_policies_keep_strangers_away()
     {
-        var (spec, node) = Cluster(node => node);
+        var (spec, node) = SampleValidator.Cluster(node => node);
         const string open = "--rpc-bind-address=0.0.0.0";
         spec = spec with { Network = spec.Network with { OperatorCidrs = ["192.0.2.0/24"] } };
 
@@ -143,19 +146,19 @@ public sealed class ValidatorManifestTests
     [InlineData("v4.4.0", ValidatorClient.AgaveXdp, false)]
     public void XDP_is_switched_off_where_the_client_has_no_right_to_it(string tag, ValidatorClient client, bool isOff)
     {
-        var (spec, node) = Cluster(node => node with { Layout = node.Layout! with { Client = client } });
+        var (spec, node) = SampleValidator.Cluster(node => node with { Layout = node.Layout! with { Client = client } });
         var request = Request with { Image = $"registry.example:5000/agave:{tag}" };
 
-        Assert.Equal(isOff, Yaml(spec, node, request).Contains("--no-xdp", StringComparison.Ordinal));
+        Assert.Equal(isOff, SampleValidator.Yaml(spec, node, request).Contains("--no-xdp", StringComparison.Ordinal));
         request = request with { Arguments = ["--no-xdp"] };
-        Assert.Single(Regex.Matches(Yaml(spec, node, request), "--no-xdp"));
+        Assert.Single(Regex.Matches(SampleValidator.Yaml(spec, node, request), "--no-xdp"));
     }
 
     /// <summary>What the policies select has to be on the pod.</summary>
     [Fact]
     public void Policies_on_validators_pods_select_it()
     {
-        var (spec, node) = Cluster(node => node);
+        var (spec, node) = SampleValidator.Cluster(node => node);
         spec = spec with { Policies = spec.Policies with { ValidatorPods = new Dictionary<string, string> { ["app"] = "solana" } } };
 
         var labels = ValidatorManifest.Create(spec, node, Request)[^1].Content["spec"]!["template"]!["metadata"]!["labels"]!;
@@ -163,45 +166,6 @@ public sealed class ValidatorManifestTests
         Assert.Equal("solana", (string)labels["app"]!);
         Assert.True(ValidatorNodes.Contains(node));
     }
-
-    internal static (ClusterSpec Spec, NodeSpec Node) Cluster(Func<NodeSpec, NodeSpec> change)
-    {
-        var spec = Sample.Desired().Spec;
-        var node = change(
-            spec.Nodes.Single(node => node.Name == "w1") with
-            {
-                Taints = new Dictionary<string, string> { ["dedicated"] = "solana:NoSchedule" },
-                Disks = new Dictionary<string, DataDiskSpec>
-                {
-                    ["ledger"] = new() { Serial = "A" },
-                    ["accounts"] = new() { Serial = "B" },
-                },
-                Layout = new ProfileSpec
-                {
-                    Name = "epyc",
-                    Client = ValidatorClient.AgaveXdp,
-                    HugePages = new HugePagesSpec { Huge = 1024 },
-                    Cpus = new CpuLayoutSpec
-                    {
-                        Housekeeping = CpuSet.Parse("0-1"),
-                        Network = CpuSet.Parse("2-3"),
-                        Workload = CpuSet.Parse("4-31"),
-                    },
-                },
-            }
-        );
-        return (
-            spec with
-            {
-                Nodes = [.. spec.Nodes.Select(other => other.Name == node.Name ? node : other)],
-                Policies = new PolicySpec { Gossip = new PortRange(8000, 8030) },
-            },
-            node
-        );
-    }
-
-    internal static string Yaml(ClusterSpec spec, NodeSpec node, ValidatorRequest request) =>
-        string.Join("---\n", ValidatorManifest.Create(spec, node, request).Select(manifest => CiliumValues.ToYaml(manifest.Content)));
 
     private static JsonNode Pod(ClusterSpec spec, NodeSpec node) =>
         ValidatorManifest.Create(spec, node, Request)[^1].Content["spec"]!["template"]!["spec"]!;

@@ -41,7 +41,7 @@ public sealed class HostedInitTests
                 "bond0 Bond 1500 203.0.113.11/32 2001:db8:2::2/64 198.51.100.1/32> 0.0.0.0/0>198.51.100.1 ::/0>fe80::1",
                 "bond0.4000 Vlan 1400 10.7.0.11/24 10.8.0.0/16>10.7.0.1",
             ],
-            NodeNetworkTests.Describe(network)
+            NetworkText.Describe(network)
         );
         Assert.Equal([First, Second], network.Links[0].Lower);
         Assert.Equal("bond0.4000", network.ClusterLink!.Name);

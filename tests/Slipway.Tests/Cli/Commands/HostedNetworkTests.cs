@@ -122,9 +122,9 @@ public sealed class HostedNetworkTests
         var networks = new List<NodeNetwork>();
         foreach (var node in spec.Nodes)
         {
-            var (declared, read) = (spec.NetworkOf(node), NodeNetworkTests.Read(await RenderAsync(folder, node.Name), node.Address));
+            var (declared, read) = (spec.NetworkOf(node), NetworkText.Read(await RenderAsync(folder, node.Name), node.Address));
             // Members of a bond have documents of their own.
-            Assert.Equal(NodeNetworkTests.Describe(declared), NodeNetworkTests.Describe(read).Where(link => !link.Contains('-')));
+            Assert.Equal(NetworkText.Describe(declared), NetworkText.Describe(read).Where(link => !link.Contains('-')));
             Assert.Equivalent(declared.Settings, read.Settings, strict: true);
             Assert.Equal(declared.Sources, read.Sources);
             networks.Add(read);
@@ -135,13 +135,10 @@ public sealed class HostedNetworkTests
                 "eth0 Nic 1400 203.0.113.11/32 2001:db8::11/64 198.51.100.1/32> 0.0.0.0/0>198.51.100.1 ::/0>fe80::1",
                 "eth1 Nic 1400 10.7.0.11/24 10.8.0.0/16>10.7.0.1",
             ],
-            NodeNetworkTests.Describe(networks[0])
+            NetworkText.Describe(networks[0])
         );
         Assert.Equal("10.7.0.11", $"{Assert.Single(networks[0].EtcdAddresses)}");
-        Assert.Equal(
-            ["enp1837f68.4000 Vlan 1400 10.7.0.21/24"],
-            NodeNetworkTests.Describe(networks[1]).Where(link => link.Contains("Vlan"))
-        );
+        Assert.Equal(["enp1837f68.4000 Vlan 1400 10.7.0.21/24"], NetworkText.Describe(networks[1]).Where(link => link.Contains("Vlan")));
         Assert.Equal(["203.0.113.31/32", "10.7.0.0/24"], networks[2].Sources);
     }
 
@@ -157,7 +154,7 @@ public sealed class HostedNetworkTests
         var config = await RenderAsync(folder, "w2");
 
         Assert.Single(config.Split('\n'), line => line.Trim() == "routeMetric: 2048");
-        Assert.Equal(2, NodeNetworkTests.Read(config).Links.Count(link => link.Dhcp4));
+        Assert.Equal(2, NetworkText.Read(config).Links.Count(link => link.Dhcp4));
     }
 
     [Fact]
@@ -246,7 +243,7 @@ public sealed class HostedNetworkTests
             Hosted.Replace("11/32", "11/29").Replace("gateway6", "routes: [{destination: \"198.51.100.1/32\"}], gateway6")
         );
 
-        var link = NodeNetworkTests.Read(await RenderAsync(folder, "cp1")).Links[0];
+        var link = NetworkText.Read(await RenderAsync(folder, "cp1")).Links[0];
 
         Assert.Equal(["198.51.100.1/32", "0.0.0.0/0", "::/0"], link.Routes.Select(route => $"{route.Destination}"));
     }

@@ -1,7 +1,5 @@
 using System.Net;
 using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Tests.MachineConfig.Rendering;
 
@@ -50,7 +48,7 @@ public sealed class NodeNetworkTests
     [InlineData(Documents)]
     public void Both_forms_give_the_same_links_routes_and_sources(string config)
     {
-        var network = Read(config);
+        var network = NetworkText.Read(config);
 
         Assert.Equal(
             [
@@ -59,7 +57,7 @@ public sealed class NodeNetworkTests
                 "lo Inner  198.51.100.53/32",
                 "wg0 WireGuard  192.168.9.1/24",
             ],
-            Describe(network)
+            NetworkText.Describe(network)
         );
         Assert.Equal(
             ["10.7.0.11/32", "192.168.9.1/32", "2001:db8::11/128", "203.0.113.11/32"],
@@ -83,7 +81,7 @@ public sealed class NodeNetworkTests
     [InlineData("kubelet: {extraArgs: {node-ip: '10.2.0.5,2001:db8::11'}},", "", "10.2.0.5 2001:db8::11")]
     public void Kubelet_chooses_by_the_rules_of_Talos(string machine, string cluster, string expected)
     {
-        var network = Read(
+        var network = NetworkText.Read(
             $$$"""
             machine: { {{{machine}}} network: {interfaces: [
               {interface: eth0, addresses: [203.0.113.11/24, "2001:db8::11/64", 169.254.0.1/16]},
@@ -101,7 +99,7 @@ public sealed class NodeNetworkTests
     [InlineData("198.0.0.0/8", "203.0.113.11/32")]
     public void A_lease_is_unknown_and_only_a_narrow_or_private_subnet_stands_in_for_it(string subnet, string sources)
     {
-        var network = Read("machine: {kubelet: {nodeIP: {validSubnets: [" + subnet + "]}}}");
+        var network = NetworkText.Read("machine: {kubelet: {nodeIP: {validSubnets: [" + subnet + "]}}}");
 
         Assert.Empty(network.KubeletAddresses);
         Assert.Null(network.IsOnLink(IPAddress.Parse("203.0.113.12")));
@@ -115,7 +113,7 @@ public sealed class NodeNetworkTests
             + "{apiVersion: v1alpha1, kind: LinkConfig, name: net1, addresses: [{address: 10.0.0.5/24}]}"
     )]
     public void A_link_behind_a_selector_has_addresses_but_no_known_name(string config) =>
-        Assert.True(Read(config).ClusterLink is { IsSelected: true, Addresses.Count: 1 });
+        Assert.True(NetworkText.Read(config).ClusterLink is { IsSelected: true, Addresses.Count: 1 });
 
     [Theory]
     [InlineData("enp129s0f0", 4094, true, "enp129s0f0.4094")]
@@ -124,26 +122,4 @@ public sealed class NodeNetworkTests
     [InlineData("enp1s0f0np0", 4000, false, "enp1837f68.4000")]
     public void A_VLAN_has_a_name_that_the_kernel_takes(string parent, int id, bool classic, string expected) =>
         Assert.Equal(expected, DeclaredNetwork.VlanName(parent, id, classic));
-
-    internal static IEnumerable<string> Describe(NodeNetwork network) =>
-        network
-            .Links.Select(link =>
-                string.Join(
-                    ' ',
-                    [
-                        $"{link.Name} {link.Kind} {link.Mtu}{(link.UsesDhcp ? " dhcp" : "")}",
-                        .. link.Addresses.Select(address => $"{address}"),
-                        .. link.Routes.Select(route => $"{route.Destination}>{route.Gateway}"),
-                    ]
-                )
-            )
-            .Order(StringComparer.Ordinal);
-
-    internal static NodeNetwork Read(string config, string address = "203.0.113.11")
-    {
-        var findings = new List<Diagnostic>();
-        var documents = MachineConfigText.Parse("config", config, findings);
-        Assert.Empty(findings);
-        return NodeNetworkReader.Read(documents, address);
-    }
 }

@@ -9,22 +9,8 @@ namespace Slipway.Tests.MachineConfig.Rendering;
 
 public sealed class NodeRendererTests
 {
-    private static readonly string[] Versions = ["1.10.9", "1.11.6", "1.12.11", "1.13.9", "1.14.0-rc.1"];
-
-    public static TheoryData<string, NodeRole> EveryDialect()
-    {
-        var data = new TheoryData<string, NodeRole>();
-        foreach (var version in Versions)
-        {
-            data.Add(version, NodeRole.ControlPlane);
-            data.Add(version, NodeRole.Worker);
-        }
-
-        return data;
-    }
-
     [Theory]
-    [MemberData(nameof(EveryDialect))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void The_same_request_gives_the_same_text_and_its_own_output_as_base_changes_nothing(string talos, NodeRole role)
     {
         var request = Rendered.Request(talos, role, Everything);
@@ -35,7 +21,7 @@ public sealed class NodeRendererTests
     }
 
     [Theory]
-    [MemberData(nameof(EveryDialect))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void Each_data_disk_becomes_a_volume_on_that_disk_alone(string talos, NodeRole role)
     {
         var disks = new Dictionary<string, DataDiskSpec>
@@ -54,7 +40,7 @@ public sealed class NodeRendererTests
     }
 
     [Theory]
-    [MemberData(nameof(EveryDialect))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void Every_node_has_its_name_disk_image_and_cluster(string talos, NodeRole role)
     {
         var config = new Rendered(NodeRenderer.Render(Rendered.Request(talos, role)));
@@ -88,7 +74,7 @@ public sealed class NodeRendererTests
     }
 
     [Theory]
-    [MemberData(nameof(EveryDialect))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void A_link_with_an_MTU_always_has_addresses_or_DHCP(string talos, NodeRole role)
     {
         var dhcp = new Rendered(
@@ -120,7 +106,7 @@ public sealed class NodeRendererTests
     }
 
     [Theory]
-    [MemberData(nameof(EveryDialect))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void A_node_without_a_named_interface_keeps_the_implicit_DHCP_of_all_links(string talos, NodeRole role)
     {
         var config = new Rendered(NodeRenderer.Render(Rendered.Request(talos, role)));
@@ -131,7 +117,7 @@ public sealed class NodeRendererTests
     }
 
     [Theory]
-    [MemberData(nameof(EveryDialect))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void Control_planes_have_neither_flannel_nor_kube_proxy_and_workers_nothing_of_the_kind(string talos, NodeRole role)
     {
         var config = new Rendered(NodeRenderer.Render(Rendered.Request(talos, role)));

@@ -19,7 +19,7 @@ public sealed class RenderedSchemaTests
     };
 
     [Theory]
-    [MemberData(nameof(NodeRendererTests.EveryDialect), MemberType = typeof(NodeRendererTests))]
+    [MemberData(nameof(Dialects.All), MemberType = typeof(Dialects))]
     public void Every_key_is_known_to_the_Talos_it_is_for(string talos, NodeRole role)
     {
         Assert.Empty(
