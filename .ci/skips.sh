@@ -36,12 +36,28 @@ list_lacking() { find "$SURVEY" -type f ! -empty -printf '%f\n' | sort; }
 # needing NEED stage|start_stage NAME COMMAND...: runs the stage, or records it as skipped.
 needing() { if lacks "$1"; then echo "$1 stage:$3" >>"$SKIPS"; else "${@:2}"; fi; }
 
+# combining_filters COMMAND...: xunit cannot combine --filter with the options for traits, so this makes them a part of its expression.
+combining_filters() {
+  local word option="" expression="" traits="" others=()
+  for word in "$@"; do
+    case "$option,$word" in
+      *,--filter | *,--filter-trait | *,--filter-not-trait) option=$word ;;
+      *,--filter=*) option="" expression=${word#*=} ;;
+      --filter,*) option="" expression=$word ;;
+      --filter-trait,[^-]*) traits+="&$word" ;;
+      --filter-not-trait,[^-]*) traits+="&${word/=/!=}" ;;
+      *) option="" others+=("$word") ;;
+    esac
+  done
+  if [[ -n $expression ]]; then "${others[@]}" --filter "($expression)$traits"; else "$@"; fi
+}
+
 # run_possible_tests NAME RUNNER ARGUMENT...: the runner lists the chosen tests with their traits, and runs those that lack nothing.
 run_possible_tests() {
   local lacking listed="$RESULTS/$1.json" tests options=()
   mapfile -t lacking < <(list_lacking)
   if [[ ${#lacking[@]} != 0 ]]; then
-    "${@:2}" --list-tests json >"$listed" || { local ended=$?; cat "$listed"; return "$ended"; }
+    combining_filters "${@:2}" --list-tests json >"$listed" || { local ended=$?; cat "$listed"; return "$ended"; }
     tests="$(awk -F '"' -v lacking=" ${lacking[*]} " '
       $2 == "uid" { need[++count] = "-" }
       $2 == "typeName" { name[count] = $4 }
@@ -54,7 +70,8 @@ run_possible_tests() {
     grep -q '^- ' <<<"$tests" || return 0
     options=(--filter-not-trait "${lacking[@]/#/Needs=}")
   fi
-  "${@:2}" "${options[@]}" --progress off --results-directory "$RESULTS" --report-xunit-xml --report-xunit-xml-filename "$1.xml"
+  options+=(--progress off --results-directory "$RESULTS" --report-xunit-xml --report-xunit-xml-filename "$1.xml")
+  combining_filters "${@:2}" "${options[@]}"
 }
 
 # record_own_skips <RESULTS: for tests that skipped themselves while they ran.

@@ -145,18 +145,45 @@ keep_going() { "$@" || first_failure=$((first_failure ? first_failure : $?)); }
 # count_tests RUNNER ARGUMENT...: runs a suite in a stage, so that end_stages counts it.
 count_tests() {
   local ended=0
-  run_possible_tests "$stage_name" "$@" || ended=$?
+  record_tests "$stage_name" "$@" || ended=$?
+  end_tests "$ended"
+}
+
+# count_projects "PROJECT..." RUNNER ARGUMENT...: like count_tests, for a suite of several projects. The runner gets each project's name.
+count_projects() {
+  local project ended result=8
+  for project in $1; do
+    ended=0
+    record_tests "$project" "$2" "$project" "${@:3}" || ended=$?
+    # The first failure counts. Exit code 8 means that no test matches, which is a failure only if it holds for every project.
+    if ((ended != 8 && (result == 0 || result == 8))); then result=$ended; fi
+    # Exit code 5 means invalid options, which the next runner would only report again.
+    ((ended != 5)) || break
+  done
+  end_tests "$result"
+}
+
+# record_tests NAME RUNNER ARGUMENT...: runs the tests, and leaves their results in NAME.xml.
+record_tests() {
+  local ended=0
+  run_possible_tests "$@" || ended=$?
+  # A suite that hung or crashed has written no results, and the last line must not read as a success.
+  if [[ $ended != 0 && $ended != 8 && ! -s $RESULTS/$1.xml ]]; then
+    echo "<test result=\"Fail\" time=\"0\" type=\"$1\" method=\"ended_without_results\">" >"$RESULTS/$1.xml"
+  fi
+  return "$ended"
+}
+
+# end_tests EXIT-CODE: explains the runner's exit code, and checks that no process is left.
+end_tests() {
+  local ended=$1
   case "$ended" in
     5) say "error: the test runner does not take these options; its reason stands above its help" ;;
     8)
-      say "error: no test of '$stage_name' matches; a filter takes a full name, or a pattern such as '*DrainTests'"
-      say "  './test quick' leaves out the tests that need root or a program, and the seeds; './test unit' has them"
+      say "error: no test of '$stage_name' matches; --filter takes a part of a name, and --filter-class a pattern such as '*DrainTests'"
+      say "  './test --help' lists the other suites"
       ;;
   esac
-  # A suite that hung or crashed has written no results, and the last line must not read as a success.
-  if [[ $ended != 0 && ! -s $RESULTS/$stage_name.xml ]]; then
-    echo "<test result=\"Fail\" time=\"0\" type=\"$stage_name\" method=\"ended_without_results\">" >"$RESULTS/$stage_name.xml"
-  fi
   end_leftovers || ended=$((ended ? ended : 1))
   return "$ended"
 }

@@ -26,10 +26,14 @@ jobs:
           global-json-file: global.json
       - run: ./test quick
 
-  all:
-    needs: quick
+  suite:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The suite 'release' runs the end-to-end tests.
+        suite: [unit, integration, release, cluster, kernel, machines]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     # The release is built on Debian 12. The tests load the filter into the kernel, and start containers and virtual machines.
     container:
       image: debian:12
@@ -48,7 +52,7 @@ jobs:
           init-shell: none
       # In a container the checkout belongs to another user.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.suite }}
         env:
           # Files that other projects published are no part of the repository.
           SLIPWAY_MAY_LACK: vectors

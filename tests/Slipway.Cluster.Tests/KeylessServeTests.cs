@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Slipway.Cluster.Tests.Real;
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
-using Slipway.EndToEnd.Tests;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.Cluster.Tests;
 

@@ -1,5 +1,4 @@
 using Slipway.Cluster.Tests.Real;
-using Slipway.EndToEnd.Tests;
 using Slipway.Rehearsal.Clusters;
 
 [assembly: Trait("Needs", "cluster")]

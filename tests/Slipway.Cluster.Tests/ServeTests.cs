@@ -3,9 +3,9 @@ using Slipway.Cluster.Tests.Real;
 using Slipway.Core.Daemon;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
-using Slipway.EndToEnd.Tests;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Json;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.Cluster.Tests;
 

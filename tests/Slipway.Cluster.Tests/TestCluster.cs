@@ -5,7 +5,6 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Secrets;
-using Slipway.EndToEnd.Tests;
 using Slipway.Kubernetes;
 using Slipway.Kubernetes.Helm;
 using Slipway.MachineConfig.Versions;
@@ -13,6 +12,8 @@ using Slipway.Rehearsal;
 using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Talos.Pki;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.Cluster.Tests;
 

@@ -1,5 +1,5 @@
 using Slipway.Cli;
-using Slipway.Tests.Spec;
+using Slipway.Testing.Specs;
 
 namespace Slipway.EndToEnd.Tests;
 

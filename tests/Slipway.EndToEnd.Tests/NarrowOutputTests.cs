@@ -1,4 +1,5 @@
 using Slipway.EndToEnd.Tests.Kills;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests;
 

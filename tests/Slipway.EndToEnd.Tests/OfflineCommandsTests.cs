@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Slipway.Fuzz.Patching;
+using Slipway.Testing.Fuzzing;
 
 namespace Slipway.Fuzz;
 

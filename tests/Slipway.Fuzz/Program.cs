@@ -1,7 +1,7 @@
 using System.CommandLine;
 using SharpFuzz;
 using Slipway.Fuzz;
-using Slipway.Fuzz.Patching;
+using Slipway.Testing.Fuzzing;
 
 // `run` needs nothing else; `afl` is what afl-fuzz starts, on assemblies that afl.sh has instrumented.
 var file = new Argument<string>("file") { Description = "an input that a fuzzer kept" };

@@ -1,9 +1,9 @@
 using System.Net;
 using Slipway.Core.Installers;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Versions;
 using Slipway.Machines.Tests.Booting;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Machines.Tests;
 

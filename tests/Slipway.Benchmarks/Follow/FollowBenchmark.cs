@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Slipway.Benchmarks.Measuring;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Interop;
 
 namespace Slipway.Benchmarks.Follow;

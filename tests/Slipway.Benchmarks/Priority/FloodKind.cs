@@ -1,5 +1,5 @@
 using Slipway.Benchmarks.Xdp;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Priority;
 

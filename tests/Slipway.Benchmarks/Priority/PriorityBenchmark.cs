@@ -2,7 +2,7 @@ using System.CommandLine;
 using Slipway.Benchmarks.Agent;
 using Slipway.Benchmarks.Measuring;
 using Slipway.Benchmarks.Xdp;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Priority;
 

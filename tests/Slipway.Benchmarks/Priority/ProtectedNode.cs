@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Slipway.Agent;
 using Slipway.Benchmarks.Xdp;
 using Slipway.Core.Layouts;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 using Slipway.Xdp.Interop;
 using Slipway.Xdp.Limits;

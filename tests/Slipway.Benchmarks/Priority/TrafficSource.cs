@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Slipway.Benchmarks.Xdp;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Interop;
 
 namespace Slipway.Benchmarks.Priority;

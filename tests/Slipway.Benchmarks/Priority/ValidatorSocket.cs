@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Slipway.Benchmarks.Xdp;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Priority;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Slipway.Benchmarks.Measuring;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Serve;
 

@@ -1,4 +1,4 @@
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Interop;
 
 namespace Slipway.Benchmarks.Xdp;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Interop;
 
 namespace Slipway.Benchmarks.Xdp;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Interop;
 using Libc = Slipway.Xdp.Interop.Libc;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Xdp;
 

@@ -1,5 +1,5 @@
 using Slipway.Xdp.Interop;
-using Libc = Slipway.Kernel.Tests.Machine.Libc;
+using Libc = Slipway.Testing.Kernel.Libc;
 
 namespace Slipway.Benchmarks.Xdp;
 

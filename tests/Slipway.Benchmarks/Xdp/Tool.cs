@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Xdp;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Slipway.Benchmarks.Measuring;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Benchmarks.Xdp;
 
@@ -23,7 +24,7 @@ internal static class XdpBenchmark
         };
         command.SetAction(parsed =>
         {
-            Kernel.Tests.Machine.Root.Require();
+            Root.Require();
             using var hardening = new JitHardening(parsed.GetValue(harden)!);
             var folder = Directory.CreateTempSubdirectory("slipway-xdp-");
             try

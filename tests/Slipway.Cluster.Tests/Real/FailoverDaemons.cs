@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Ports;
-using Slipway.EndToEnd.Tests;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.Cluster.Tests.Real;
 

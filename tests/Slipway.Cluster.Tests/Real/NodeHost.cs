@@ -3,8 +3,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.Rehearsal.Nodes;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Cluster.Tests.Real;
 

@@ -5,8 +5,6 @@ using System.Threading.Channels;
 using Slipway.Core.Access;
 using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
-using Slipway.EndToEnd.Tests;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.Kubernetes;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Clusters;
@@ -15,6 +13,8 @@ using Slipway.Rehearsal.Kubernetes;
 using Slipway.Rehearsal.Kubernetes.Controllers;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Nodes;
+using Slipway.Testing.Kernel;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.Cluster.Tests.Real;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Slipway.Cli.Installers;
-using Slipway.Tests.Extension;
-using Slipway.Tests.Installers;
+using Slipway.Testing.Images;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Acceptance;
 

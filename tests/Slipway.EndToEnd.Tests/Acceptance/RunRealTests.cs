@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Slipway.Kubernetes;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Acceptance;
 

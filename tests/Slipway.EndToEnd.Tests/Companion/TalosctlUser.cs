@@ -3,7 +3,8 @@ using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Kubernetes.Helm;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
-using Slipway.Tests.Extension;
+using Slipway.Testing.Images;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Companion;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Consent;
 

@@ -8,6 +8,7 @@ using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Upgrades;
 using Slipway.Kubernetes.Helm;
 using Slipway.Talos.Pki;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Daemon;
 

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Upgrades;
 using Slipway.Rehearsal;
-using Slipway.Tests;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Daemon;
 

@@ -3,6 +3,7 @@ using Slipway.Core.Daemon;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
 using Slipway.EndToEnd.Tests.Kills;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Daemon;
 

@@ -3,6 +3,7 @@ using Slipway.Core.Daemon;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Upgrades;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Daemon;
 

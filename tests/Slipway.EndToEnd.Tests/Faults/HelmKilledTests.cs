@@ -1,6 +1,7 @@
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Kubernetes.Helm;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Faults;
 

@@ -1,5 +1,6 @@
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Growing;
 

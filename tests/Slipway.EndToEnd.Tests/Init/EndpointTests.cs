@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Init;
 

@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Slipway.Cli.Input;
 using Slipway.Cli.Installers;
-using Slipway.Tests;
-using Slipway.Tests.Extension;
-using Slipway.Tests.Installers;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Images;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Init;
 

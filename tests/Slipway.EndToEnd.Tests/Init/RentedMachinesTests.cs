@@ -7,6 +7,7 @@ using Slipway.Rehearsal.Hardware;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Wire.Machine;
 using Slipway.Talos.Wire.Storage;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Init;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Slipway.Testing.Credentials;
 
 namespace Slipway.EndToEnd.Tests.Installing;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Slipway.Core.Journal;
 using Slipway.Core.Secrets;
 using Slipway.Rehearsal;
-using Slipway.Tests.Talos.Rehearsed;
+using Slipway.Testing.Images;
 
 namespace Slipway.EndToEnd.Tests.Kills;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Journal;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Kills;
 

@@ -5,6 +5,8 @@ using Slipway.Talos.Api;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Pki;
 using Slipway.Talos.Tls;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Kills;
 

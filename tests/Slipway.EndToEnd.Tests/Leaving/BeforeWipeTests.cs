@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Leaving;
 

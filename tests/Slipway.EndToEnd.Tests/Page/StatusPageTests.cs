@@ -10,6 +10,7 @@ using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.MachineConfig;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Page;
 

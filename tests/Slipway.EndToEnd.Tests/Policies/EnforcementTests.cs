@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Policies;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Policies;
 

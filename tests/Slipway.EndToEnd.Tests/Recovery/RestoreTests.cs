@@ -1,6 +1,7 @@
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Leaving;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Recovery;
 

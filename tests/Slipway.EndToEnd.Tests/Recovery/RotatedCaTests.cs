@@ -3,6 +3,7 @@ using Slipway.Core.Failures;
 using Slipway.EndToEnd.Tests.Daemon;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Recovery;
 

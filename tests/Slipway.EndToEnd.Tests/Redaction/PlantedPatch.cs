@@ -2,7 +2,7 @@ using System.Globalization;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
-using Slipway.Tests.MachineConfig;
+using Slipway.Testing.Configs;
 
 namespace Slipway.EndToEnd.Tests.Redaction;
 

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Kubernetes.Helm;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Redaction;
 

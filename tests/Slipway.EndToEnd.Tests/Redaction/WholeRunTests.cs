@@ -1,3 +1,5 @@
+using Slipway.Testing.Simulation.Commands;
+
 namespace Slipway.EndToEnd.Tests.Redaction;
 
 /// <summary>

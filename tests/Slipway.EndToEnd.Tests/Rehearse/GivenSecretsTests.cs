@@ -1,5 +1,6 @@
 using Slipway.Core.Planning;
 using Slipway.Kubernetes.Helm;
+using Slipway.Testing.Credentials;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 

@@ -8,6 +8,8 @@ using Slipway.Core.Spec;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Commands;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 

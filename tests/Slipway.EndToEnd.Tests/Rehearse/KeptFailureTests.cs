@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 

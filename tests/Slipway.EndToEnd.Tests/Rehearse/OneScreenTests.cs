@@ -1,4 +1,6 @@
 using Slipway.EndToEnd.Tests.Kills;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 

@@ -1,3 +1,5 @@
+using Slipway.Testing.Simulation.Commands;
+
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
 /// <summary>The rehearsal is a program of its own; for its users it is a command of slipway like any other.</summary>

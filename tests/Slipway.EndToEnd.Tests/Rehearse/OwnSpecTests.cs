@@ -1,3 +1,6 @@
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
+
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
 /// <summary>

@@ -1,3 +1,6 @@
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
+
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
 /// <summary>The whole specs in docs/examples come up on simulated machines.</summary>

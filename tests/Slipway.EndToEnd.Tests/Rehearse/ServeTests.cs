@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Upgrades;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 

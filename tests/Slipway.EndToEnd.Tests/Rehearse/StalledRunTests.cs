@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Slipway.Core.Planning;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 

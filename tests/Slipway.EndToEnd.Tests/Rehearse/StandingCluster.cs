@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 

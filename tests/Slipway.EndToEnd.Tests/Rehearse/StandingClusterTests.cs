@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 

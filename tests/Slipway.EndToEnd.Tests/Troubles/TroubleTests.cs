@@ -6,6 +6,7 @@ using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Redaction;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Troubles;
 

@@ -3,6 +3,7 @@ using Slipway.Cli;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Upgrades;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slipway.EndToEnd.Tests.Rehearse;
 using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Verify;
 

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal.Kubernetes.Json;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Verify;
 

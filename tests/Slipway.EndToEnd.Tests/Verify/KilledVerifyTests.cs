@@ -7,6 +7,7 @@ using Slipway.Core.Running;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Commands;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Verify;
 

@@ -4,6 +4,8 @@ using Slipway.EndToEnd.Tests.Kills;
 using Slipway.MachineConfig.Schema;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Versions;
 

@@ -1,7 +1,7 @@
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
-using Slipway.Tests.Extension;
-using Slipway.Tests.Installers;
+using Slipway.Testing.Images;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Xdp;
 

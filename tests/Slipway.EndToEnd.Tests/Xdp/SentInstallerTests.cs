@@ -1,6 +1,6 @@
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
-using Slipway.Tests.Talos.Rehearsed;
+using Slipway.Testing.Images;
 
 namespace Slipway.EndToEnd.Tests.Xdp;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Slipway.Core.Journal;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
+using Slipway.Testing.Simulation.Commands;
 
 namespace Slipway.EndToEnd.Tests.Xdp;
 

@@ -1,5 +1,6 @@
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Service;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Attaching;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Status;

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Agents;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Agent;
 

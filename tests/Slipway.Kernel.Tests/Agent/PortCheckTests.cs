@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 
 namespace Slipway.Kernel.Tests.Agent;

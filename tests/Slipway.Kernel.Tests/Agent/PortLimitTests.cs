@@ -1,6 +1,7 @@
 using System.Net;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Recorded;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 using Slipway.Xdp.Status;
 

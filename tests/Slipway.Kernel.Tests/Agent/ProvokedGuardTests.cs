@@ -6,6 +6,7 @@ using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Probe;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Agent;
 

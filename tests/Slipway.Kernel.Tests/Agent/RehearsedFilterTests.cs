@@ -4,6 +4,7 @@ using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Service;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Agent;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 using Slipway.Xdp.Interop;
 using Slipway.Xdp.Maps;

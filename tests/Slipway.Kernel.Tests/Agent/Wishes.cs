@@ -1,4 +1,4 @@
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Agent;
 

@@ -1,4 +1,5 @@
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Chaining;
 using Slipway.Xdp.Interop;
 

@@ -1,5 +1,5 @@
 using Slipway.Agent.Filtering;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Chaining;
 
 namespace Slipway.Kernel.Tests.Chaining;

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Slipway.Core.Spec;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Firewall;
 

@@ -4,8 +4,8 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Fit;
 using Slipway.Core.Spec;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.Talos.Pki;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Firewall;
 

@@ -10,6 +10,7 @@ using Slipway.Core.Spec;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.MachineConfig.Versions;
 using Slipway.Talos.Pki;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Firewall;
 

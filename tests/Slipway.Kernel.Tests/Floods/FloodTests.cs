@@ -4,6 +4,7 @@ using Slipway.Agent.Configuration;
 using Slipway.Agent.Filtering;
 using Slipway.Agent.Stake;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 using Slipway.Xdp.Interop;
 using Slipway.Xdp.Limits;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Machine;
 

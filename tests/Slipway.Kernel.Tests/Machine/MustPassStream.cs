@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Machine;
 

@@ -1,3 +1,5 @@
+using Slipway.Testing.Kernel;
+
 namespace Slipway.Kernel.Tests.Machine;
 
 /// <summary>Work on one CPU: what a program keeps for each CPU is found again by whoever comes back to it.</summary>

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Machine;
 

@@ -1,3 +1,4 @@
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Loading;
 
 namespace Slipway.Kernel.Tests.Machine;

@@ -1,5 +1,6 @@
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Xdp;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Attaching;
 
 namespace Slipway.Kernel.Tests.Probe;

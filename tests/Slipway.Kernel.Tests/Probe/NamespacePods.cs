@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.Rehearsal.Kubernetes.Containers;
-using Slipway.Tests.Rehearsal.Kubernetes;
+using Slipway.Testing.Kernel;
+using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Kernel.Tests.Probe;
 

@@ -4,8 +4,7 @@ using Slipway.Core.Benchmarks;
 using Slipway.Core.Benchmarks.Effects;
 using Slipway.Core.Spec;
 using Slipway.Kernel.Tests.Machine;
-using Slipway.Tests;
-using Slipway.Tests.Rehearsal.Kubernetes;
+using Slipway.Testing.Simulation.Fakes;
 
 namespace Slipway.Kernel.Tests.Probe;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Slipway.Core.Probes.Reports;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Probe;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Slipway.Kernel.Tests.Agent;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 using Slipway.Xdp.Status;
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
-using Slipway.Kernel.Tests.Corpus;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
+using Slipway.Testing.Packets;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;
 

@@ -4,6 +4,7 @@ using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Recorded;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 using Slipway.Xdp.Status;
 using YamlDotNet.RepresentationModel;

@@ -1,5 +1,6 @@
 using Slipway.Kernel.Tests.Agent;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 using Slipway.Xdp.Interop;
 

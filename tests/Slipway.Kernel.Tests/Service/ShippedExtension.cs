@@ -1,8 +1,8 @@
 using Slipway.Extension.Building;
 using Slipway.Extension.Oci;
 using Slipway.Extension.Services;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Kernel.Tests.Service;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp.Status;
 
 namespace Slipway.Kernel.Tests.Service;

@@ -1,5 +1,5 @@
-using Slipway.Kernel.Tests.Corpus;
 using Slipway.Kernel.Tests.Running;
+using Slipway.Testing.Packets;
 
 namespace Slipway.Kernel.Tests.Verdicts;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Net;
-using Slipway.Kernel.Tests.Corpus;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Running;
+using Slipway.Testing.Packets;
 using Slipway.Xdp;
 using Slipway.Xdp.Limits;
 using Slipway.Xdp.Reference;

@@ -1,6 +1,6 @@
-using Slipway.Kernel.Tests.Corpus;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Running;
+using Slipway.Testing.Packets;
 using Slipway.Xdp;
 using Slipway.Xdp.Maps;
 using Slipway.Xdp.Reference;

@@ -1,5 +1,6 @@
 using System.Net;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Testing.Kernel;
 using Slipway.Xdp;
 using Slipway.Xdp.Attaching;
 using Slipway.Xdp.Failures;

@@ -1,7 +1,7 @@
 using System.Net;
 using Slipway.Agent;
 using Slipway.Agent.Configuration;
-using Slipway.Kernel.Tests.Corpus;
+using Slipway.Testing.Packets;
 using Slipway.Xdp;
 
 namespace Slipway.Machines.Tests.Agent;

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Slipway.Kernel.Tests.Corpus;
 using Slipway.Machines.Tests.Agent;
 using Slipway.Machines.Tests.Booting;
+using Slipway.Testing.Packets;
 using Slipway.Xdp;
 using Slipway.Xdp.Status;
 

@@ -1,4 +1,4 @@
-using Slipway.Kernel.Tests.Corpus;
+using Slipway.Testing.Packets;
 
 namespace Slipway.Machines.Tests.Nics;
 

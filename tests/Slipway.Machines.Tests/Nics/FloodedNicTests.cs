@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Net;
 using Slipway.Agent;
-using Slipway.Kernel.Tests.Corpus;
 using Slipway.Machines.Tests.Agent;
 using Slipway.Machines.Tests.Booting;
+using Slipway.Testing.Packets;
 using Slipway.Xdp;
 
 namespace Slipway.Machines.Tests.Nics;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Slipway.Kernel.Tests.Corpus;
 using Slipway.Machines.Tests.Booting;
+using Slipway.Testing.Packets;
 
 namespace Slipway.Machines.Tests.Nics;
 

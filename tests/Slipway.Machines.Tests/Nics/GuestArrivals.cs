@@ -1,6 +1,6 @@
-using Slipway.Kernel.Tests.Corpus;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.Machines.Tests.Booting;
+using Slipway.Testing.Kernel;
+using Slipway.Testing.Packets;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;
 

@@ -7,7 +7,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
-using Slipway.Tests.MachineConfig.Rendering;
+using Slipway.Testing.Configs;
 
 namespace Slipway.Machines.Tests.Settings;
 

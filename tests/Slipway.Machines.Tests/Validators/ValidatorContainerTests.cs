@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
-using Slipway.Kernel.Tests.Machine;
 using Slipway.Machines.Tests.Booting;
 using Slipway.Machines.Tests.Settings;
+using Slipway.Testing.Kernel;
 
 namespace Slipway.Machines.Tests.Validators;
 

@@ -1,0 +1,87 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Evidence.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies.Effects;
+using Slipway.Core.Ports;
+using Slipway.Testing.Clusters;
+using Slipway.Testing.Simulation.Fakes;
+
+namespace Slipway.Core.Tests.Subsystems.Network.Policies;
+
+/// <summary>A node has to answer for 10 seconds with enforced policies, which a timer on it ends after a minute.</summary>
+public sealed class EnforcementTrialTests : RunTests
+{
+    [Theory]
+    [InlineData(0, 11)]
+    [InlineData(6, 18)]
+    [InlineData(15, 30)]
+    public async Task A_node_that_goes_on_answering_passes_also_when_it_is_slow(int secondsLate, int askedUntil)
+    {
+        var lastAsked = 0.0;
+
+        await TryAsync(asked =>
+        {
+            lastAsked = asked;
+            return secondsLate;
+        });
+
+        Assert.Equal(askedUntil, (int)lastAsked);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    public Task An_answer_that_gets_through_only_after_the_trial_does_not_count(int cutOffAt) =>
+        AssertTooSlowAsync(asked => asked < cutOffAt ? 0 : 61 - asked);
+
+    [Fact]
+    public Task A_node_that_is_too_slow_for_the_trial_is_not_called_unreachable() => AssertTooSlowAsync(_ => 25);
+
+    private async Task AssertTooSlowAsync(Func<double, double> delay)
+    {
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => TryAsync(delay));
+
+        Assert.Equal((FailureReason.Unsafe, "less than 10 s of responses in a trial of 60 s"), (error.Reason, error.Found));
+        Assert.EndsWith("because the node responded too slowly with them", error.Message, StringComparison.Ordinal);
+        Assert.EndsWith("run the same command again", error.Hint, StringComparison.Ordinal);
+    }
+
+    /// <param name="delay">The seconds that a look at the node's Talos API takes, by the second of the trial in which it begins.</param>
+    private async Task TryAsync(Func<double, double> delay)
+    {
+        await UpAsync();
+        Fake.Desired.Policies[0].Content["spec"]!["nodeSelector"] = new JsonObject();
+        var desired = Fake.Desired with { Spec = Fake.Desired.Spec with { Nodes = [Fake.Nodes["w1"].Spec] } };
+        TimeSpan? began = null;
+        var pods = Stub.Create<IPods>(
+            (method, args) =>
+                args.OfType<IReadOnlyList<string>>().FirstOrDefault() is { } command ? AnswerAsync(command) : method.Invoke(Fake, args)
+        );
+        var node = Stub.Create<ITalosNode>((method, _) => method.Name == nameof(ITalosNode.ObserveAsync) ? ObserveAsync() : null);
+        var fleet = Stub.Create<ITalosFleet>(() => node);
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var run = Fake.Context(journal);
+
+        await new EnforcementTrial(fleet, new AgentPods(pods, run.Facts), desired, run.Effects, run.Log, run.Clock).RunAsync(Cancel);
+
+        Task<CommandResult> AnswerAsync(IReadOnlyList<string> command)
+        {
+            began = command switch
+            {
+                ["bash", ..] => Fake.Time.Elapsed,
+                [.., "PolicyAuditMode=Enabled"] => null,
+                _ => began,
+            };
+            var mode = Fake.Time.Elapsed - began < TimeSpan.FromMinutes(1) ? "ingress" : "audit-ingress";
+            return Task.FromResult(new CommandResult(0, EndpointText.Host(mode, 2, 2), ""));
+        }
+
+        async Task<NodeObservation> ObserveAsync()
+        {
+            await Task.Delay(TimeSpan.FromSeconds(delay((Fake.Time.Elapsed - began!.Value).TotalSeconds)), Fake.Time, Cancel);
+            return await Fake.Nodes["w1"].ObserveAsync(ObservationDepth.Full, Cancel);
+        }
+    }
+}

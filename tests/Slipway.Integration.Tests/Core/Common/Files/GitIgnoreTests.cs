@@ -1,0 +1,60 @@
+using Slipway.Core.Files;
+using Slipway.Integration.Tests.Extension;
+using Slipway.Testing.Simulation.Commands;
+
+namespace Slipway.Integration.Tests.Core.Common.Files;
+
+[Trait("Needs", "git")]
+public sealed class GitIgnoreTests : IDisposable
+{
+    private readonly CommandFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("700")]
+    [InlineData("775")]
+    [InlineData("777")]
+    public async Task Git_does_not_see_a_secret_whoever_may_write_to_its_folder(string mode)
+    {
+        var said = await WriteKubeconfigAsync(mode);
+
+        Assert.DoesNotContain(".gitignore", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("admin.conf", await GitAsync("status", "--porcelain"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("1777", false)]
+    [InlineData("775", true)]
+    public async Task What_git_sees_is_warned_of(string mode, bool hasLink)
+    {
+        if (hasLink)
+        {
+            File.CreateSymbolicLink(_folder.At(".gitignore"), _folder.At("cluster.yaml"));
+        }
+
+        Assert.Contains("keep it out of git", await WriteKubeconfigAsync(mode), StringComparison.Ordinal);
+        Assert.Equal(CommandFolder.Spec, _folder.Read("cluster.yaml"));
+    }
+
+    [Fact]
+    public void Nothing_is_appended_through_a_link_that_was_laid_after_the_check()
+    {
+        File.CreateSymbolicLink(_folder.At("link"), _folder.At("cluster.yaml"));
+
+        Assert.Throws<IOException>(() => RegularFile.OpenToAppend(_folder.At("link")));
+    }
+
+    private Task<string> GitAsync(params string[] args) => OtherProgram.RunAsync("git", ["-C", _folder.Path, .. args]);
+
+    private async Task<string> WriteKubeconfigAsync(string mode)
+    {
+        await GitAsync("init", "-q");
+        File.SetUnixFileMode(_folder.Path, (UnixFileMode)Convert.ToInt32(mode, 8));
+
+        var run = await _folder.Run("kubeconfig", "admin.conf");
+
+        Assert.True(run.ExitCode == 0, run.Error);
+        return run.Error;
+    }
+}

@@ -1,0 +1,254 @@
+using Slipway.Cli;
+using Slipway.Core.Files;
+using Slipway.Core.Secrets;
+using Slipway.Core.Support;
+using Slipway.Testing.Credentials;
+using Slipway.Testing.Simulation.Commands;
+
+namespace Slipway.Integration.Tests.Core.Subsystems.Machines.Configs;
+
+/// <summary>The user's patches, base configs and variables, from the spec to the rendered config.</summary>
+public sealed class OwnPatchesTests : IDisposable
+{
+    private readonly ScratchFolder _folder = new();
+
+    private readonly Dictionary<string, string> _environment = [];
+
+    public OwnPatchesTests() => SecretFiles.Create(_folder["secrets.yaml"], new(SecretsYaml.Write(TestSecrets.Bundle)));
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("{zone: ams}", "ams")]
+    [InlineData("{}", "fra")]
+    public async Task A_node_overrides_the_cluster_and_the_cluster_overrides_its_files(string ofWorker, string expected)
+    {
+        File.WriteAllText(_folder["values.yaml"], "zone: lon\nrack: 7\n");
+        WriteSpec("variables: {zone: fra}\nvariableFiles: [values.yaml]", "machine: {env: {PLACE: '${zone}-${rack}'}}", ofWorker);
+
+        Assert.Contains($"PLACE: \"{expected}-7\"", await RenderAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("250", "${v}", "maxPods: 250")]
+    [InlineData("'250'", "${v}", "maxPods: \"250\"")]
+    [InlineData("25", "${v}0", "maxPods: \"250\"")]
+    [InlineData("'{a: b} # c'", "${v}", "{a: b} # c")]
+    [InlineData("'${w}'", "x${v}", "x${w}")]
+    [InlineData("a", "$${v} ${v} ${HOME} $${HOME}", "${v} a ${HOME} $${HOME}")]
+    public async Task A_value_is_data_and_keeps_its_type(string value, string use, string expected)
+    {
+        WriteSpec($"variables: {{v: {value}, w: other}}", $"machine:\n  kubelet:\n    extraConfig:\n      maxPods: {use}\n");
+
+        Assert.Contains(expected, await RenderAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Keys_and_later_documents_get_variables_and_findings_keep_their_lines()
+    {
+        const string Patch = """
+            machine:
+              nodeLabels:
+                example.com/${v}: yes-please
+            ---
+            apiVersion: v1alpha1
+            kind: WatchdogTimerConfig
+            device: /dev/${v}
+            """;
+        WriteSpec("variables: {v: watchdog7}", Patch);
+        Assert.Matches("(?s)example.com/watchdog7.*/dev/watchdog7", await RenderAsync());
+
+        File.AppendAllText(_folder["patch.yaml"], "\ntimeuot: 1m\n");
+        Assert.Contains("patch.yaml:8:1: error", await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_variable_that_only_another_node_has_is_an_error_and_a_typo_is_a_warning()
+    {
+        WriteSpec("", "machine: {env: {A: '${rack}', B: '${rakc}'}}", ofWorker: "{rack: 7}");
+
+        var said = await RunAsync(ExitCodes.BadInput, "validate");
+
+        Assert.Contains("error: the variable rack has no value for cp1", said, StringComparison.Ordinal);
+        Assert.Contains("did you mean 'rack'?", said, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("${ntp_server}", true)]
+    [InlineData("${HOME}/bin", false)]
+    public async Task An_unknown_name_is_reported_if_it_is_the_whole_value(string value, bool isReported)
+    {
+        WriteSpec("variables: {zone: fra}", $"machine: {{env: {{A: '{value}'}}}}");
+
+        var said = await RunAsync(ExitCodes.Ok, "validate");
+
+        Assert.Equal(isReported, said.Contains("is not a variable of the spec", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("- hunter2hunter2")]
+    [InlineData("a: [hunter2hunter2]")]
+    [InlineData("a: \"hunter2hunter2")]
+    public async Task A_broken_file_of_variables_is_reported_without_its_content(string content)
+    {
+        File.WriteAllText(_folder["values.yaml"], content);
+        WriteSpec("variableFiles: [values.yaml]", "machine: {env: {A: b}}");
+
+        var said = await RunAsync(ExitCodes.BadInput, "validate");
+
+        Assert.Contains("values.yaml", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Needs", "sops")]
+    public async Task A_value_from_SOPS_is_used_and_masked_even_in_a_harmless_field()
+    {
+        using var sops = new SopsKey();
+        _environment["SLIPWAY_SOPS"] = sops.Program;
+        var word = $"word{Guid.NewGuid():N}";
+        sops.WriteRule(_folder.Path);
+        await sops.ShellAsync(_folder.Path, $"echo 'word: {word}' > values.yaml; sops encrypt -i values.yaml");
+        WriteSpec("variableFiles: [values.yaml]", "machine: {nodeLabels: {team: '${word}'}}");
+
+        Assert.Contains(word, await RenderAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain(word, await RunAsync(ExitCodes.Ok, "config", "render", "--node", "w1"), StringComparison.Ordinal);
+
+        WriteSpec("variableFiles: [values.yaml]", "machine: {time: {bootTimeout: '${word}'}}");
+        Assert.DoesNotContain(word, await RunAsync(ExitCodes.BadInput, "validate"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("Needs", "sops")]
+    [InlineData("values.yaml", "${word}")]
+    [InlineData("patch.yaml", "s3cr3t")]
+    public async Task An_export_leaves_out_what_was_encrypted_even_if_it_is_short(string encrypted, string label)
+    {
+        using var sops = new SopsKey();
+        _environment["SLIPWAY_SOPS"] = sops.Program;
+        sops.WriteRule(_folder.Path);
+        WriteSpec("variableFiles: [values.yaml]", $"machine: {{nodeLabels: {{team: '{label}'}}}}");
+        await sops.ShellAsync(_folder.Path, $"echo 'word: s3cr3t' > values.yaml; sops encrypt -i {encrypted}");
+
+        var said = await RunAsync(ExitCodes.Ok, "export");
+
+        Assert.Contains("patch.yaml may hold a secret", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("s3cr3t", ReadExport(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_export_leaves_out_secret_Helm_values()
+    {
+        WriteSpec("", "machine: {nodeLabels: {team: blue}}");
+        const string Values = "v1.20.6, values: {azure: {clientSecret: hunter2hunter2}}";
+        File.WriteAllText(_folder["cluster.yaml"], File.ReadAllText(_folder["cluster.yaml"]).Replace("v1.20.6", Values));
+
+        var said = await RunAsync(ExitCodes.Ok, "export");
+
+        Assert.Contains("lacks the entries of cilium.values", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", ReadExport(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("variables: {login: hunter2hunter2}", false)]
+    [InlineData("nodes: [{variables: {login: hunter2hunter2}}]", false)]
+    [InlineData("login: hunter2hunter2", true)]
+    public void Variables_are_treated_as_secrets_in_support_bundles_and_manifests(string text, bool isVariableFile) =>
+        Assert.True(new SpecSecrets(text, isVariableFile).HasAny);
+
+    [Fact]
+    public async Task An_export_has_the_harmless_patches_of_the_user_and_names_the_others()
+    {
+        File.WriteAllText(_folder["login.yaml"], "machine: {registries: {config: {r.example: {auth: {password: hunter2hunter2}}}}}");
+        WriteSpec("", "machine: {nodeLabels: {team: blue}}");
+        File.WriteAllText(
+            _folder["cluster.yaml"],
+            File.ReadAllText(_folder["cluster.yaml"]).Replace("[patch.yaml]", "[patch.yaml, login.yaml]")
+        );
+
+        var said = await RunAsync(ExitCodes.Ok, "export");
+
+        var files = ReadExport();
+        Assert.Contains("team: blue", files, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", files, StringComparison.Ordinal);
+        Assert.Contains("login.yaml may hold a secret", said, StringComparison.Ordinal);
+        Assert.Contains("already exists", await RunAsync(ExitCodes.Unsafe, "export"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_setting_that_Talos_1_14_dropped_is_kept_by_the_contract_that_the_hint_names()
+    {
+        const string Patch = "machine: {kubelet: {extraMounts: [{destination: /var/a, source: /var/a, type: bind, options: [bind]}]}}";
+        WriteSpec("", Patch, talos: "v1.14.0");
+
+        var said = await RunAsync(ExitCodes.BadInput, "validate");
+
+        Assert.Contains("KubeletConfig has no field extraMounts", said, StringComparison.Ordinal);
+        Assert.Contains("'configs: {contract: v1.13}'", said, StringComparison.Ordinal);
+        WriteSpec("configs: {contract: v1.13}", Patch, talos: "v1.14.0");
+        Assert.Contains("/var/a", await RenderAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("network: {dnsDomain: cluster.local}", false)]
+    public async Task A_domain_of_the_base_config_that_only_a_default_replaces_is_reported(string network, bool isReported)
+    {
+        WriteSpec("", "machine: {env: {A: b}}");
+        var config = await RenderAsync();
+        File.WriteAllText(_folder["base.yaml"], config.Replace("cluster.local", "k8s.example", StringComparison.Ordinal));
+        WriteSpec($"configs: {{worker: base.yaml}}\n{network}", "machine: {env: {A: b}}");
+
+        var said = await RunAsync(ExitCodes.Ok, "validate");
+
+        Assert.Equal(isReported, said.Contains("k8s.example is replaced by cluster.local", StringComparison.Ordinal));
+    }
+
+    private void WriteSpec(string keys, string patch, string ofWorker = "{}", string talos = "v1.13.9")
+    {
+        var variables = ofWorker == "{}" ? "" : $", variables: {ofWorker}";
+        File.WriteAllText(_folder["patch.yaml"], patch);
+        File.WriteAllText(
+            _folder["cluster.yaml"],
+            $$"""
+            name: lab
+            endpoint: https://192.0.2.11:6443
+            talos: {version: {{talos}} }
+            kubernetes: {version: v1.34.3}
+            cilium: {version: v1.20.6}
+            patches: {all: [patch.yaml]}
+            nodes:
+              - {name: cp1, address: 192.0.2.11, role: controlplane, install: {disk: /dev/sda} }
+              - {name: w1, address: 192.0.2.21, role: worker, install: {disk: /dev/sda} {{variables}} }
+            {{keys}}
+            """
+        );
+    }
+
+    private string ReadExport() =>
+        string.Concat(Directory.GetFiles(_folder["exported"], "*", SearchOption.AllDirectories).Select(File.ReadAllText));
+
+    private async Task<string> RenderAsync()
+    {
+        var run = await CliRun.StartAsync(
+            TimeProvider.System,
+            _environment,
+            _folder.Path,
+            "",
+            "config",
+            "render",
+            "--node",
+            "w1",
+            "--show-secrets"
+        );
+        Assert.True(run.ExitCode == ExitCodes.Ok, run.Error);
+        return run.Out;
+    }
+
+    private async Task<string> RunAsync(int exitCode, params string[] args)
+    {
+        var run = await CliRun.StartAsync(TimeProvider.System, _environment, _folder.Path, "", args);
+        Assert.True(run.ExitCode == exitCode, run.Out + run.Error);
+        return run.Out + run.Error;
+    }
+}

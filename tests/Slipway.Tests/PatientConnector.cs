@@ -1,9 +1,0 @@
-using Slipway.Kubernetes;
-
-namespace Slipway.Tests;
-
-/// <summary>For tests that are not about time limits: a busy machine can miss the 5 seconds that Slipway has to reach Kubernetes.</summary>
-internal static class PatientConnector
-{
-    public static KubernetesConnector Create() => new(TimeProvider.System) { RequestTimeout = TimeSpan.FromMinutes(1) };
-}
