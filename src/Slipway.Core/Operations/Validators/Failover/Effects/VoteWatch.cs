@@ -82,12 +82,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         CancellationToken cancellationToken
     )
     {
-        var readOnly = runner.ReadOnlyContext();
-        var poll = new PulsePoll(validator, readOnly.Kubernetes, readOnly.Desired.Spec.Policies, _tally, time);
-        var began = new Moment(time);
-        var (sets, asked) = await time.AskAsync(() => poll.RunAsync(cancellationToken));
-        TrackVotes(sets, began);
-        TrackOutage(leads);
+        var (sets, asked) = await time.AskAsync(() => PollAsync(validator, runner.ReadOnlyContext(), leads, cancellationToken));
         if (_failover == FailoverStage.Announced)
         {
             return new(s_interval);
@@ -102,6 +97,22 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         return NeedsMorePulses(asked)
             ? new(PulsePoll.FastInterval)
             : await ObserveAndDecideAsync(validator, runner, sets, leads, cancellationToken);
+    }
+
+    /// <inheritdoc cref="PulsePoll.RunAsync"/>
+    private async Task<List<SetView>?> PollAsync(
+        ValidatorSpec validator,
+        RunContext readOnly,
+        bool leads,
+        CancellationToken cancellationToken
+    )
+    {
+        var poll = new PulsePoll(validator, readOnly.Kubernetes, readOnly.Desired.Spec.Policies, _tally, time);
+        var began = new Moment(time);
+        var sets = await poll.RunAsync(cancellationToken);
+        TrackVotes(sets, began);
+        TrackOutage(leads);
+        return sets;
     }
 
     private static TimeSpan UsualInterval(ValidatorSpec validator) =>
@@ -174,7 +185,21 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         }
 
         var pairs = PairAccess.For(readOnly);
-        var (pair, asked) = await time.AskAsync(() => ObserveAsync(validator, pairs, sets, cancellationToken));
+        var (pair, asked) = await time.AskAsync(() =>
+            WatchLoop.ObserveAsync(
+                token => ObserveAsync(validator, pairs, sets, token),
+                HasStoppedWorkingAsync,
+                s_interval,
+                time,
+                cancellationToken
+            )
+        );
+        if (pair is null)
+        {
+            _schedule.RequestObservation();
+            return new(PulsePoll.FastInterval);
+        }
+
         _backoff.ResetIfNodeReturned(pair);
 
         // If the backoff has ended during the observation, mayAttempt is out of date, and the next pass decides again.
@@ -200,6 +225,18 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
 
         await ReportStateAsync(validator, readOnly, pair, asked, leads, cancellationToken);
         return leads ? pass with { RepairAsync = RepairAsync } : pass;
+
+        async Task<bool> HasStoppedWorkingAsync(CancellationToken token)
+        {
+            if (!IsWorking)
+            {
+                // This observation is about the fault already.
+                return false;
+            }
+
+            await PollAsync(validator, readOnly, leads, token);
+            return !IsWorking;
+        }
 
         async Task RepairAsync(CancellationToken token)
         {

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Keeps a <see cref="VoteWatch"/> polling while the daemon runs an action, which may wait for minutes.</summary>
+/// <summary>Keeps a <see cref="VoteWatch"/> polling while the daemon observes or acts, which may take minutes.</summary>
 /// <param name="watchAsync">Runs one pass of the watch.</param>
 internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAsync, TimeProvider time)
 {
@@ -41,7 +41,7 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         var pass = new WatchPass(pause);
         try
         {
-            while (!await EndsWithinAsync(repairing, pass.Pause, cancellationToken))
+            while (!await EndsWithinAsync(repairing, pass.Pause, time, cancellationToken))
             {
                 pass = await TryWatchAsync(cancellationToken) ?? pass;
                 if (pass.FailOverAsync is not null)
@@ -61,6 +61,38 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         return pass;
     }
 
+    /// <summary>Observes the pair, and polls meanwhile. If a node dies during an observation, that lasts until its requests time out.</summary>
+    /// <param name="hasStoppedWorkingAsync">Polls once, and returns true if the validator has stopped working.</param>
+    /// <returns>Null if the validator has stopped working, which makes the observation out of date.</returns>
+    public static async Task<PairObservation?> ObserveAsync(
+        Func<CancellationToken, Task<PairObservation>> observeAsync,
+        Func<CancellationToken, Task<bool>> hasStoppedWorkingAsync,
+        TimeSpan pause,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var observing = observeAsync(interruption.Token);
+        try
+        {
+            while (!await EndsWithinAsync(observing, pause, time, cancellationToken))
+            {
+                if (await hasStoppedWorkingAsync(cancellationToken))
+                {
+                    return null;
+                }
+            }
+
+            return await observing;
+        }
+        finally
+        {
+            await interruption.CancelAsync();
+            await ((Task)observing).ConfigureAwait(Quietly);
+        }
+    }
+
     private async Task WatchUntilCancelledAsync(TimeSpan pause, CancellationToken cancellationToken)
     {
         while (true)
@@ -70,11 +102,11 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         }
     }
 
-    private async Task<bool> EndsWithinAsync(Task repairing, TimeSpan pause, CancellationToken cancellationToken)
+    private static async Task<bool> EndsWithinAsync(Task work, TimeSpan pause, TimeProvider time, CancellationToken cancellationToken)
     {
-        await repairing.WaitAsync(pause, time, cancellationToken).ConfigureAwait(Quietly);
+        await work.WaitAsync(pause, time, cancellationToken).ConfigureAwait(Quietly);
         cancellationToken.ThrowIfCancellationRequested();
-        return repairing.IsCompleted;
+        return work.IsCompleted;
     }
 
     /// <returns>Null if a request has failed. That must not abort the action, and the next pass tries again.</returns>
