@@ -3,8 +3,10 @@ using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Leaving;
 
-/// <summary>The reasons why etcd or the Kubernetes API cannot do without a leaving control plane.</summary>
-/// <param name="state">Its departure is dead if the operator said so, or if only cluster records remain of the node.</param>
+/// <summary>Refuses the departure of a control plane that etcd or the Kubernetes API still needs.</summary>
+/// <param name="state">
+/// The leaving node's state. The node counts as dead if the operator declared it dead, or if only its cluster records remain.
+/// </param>
 /// <param name="spec">The spec that still contains all leaving nodes.</param>
 /// <param name="wanted">The spec without the nodes that leave permanently.</param>
 internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, ClusterSpec wanted)
@@ -132,7 +134,10 @@ internal sealed class ControlPlaneRules(DepartureState state, ClusterSpec spec, 
         );
     }
 
-    /// <summary>Adds the fix for another control plane that is missing. If none is missing, etcd may only need time.</summary>
+    /// <summary>
+    /// Suggests how to restore the quorum: the fix for another missing control plane or a leftover member if there is one, and otherwise to
+    /// wait.
+    /// </summary>
     private NextStep SuggestRecovery()
     {
         const string Text = "bring back the other control planes ('slipway etcd status' shows them), then run the same command again";

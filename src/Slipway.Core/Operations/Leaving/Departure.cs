@@ -7,7 +7,7 @@ namespace Slipway.Core.Leaving;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Departure(NodeSpec Node)
 {
-    /// <summary>True if the node's machine is permanently gone. The other nodes then clean up after it.</summary>
+    /// <summary>True if the node's machine is permanently gone. The cleanup then runs through the other nodes.</summary>
     public bool IsDead { get; init; }
 
     /// <summary>
@@ -23,7 +23,7 @@ public sealed record Departure(NodeSpec Node)
     internal IReadOnlyList<string> ResumedTargets { get; init; } = [];
 
     /// <summary>
-    /// The node as the spec lists it, if <see cref="Node"/> is pinned to the new fingerprint of a machine that is already blank.
+    /// The node's outdated spec entry. Set only if the machine is already blank and <see cref="Node"/> is pinned to its new fingerprint.
     /// </summary>
     internal NodeSpec? StaleEntry { get; init; }
 

@@ -83,8 +83,8 @@ public static class DeparturePlanner
     }
 
     /// <summary>
-    /// Deletes the validators of a removed node. They would otherwise start on the next node of this name, and vote alongside the validator
-    /// that has their identity by then. This step precedes the deletion of the Node, which an interrupted command needs in order to resume.
+    /// Plans the deletion of a removed node's validators. Otherwise they would start on the next node with this name and could double-vote.
+    /// This step precedes the deletion of the Node object, because an interrupted command needs that object to resume.
     /// </summary>
     public static IReadOnlyList<PlannedAction> DeleteValidators(Departure departure, ObservedState observed)
     {

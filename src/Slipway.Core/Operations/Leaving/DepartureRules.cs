@@ -16,7 +16,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
 
     private ObservedState Observed => state.Observed;
 
-    /// <summary>True if only cluster records remain of the node: the spec does not list it, and another node has its address.</summary>
+    /// <summary>True if only the node's cluster records remain: the spec does not list it, and another node has its address.</summary>
     private bool IsLeftover => state.HasLostAddress && spec.Nodes.All(known => known.Name != Node.Name);
 
     private bool CountsAsDead => Departure.IsDead || IsLeftover;
@@ -50,7 +50,7 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
             return null;
         }
 
-        // Removing a dead node sends nothing to a blank machine at its address.
+        // A blank machine at the address is no obstacle, because removing a dead node sends nothing to it.
         var isLostInKubernetes = state.Cluster.Nodes is not null && state.RegisteredNode is null or { IsLost: true };
         if (IsDeadRemoval && state.IsBlank && isLostInKubernetes)
         {
@@ -108,7 +108,10 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
         );
     }
 
-    /// <summary>Does not apply if the operator has already written the new machine into the spec.</summary>
+    /// <summary>
+    /// Refuses a dead node that the cluster knows under an address outside the spec, because the spec may be outdated. Does not apply if
+    /// the spec already lists the new machine.
+    /// </summary>
     private ChangeRefusal? CalledDeadButElsewhere()
     {
         if (!Departure.IsDead || state.HasRejoined || spec.Nodes.FirstOrDefault(known => known.Name == Node.Name) is not { } inSpec)
@@ -120,7 +123,9 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
         return hasNewMachineInSpec ? null : NodeBinding.FindRefusalForDead(spec, inSpec, state.Cluster);
     }
 
-    /// <summary>The node's pods may still run although its Talos API is unreachable from here.</summary>
+    /// <summary>
+    /// Refuses a node that counts as dead but is Ready in Kubernetes. Its pods may still run although its Talos API is unreachable.
+    /// </summary>
     private ChangeRefusal? CalledDeadButReady()
     {
         if (!CountsAsDead || state.RegisteredNode is not { Ready: true } ready)
@@ -149,7 +154,9 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
     private ChangeRefusal? NameBelongsToOtherMachine() =>
         state is { NeedsWipe: true, IsConfigured: true } ? new NodeBinding(Node, state.Machine!, state.Cluster).FindRefusal() : null;
 
-    /// <summary>A wipe leaves Talos on its disk, so an install on another disk would be refused afterwards.</summary>
+    /// <summary>
+    /// Refuses a reinstall on a different disk. A wipe leaves Talos on its current disk, so the install would be refused after the wipe.
+    /// </summary>
     private ChangeRefusal? InstallDiskDiffers()
     {
         if (!Departure.Returns || !state.NeedsWipe || state.Machine is not { } machine)
@@ -211,12 +218,15 @@ internal sealed class DepartureRules(DepartureState state, ClusterSpec spec, Clu
             return null;
         }
 
-        // A leftover has no machine, so etcd's rules treat it as dead even though the operator has not declared it so.
+        // A leftover node has no machine, so etcd's rules treat it as dead even though the operator has not declared it dead.
         var withLeftoverAsDead = state with { Departure = Departure with { IsDead = CountsAsDead } };
         return new ControlPlaneRules(withLeftoverAsDead, spec, wanted).FindRefusal();
     }
 
-    /// <summary>A machine joins only while etcd has a quorum, and a control plane only while every other member responds.</summary>
+    /// <summary>
+    /// Refuses a replacement that could not join. Any node needs etcd to have a quorum, and a control plane also needs every other member
+    /// to respond.
+    /// </summary>
     private ChangeRefusal? ReplacementCannotJoin()
     {
         // A control plane that has only changed its address is a member already.

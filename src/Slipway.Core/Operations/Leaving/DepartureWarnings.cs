@@ -3,7 +3,7 @@ using Slipway.Core.Guard;
 
 namespace Slipway.Core.Leaving;
 
-/// <summary>The warnings in the plan of a departure. <see cref="LeavingPlan"/> lists them in order.</summary>
+/// <summary>Creates the warnings for the plan of a departure. <see cref="LeavingPlan"/> determines their order.</summary>
 internal static class DepartureWarnings
 {
     public static IEnumerable<string> ResumedRun(DepartureState state)
@@ -16,7 +16,10 @@ internal static class DepartureWarnings
         }
     }
 
-    /// <summary>Names the labels and taints of a deleted Node that neither the spec nor Kubernetes and Talos will set again.</summary>
+    /// <summary>
+    /// Warns about the labels and taints that are lost with a deleted Node, because neither the spec, Kubernetes nor Talos will set them
+    /// again.
+    /// </summary>
     public static IEnumerable<string> LostLabels(DepartureState state, DesiredState before)
     {
         if (state.Departure.IsRemoved || state.NodeToDelete is not { } node)

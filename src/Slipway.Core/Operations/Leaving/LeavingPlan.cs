@@ -15,8 +15,8 @@ namespace Slipway.Core.Leaving;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 {
-    /// <param name="desired">The cluster that is wanted afterwards.</param>
-    /// <param name="before">The cluster as its spec wants it now. Work already pending there is left to 'slipway up'.</param>
+    /// <param name="desired">The desired state after the departures.</param>
+    /// <param name="before">The desired state of the current spec. Changes that are already pending there are left to 'slipway up'.</param>
     /// <param name="goesOn">False for a command that ends when the machines are blank.</param>
     public static LeavingPlan Create(
         IReadOnlyList<Departure> departures,
@@ -72,14 +72,17 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             // A run that is limited to some nodes changes no validator.
             var actions = Planner.Plan(desired, _predicted).Actions.Where(action => action.Phase != PhaseIds.ValidatorRestart).ToList();
 
-            // PlanBuilds and PlanFirewalls select those that this run needs.
+            // PlanBuilds and PlanFirewalls add back the actions of these phases that this run needs.
             actions.RemoveAll(action => action.Phase is PhaseIds.Installers or PhaseIds.Firewalls);
             var included = actions.FindAll(action => BelongsToThisRun(action, pending));
             var deferred = actions.Where(action => !BelongsToThisRun(action, pending));
             return new([.. PlanFirewalls(included), .. included], [.. deferred.Select(action => action.Target).Distinct()]);
         }
 
-        /// <summary>A node whose config is left to the next 'up' must still let the nodes of this run in.</summary>
+        /// <summary>
+        /// Plans firewall updates. A node whose config change is deferred to the next 'up' must still accept traffic from the nodes of this
+        /// run.
+        /// </summary>
         private IEnumerable<PlannedAction> PlanFirewalls(List<PlannedAction> included)
         {
             var scope = included.Select(action => action.TargetKey).Concat(_returning).ToHashSet();
@@ -104,7 +107,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             return actions;
         }
 
-        /// <summary>The builds come first, so that no machine is wiped for an installer that cannot be built.</summary>
+        /// <summary>Plans the installer builds. They run first, so that no machine is wiped if its installer cannot be built.</summary>
         private List<PlannedAction> PlanBuilds(FollowUp followUp)
         {
             var upgraded = followUp.Actions.Where(action => action.Cost == ActionCost.Upgrade).Select(action => action.Node).ToHashSet();
@@ -116,7 +119,9 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             return [.. builds.Select(build => build with { Phase = PhaseIds.Installers })];
         }
 
-        /// <summary>Only the first step that stops the validator moves the identity.</summary>
+        /// <summary>
+        /// Announces the validator switch on the first step that stops the validator, because only that step moves the identity.
+        /// </summary>
         private PlannedAction AnnounceSwitch(PlannedAction action, Departure departure)
         {
             var stoppingStep = departure.SkipsDrain ? DeparturePlanner.ResetId : DeparturePlanner.DrainId;
@@ -153,8 +158,8 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         }
 
         /// <summary>
-        /// A machine config holds all settings of a node, so updating a target with unrelated pending changes would apply those too.
-        /// Such targets are deferred, with the exceptions below.
+        /// True if this run applies the action. A machine config holds all settings of a node, so updating a target would also apply its
+        /// unrelated pending changes. Such targets are deferred, with the exceptions below.
         /// </summary>
         private bool BelongsToThisRun(PlannedAction action, HashSet<string> pendingTargets)
         {
@@ -170,10 +175,10 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 return false;
             }
 
-            // The talosconfig was compared with the control planes that remain, so it only appears to have been pending.
+            // The talosconfig was compared with the remaining control planes, so its change looks pending although this run causes it.
             var isOutdatedTalosconfig = action.Target == AccessPlanner.Talosconfig && observed.Local.TalosconfigProblem is not null;
 
-            // If this run moves the endpoint, the operator's files must follow, or they would still lead to the node that has left.
+            // If this run moves the endpoint, the operator's files must be updated, or they would still point to the node that has left.
             var movesEndpoint = desired.Spec.Endpoint != before.Spec.Endpoint;
             return isOutdatedTalosconfig || movesEndpoint;
         }

@@ -6,7 +6,7 @@ using Slipway.Core.Upgrades;
 namespace Slipway.Core.Leaving;
 
 /// <summary>
-/// Applies the rules of 'up' before a wipe to the config that the machine gets afterwards. The config is checked both as an install on the
+/// Checks before a wipe that 'up' will accept the config that the machine gets afterwards. The config is checked both as an install on the
 /// blank machine and as a change of the running node.
 /// </summary>
 internal static class ReinstallRules
@@ -63,7 +63,7 @@ internal static class ReinstallRules
         return asInstall.Concat(inPreflight).Concat(asChange).Concat(inUpgrade).FirstOrDefault();
     }
 
-    /// <summary>The prediction puts each machine that the run wipes into maintenance mode, and keeps the mode of all others.</summary>
+    /// <summary>True if the run still has to wipe the machine. The prediction changes the mode of only those machines.</summary>
     private static bool IsYetToBeWiped(string name, ObservedState observed, ObservedState predicted) =>
         observed.Nodes.GetValueOrDefault(name)?.Mode != predicted.Nodes.GetValueOrDefault(name)?.Mode;
 

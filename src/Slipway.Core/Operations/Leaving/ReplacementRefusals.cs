@@ -10,7 +10,7 @@ internal static class ReplacementRefusals
 {
     /// <summary>Refuses to give a machine the static addresses of the dead one: it would be unreachable after its install.</summary>
     /// <param name="network">The network of the config that the new machine would get.</param>
-    /// <param name="address">Where the new machine answers.</param>
+    /// <param name="address">The address at which the new machine responds.</param>
     public static ChangeRefusal? Find(NodeSpec dead, NodeNetwork network, string address, NodeObservation seen)
     {
         if (address == dead.Address)
@@ -72,7 +72,10 @@ internal static class ReplacementRefusals
         return FindLoss(network, configuredLink, liveAddresses);
     }
 
-    /// <summary>A machine that is reached on its private network has a public address of its own too.</summary>
+    /// <summary>
+    /// Checks the other links with a default route, because a machine that is reached over its private network may also have its own public
+    /// address.
+    /// </summary>
     private static AddressLoss? FindLossOfPublicAddress(NodeNetwork network, NodeObservation seen, LinkObservation? mainLink)
     {
         foreach (var link in network.Links.Where(link => link.Name != mainLink?.Name && link.Routes.Any(route => route.IsDefault)))

@@ -13,38 +13,44 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Preparing;
 
-/// <summary>Works out what every node and the cluster should be, from the spec, the files that it names and the secrets.</summary>
+/// <summary>
+/// Computes the desired state of the cluster and of every node from the spec, the files that it references and the secrets.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
 {
-    /// <summary>Nodes that one finding names.</summary>
+    /// <summary>The maximum number of nodes that one finding lists.</summary>
     private const int MaxNames = 4;
 
-    /// <summary>True when the secrets stand in for those that are not at hand: a check needs none.</summary>
+    /// <summary>True if placeholder secrets are used, because a check does not need the real ones.</summary>
     public bool HasStandInSecrets { get; init; }
 
-    /// <summary>True when nothing is to be sent: each node's config is judged and let go, and the state has none.</summary>
+    /// <summary>
+    /// True for a validation-only build: each node's config is checked and discarded, so the resulting state has no configs.
+    /// </summary>
     public bool IsCheck { get; init; }
 
-    /// <summary>The user's own configs and patches, whose secrets no config tells when none was rendered.</summary>
+    /// <summary>
+    /// The user's own configs and patches. If no config was rendered, the secrets to mask can be found only in these texts.
+    /// </summary>
     public IReadOnlyCollection<Sensitive> Texts => _texts.Values;
 
     private readonly Dictionary<string, Sensitive> _texts = [];
 
     /// <param name="kubernetesAdmin">Client certificate of the Kubernetes CA, O=system:masters.</param>
     /// <param name="findings">Earlier findings; new ones are appended.</param>
-    /// <exception cref="BadInputException">With every finding of every file.</exception>
+    /// <exception cref="BadInputException">Contains all findings from all files.</exception>
     public DesiredState Build(SecretsBundle secrets, Sensitive talosconfig, PemPair kubernetesAdmin, List<Diagnostic> findings)
     {
         var bases = folder.ReadBaseConfigs(spec, findings);
-        // Upgrades go by the spec too: they must not take away later what the install kept.
+        // Store the base configs' installers in the spec. Upgrades use the spec, and must not later remove what the install kept.
         spec = BaseInstallers.Keep(spec, bases, findings);
         var requests = Requests(bases, findings);
         // Rendering reports the errors of patches.
         spec = WithNetworks(requests, []);
         var values = ReadableValues();
         var configs = Configs(requests, secrets, values, findings);
-        // Only specs with a later chart have ever been loaded with such mistakes.
+        // For Cilium before 1.17 these errors reject the whole spec. Only specs with later charts have ever loaded with such mistakes.
         findings.AddRange(
             CiliumValues
                 .Check(spec, folder.File)
@@ -53,7 +59,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         findings.AddRange(NetworkFit.Check(spec, folder.File));
         if (HostFamilyFit.Find(spec, new ValueReader(values ?? [])) is { } cut)
         {
-            // The spec must keep opening for all other commands. 'up' refuses to give Cilium these values.
+            // Outside a check this is only a warning, so that other commands can still load the spec. 'up' refuses to apply these values.
             var severity = IsCheck && cut.IsFatal ? Severity.Error : Severity.Warning;
             findings.Add(NetworkFit.ToFinding(spec, folder.File, cut) with { Severity = severity, IsAdvice = !cut.IsFatal });
         }
@@ -63,7 +69,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         findings.AddRange(ProfileRules.CheckHugePages(spec, folder.File));
         findings.AddRange(FilterRules.CheckQuarantine(spec, folder.File));
         findings.AddRange(FilterRules.CheckMarks(spec, folder.File));
-        // The pod of a script that was not understood would only add noise.
+        // Skip validators whose script could not be parsed: findings about their pods would only add noise.
         var unread = findings.Select(finding => finding.Stops).ToHashSet();
         var readable = spec.Validators.Where(validator => !unread.Contains(FaultScope.Validator(validator.Name)));
         findings.AddRange(readable.SelectMany(validator => SpecValidatorFindings.Check(spec, validator, folder.File)).Distinct());
@@ -73,7 +79,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         {
             Spec = spec,
             Configs = configs,
-            // Those that cannot be read have ended this above.
+            // Unreadable values have already caused an exception above.
             CiliumValues = values!,
             Faults = [.. findings.Where(finding => finding.Stops is not null).Select(FaultScope.AsError)],
             Policies = PolicySet.For(spec),
@@ -85,8 +91,10 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         };
     }
 
-    /// <summary>The spec, with each node's network as its base config and patches make it. Needs no secrets.</summary>
-    /// <param name="findings">Gets the errors of those files; the nodes that they concern have the network of the spec's keys.</param>
+    /// <summary>Returns the spec with each node's final network, as its base config and patches define it. Needs no secrets.</summary>
+    /// <param name="findings">
+    /// Receives the errors in those files. The affected nodes get only the network that the spec's own keys define.
+    /// </param>
     public ClusterSpec ReadNetworks(List<Diagnostic> findings)
     {
         var requests = Requests(folder.ReadBaseConfigs(spec, findings), findings);
@@ -100,7 +108,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         return spec with { Nodes = [.. requests.Select(request => request.Node with { FinalNetwork = networks.Read(request, findings) })] };
     }
 
-    /// <summary>One request for each node, with its files; still without secrets and Cilium's values.</summary>
+    /// <summary>Creates a render request for each node, with its files but without secrets and Cilium values.</summary>
     internal List<RenderRequest> Requests(Dictionary<NodeRole, PatchSource?> bases, List<Diagnostic> findings)
     {
         var variables = ReadVariables(findings);
@@ -117,7 +125,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
                 : null;
         var read = bases.Where(pair => pair.Value is not null).ToDictionary(pair => pair.Key, pair => new ReadConfig(pair.Value!));
         var firewall = new FirewallPatches();
-        // Each node's filter lists all nodes: their addresses are worked out once.
+        // Each node's filter lists all nodes, so compute their addresses only once.
         var declared = spec with { Nodes = [.. spec.Nodes.Select(node => node with { FinalNetwork = spec.NetworkOf(node) })] };
         return
         [
@@ -154,7 +162,10 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         return UserVariables.Create(spec, files);
     }
 
-    /// <summary>Masking a node's address or the endpoint, which the spec shows anyway, would break the suggested commands.</summary>
+    /// <summary>
+    /// Registers the texts as secrets to mask, except for names and addresses that appear in the spec. Masking those would break the
+    /// suggested commands.
+    /// </summary>
     private void KeepSecret(IEnumerable<string> texts)
     {
         var shown = string.Join(' ', spec.Nodes.Select(node => $"{node.Name} {node.Address}").Append($"{spec.Name} {spec.Endpoint}"));
@@ -198,14 +209,14 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
             }
         }
 
-        // A mistake in a patch for all nodes is one mistake, not 500.
+        // Report a mistake in a shared patch once, and not once per node.
         findings.AddRange(
             found.GroupBy(pair => pair.Finding, pair => pair.Node).Select(group => group.Key with { Nodes = Named([.. group]) })
         );
         return configs;
     }
 
-    /// <summary>Null when the user's values cannot be read, which their own check reports.</summary>
+    /// <summary>Returns the Cilium values, or null if the user's values cannot be read. A separate check reports that error.</summary>
     private JsonObject? ReadableValues()
     {
         try
@@ -233,11 +244,11 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         [.. patches.Select(patch => folder.Read(patch, findings)).OfType<PatchSource>()];
 }
 
-/// <summary>Finds charts and installers that a spec names on this machine and that a run could not use.</summary>
+/// <summary>Checks that the local chart and installer files that a spec references are usable.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NamedFiles
 {
-    /// <param name="spec">With full paths.</param>
+    /// <param name="spec">A spec with absolute paths.</param>
     /// <param name="file">The name of cluster.yaml in findings.</param>
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file)
     {

@@ -4,11 +4,11 @@ using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Preparing;
 
-/// <summary>Reads the firewalls that the nodes have once policies are enforced, with all patches. It needs no secrets.</summary>
+/// <summary>Computes each node's firewall as it will be once policies are enforced, with all patches applied. Needs no secrets.</summary>
 internal static class FinalFirewalls
 {
-    /// <param name="spec">With the nodes' final networks.</param>
-    /// <param name="findings">Gets an error for each closed port that the cluster needs, and warnings about the firewalls.</param>
+    /// <param name="spec">A spec with the nodes' final networks.</param>
+    /// <param name="findings">Receives an error for each closed port that the cluster needs, and warnings about the firewalls.</param>
     public static FirewallSimulation Read(ClusterSpec spec, SpecFolder folder, List<Diagnostic> findings)
     {
         spec = spec with { Policies = spec.Policies with { Audit = false } };

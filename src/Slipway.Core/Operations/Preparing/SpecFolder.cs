@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Preparing;
 
-/// <summary>Where cluster.yaml lies: the paths in it are relative to that folder, not to where the user stands.</summary>
+/// <summary>The directory of cluster.yaml. Paths in the spec are relative to it, and not to the working directory.</summary>
 /// <param name="file">The name of cluster.yaml in findings.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SpecFolder(string file, string folder)
@@ -14,13 +14,13 @@ public sealed class SpecFolder(string file, string folder)
 
     public string Path { get; } = folder;
 
-    /// <summary>Gets the full path of each file that the spec names, before the file is read.</summary>
+    /// <summary>Called with the full path of each file that the spec references, before the file is read.</summary>
     public Action<string>? OnFile { get; init; }
 
-    /// <summary>Null leaves an encrypted file as it is, and its parser then reports it.</summary>
+    /// <summary>Decrypts SOPS files. If null, an encrypted file is passed on unchanged, and its parser reports it.</summary>
     internal SopsReader? Sops { get; init; }
 
-    /// <summary>Gets decrypted variables before any finding can quote them.</summary>
+    /// <summary>Called with the decrypted variables before any finding can quote them.</summary>
     internal Action<IEnumerable<Sensitive>>? OnSecrets { get; init; }
 
     /// <summary>Files that exist only in memory, by their paths in the spec.</summary>
@@ -36,7 +36,7 @@ public sealed class SpecFolder(string file, string folder)
         return full;
     }
 
-    /// <summary>Null, and a finding, when the file cannot be read.</summary>
+    /// <summary>Reads a file that the spec references. If that fails, adds a finding and returns null.</summary>
     public PatchSource? Read(string path, int line, ICollection<Diagnostic> findings)
     {
         try
@@ -86,17 +86,17 @@ public sealed class SpecFolder(string file, string folder)
         }
     }
 
-    /// <summary>A patch from its file, or from the spec itself.</summary>
+    /// <summary>Reads a patch from its file, or from the spec if it is inline.</summary>
     public PatchSource? Read(PatchRef patch, ICollection<Diagnostic> findings)
     {
         var source = patch.Path is { } path ? Read(path, patch.Line, findings) : new PatchSource(File, patch.Placed ?? patch.Inline ?? "");
         var open = source is null ? [] : Placeholders.Check(source).ToList();
-        // Many nodes may name the same file.
+        // Many nodes may reference the same file, so skip duplicate findings.
         open.Except(findings).ToList().ForEach(findings.Add);
         return open.Count == 0 ? source : null;
     }
 
-    /// <summary>The user's machine config by role; null where one is generated.</summary>
+    /// <summary>Reads the user's base machine config for each role. The value is null if Slipway generates the config.</summary>
     public Dictionary<NodeRole, PatchSource?> ReadBaseConfigs(ClusterSpec spec, ICollection<Diagnostic> findings) =>
         new()
         {
@@ -113,7 +113,7 @@ public sealed class SpecFolder(string file, string folder)
         }
     }
 
-    /// <summary>As <see cref="ThrowIfErrors"/>, but lets those errors pass that stop only one change.</summary>
+    /// <summary>Like <see cref="ThrowIfErrors"/>, but does not throw if every error blocks only a specific change.</summary>
     internal static void ThrowIfClosed(IReadOnlyList<Diagnostic> findings) =>
         ThrowIfErrors(findings.Any(finding => finding.ClosesFile) ? findings : []);
 

@@ -3,10 +3,14 @@ using Slipway.Core.Rollouts;
 
 namespace Slipway.Core.Reboots;
 
-/// <summary>The rules of 'rollback --boot': what the other boot entry holds, when it must not boot, and whether it has.</summary>
+/// <summary>
+/// The rules of 'rollback --boot': finds the system in the other boot entry, refuses unsafe rollbacks, and verifies the result.
+/// </summary>
 internal static class BootRollback
 {
-    /// <param name="journaled">The version before the last upgrade in this machine's journals, for a node without a mark.</param>
+    /// <param name="journaled">
+    /// The Talos version before the last upgrade according to the local journals. Used if the node has no upgrade mark.
+    /// </param>
     /// <exception cref="SlipwayException">Unsafe: the entry cannot be booted safely.</exception>
     public static OtherBootEntry FindOther(NodeSpec node, NodeObservation seen, LocalObservation local, ReleaseVersion? journaled)
     {
@@ -17,7 +21,7 @@ internal static class BootRollback
 
         var last = LastUpgrade.Find(seen, local);
 
-        // Up to 1.12 a node reboots as a part of its upgrade, so nothing waits for a reboot.
+        // Up to Talos 1.12 the reboot is part of the upgrade, so an upgrade never waits for a separate reboot.
         var waits = last?.Progress == UpgradeProgress.AwaitsReboot && last.Seen.Talos!.IsAtLeast(1, 13);
         if (waits && !last!.Mark.IsWritten)
         {
@@ -56,7 +60,7 @@ internal static class BootRollback
     }
 
     /// <summary>Whether the other system would start an older etcd than the node runs.</summary>
-    /// <returns>Null when that is not known.</returns>
+    /// <returns>Null if unknown.</returns>
     public static bool? HasOlderEtcd(NodeSpec node, NodeObservation seen, OtherBootEntry other)
     {
         if (node.Role != NodeRole.ControlPlane || seen.Talos is not { } runs)
@@ -67,20 +71,22 @@ internal static class BootRollback
         // An upgrade spans at most two minor versions.
         var oldest = other.Talos ?? new ReleaseVersion(runs.Major, Math.Max(runs.Minor - 2, 0), 0);
 
-        // A pinned image applies to both systems.
+        // An etcd image that the config pins applies to both systems.
         var mayBeOlder = EtcdVersions.FindMinor(seen.Config, oldest) < EtcdVersions.FindMinor(seen.Config, runs);
         if (!mayBeOlder)
         {
             return false;
         }
 
-        // Without the other system's version, the oldest one is only a guess.
+        // If the other system's version is unknown, the result rests on a guess.
         return other.Talos is null ? null : true;
     }
 
-    /// <summary>For a system that <see cref="HasOlderEtcd"/>.</summary>
+    /// <summary>
+    /// Refuses the rollback if etcd's data has moved to a newer version. Call it only if <see cref="HasOlderEtcd"/> is true.
+    /// </summary>
     /// <param name="members">The other control planes.</param>
-    /// <exception cref="SlipwayException">Unsafe: no member is seen to run the older etcd still.</exception>
+    /// <exception cref="SlipwayException">Unsafe: no member is known to still run the older etcd.</exception>
     public static void ThrowIfEtcdMoved(NodeSpec node, NodeObservation seen, ReleaseVersion former, IEnumerable<NodeObservation> members)
     {
         if (EtcdVersions.FindMinor(seen.Config, former) is { } minor && EtcdVersions.HasMovedPast(minor, members))
@@ -103,7 +109,9 @@ internal static class BootRollback
         }
     }
 
-    /// <exception cref="SlipwayException">Unsafe: the node's config has settings that only the former Talos rejects.</exception>
+    /// <exception cref="SlipwayException">
+    /// Unsafe: the node's config has settings that the previous Talos version rejects and the running version accepts.
+    /// </exception>
     public static void ThrowIfUnreadable(NodeSpec node, NodeObservation seen, ReleaseVersion former)
     {
         if (seen is not { Config: { } config, Talos: { } runs })
@@ -129,15 +137,17 @@ internal static class BootRollback
             ConfigValidator.Validate(seen.Name, config.Reveal(), talos).Where(finding => finding.Severity == Severity.Error);
     }
 
-    /// <returns>False when the node tells nothing in which its two systems differ.</returns>
-    /// <exception cref="SlipwayException">Rejected: it has booted another system than the plan named, or the same one again.</exception>
+    /// <returns>False if the node reports nothing that distinguishes its two systems.</returns>
+    /// <exception cref="SlipwayException">
+    /// Rejected: the node booted the same system again, or a different system than the plan showed.
+    /// </exception>
     public static bool Verify(NodeSpec node, OtherBootEntry other, NodeObservation before, NodeObservation seen)
     {
         var left = BootedSystem.From(before);
         var booted = BootedSystem.From(seen);
         var isSame = !other.IsRunning && booted.LooksLike(left);
 
-        // Up to Talos 1.11 the entries of one version have one name.
+        // Up to Talos 1.11, boot entries of the same version have the same name.
         var hasEntries = left.Entry is not null && booted.Entry is not null && seen.Talos?.IsAtLeast(1, 12) == true;
         if (isSame && hasEntries && left.Entry == booted.Entry)
         {

@@ -7,7 +7,7 @@ internal static class RebootPlanner
 {
     public const string Phase = "reboot";
 
-    /// <param name="entry">The boot entry to go to; null for the present one.</param>
+    /// <param name="entry">The boot entry to boot; null for the current entry.</param>
     public static IReadOnlyList<PlannedAction> Plan(
         IReadOnlyCollection<string> nodes,
         OtherBootEntry? entry,
@@ -79,10 +79,10 @@ internal static class RebootPlanner
 }
 
 /// <summary>The system that a node kept from before its last upgrade.</summary>
-/// <param name="Talos">Null when it is not known.</param>
+/// <param name="Talos">The system's Talos version; null if unknown.</param>
 internal sealed record OtherBootEntry(ReleaseVersion? Talos)
 {
-    /// <summary>As the node's mark has it; null without one.</summary>
+    /// <summary>The system as the node's upgrade mark records it; null if there is no mark.</summary>
     public BootedSystem? System { get; init; }
 
     /// <summary>True if the default entry is not the running system. The other entry is then the system that runs.</summary>

@@ -8,7 +8,7 @@ internal enum RestoreMode
     /// <summary>An interrupted run has wiped the control planes, which still wait for the snapshot.</summary>
     SkipWipe,
 
-    /// <summary>etcd runs already, so only the restarts are left.</summary>
+    /// <summary>etcd is already running, so only the restarts are left.</summary>
     FinishOnly,
 }
 

@@ -1,12 +1,13 @@
 namespace Slipway.Core.Etcd;
 
 /// <summary>
-/// Chooses the control plane that starts from the snapshot. Two restores at one address get the same cluster ID, which is all that etcd
-/// checks of a peer (etcd: rafthttp/http.go). Old members that return then overwrite the restored data, because their Raft term is higher.
+/// Chooses the control plane that starts from the snapshot. Two restores at the same address get the same cluster ID, and etcd checks only
+/// that ID when it accepts a peer (etcd: rafthttp/http.go). Returning old members would then overwrite the restored data, because their
+/// Raft term is higher.
 /// </summary>
 internal static class RestoreOrigin
 {
-    /// <param name="controlPlanes">Those that take part in the restore.</param>
+    /// <param name="controlPlanes">The control planes that take part in the restore.</param>
     public static NodeSpec Choose(IReadOnlyList<NodeSpec> controlPlanes, EtcdHealth health, ObservedState observed)
     {
         // An interrupted run may have sent the snapshot already, and must not start a second cluster on another node.
@@ -20,7 +21,10 @@ internal static class RestoreOrigin
         return EtcdBootstrap.Choose(unused.Count > 0 ? unused : controlPlanes, observed.Nodes);
     }
 
-    /// <summary>Returns null if a restore on this node is known to get another cluster ID than the dead members have.</summary>
+    /// <summary>
+    /// Warns that dead members may overwrite the restored data. Returns null if a restore on this node is known to get a different cluster
+    /// ID than theirs.
+    /// </summary>
     public static string? FindWarning(NodeSpec node, EtcdHealth health, ObservedState observed)
     {
         const string Risk = "dead control planes that start with their old disks will overwrite the restored data";

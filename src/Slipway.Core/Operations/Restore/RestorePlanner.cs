@@ -4,14 +4,14 @@ using Slipway.Core.Leaving;
 namespace Slipway.Core.Etcd;
 
 /// <summary>
-/// Plans a new etcd cluster with the data of a snapshot. Every control plane has to give up the data that it has; a member that kept them
-/// would be a second cluster.
+/// Plans a new etcd cluster from a snapshot. Every control plane's etcd data is wiped, because a member that kept its data would form a
+/// second cluster.
 /// </summary>
 internal static class RestorePlanner
 {
     public const string Phase = PhaseIds.Restore;
 
-    /// <summary>The step after a failure that happens once etcd has started.</summary>
+    /// <summary>The step to suggest for a failure after etcd has started.</summary>
     public static NextStep Resume { get; } = new("then finish the restore with", AdvisedCommand.ResumeRestore([]));
 
     private const string Target = "etcd";

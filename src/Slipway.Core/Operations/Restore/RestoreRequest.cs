@@ -2,9 +2,9 @@ using Slipway.Core.Etcd.Effects;
 
 namespace Slipway.Core.Etcd;
 
-/// <summary>What a restore starts from, and which control planes take part in which way.</summary>
-/// <param name="File">Null restores the newest data that the control planes have.</param>
-/// <param name="Dead">Names of nodes that are gone for good.</param>
+/// <summary>The data source of a restore, and the role of each control plane in it.</summary>
+/// <param name="File">The snapshot to restore; null to restore the newest data that the control planes have.</param>
+/// <param name="Dead">The names of nodes that are permanently gone.</param>
 internal sealed record RestoreRequest(EtcdSnapshot? File, IReadOnlyCollection<string> Dead)
 {
     /// <summary>Continues the last restore instead of starting a new one.</summary>
@@ -15,10 +15,10 @@ internal sealed record RestoreRequest(EtcdSnapshot? File, IReadOnlyCollection<st
 
     public RestoreMode Mode { get; init; }
 
-    /// <summary>The data that an interrupted restore without a file has saved.</summary>
+    /// <summary>The data that an interrupted restore saved from the control planes, if that restore had no snapshot file.</summary>
     public EtcdSnapshot? Unfinished { get; init; }
 
-    /// <summary>The control planes that have data of etcd.</summary>
+    /// <summary>The control planes that still have etcd data.</summary>
     public IReadOnlyList<string> Survivors { get; init; } = [];
 
     /// <summary>The control planes with data from before the last restore, which is saved but not restored.</summary>

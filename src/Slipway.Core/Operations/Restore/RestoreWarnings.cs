@@ -3,11 +3,14 @@ namespace Slipway.Core.Etcd;
 /// <summary>The warnings in the plan of a restore.</summary>
 internal static class RestoreWarnings
 {
-    /// <summary>An API server answers lists from its cache, which does not notice that etcd's data was replaced.</summary>
+    /// <summary>
+    /// Warns about a stale API server cache. The API server serves lists from its cache, which does not notice that etcd's data was
+    /// replaced.
+    /// </summary>
     public static string ForReplacedData(string node) =>
         $"the API server of {node} may list objects that etcd no longer has: afterwards, run 'slipway reboot {node}'";
 
-    /// <summary>Lists the doubts about the data that etcd will have after the restore.</summary>
+    /// <summary>Lists the warnings about the data that etcd will have after the restore.</summary>
     public static List<string> ForData(RestoreRequest request, RestoreFacts facts, DesiredState desired)
     {
         if (request.Mode == RestoreMode.FinishOnly)

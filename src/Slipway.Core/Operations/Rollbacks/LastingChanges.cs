@@ -2,14 +2,16 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Rollbacks;
 
-/// <summary>Tells what a rollback leaves as it is.</summary>
+/// <summary>Lists the changes that a rollback cannot undo.</summary>
 internal static class LastingChanges
 {
     /// <param name="effects">Effects of the run that is undone.</param>
-    /// <param name="installed">Nodes that it has installed.</param>
+    /// <param name="installed">Nodes that the undone run installed.</param>
     /// <param name="removed">Nodes that left the cluster in that run or after it.</param>
-    /// <param name="reinstalled">Nodes that the run changed, and that were installed anew since.</param>
-    /// <param name="upgradedAgain">Nodes that a later run upgraded: their other boot entry is not the former one.</param>
+    /// <param name="reinstalled">Nodes that the run changed and that have been reinstalled since.</param>
+    /// <param name="upgradedAgain">
+    /// Nodes that a later run upgraded again, so their other boot entry no longer holds the system from before the undone run.
+    /// </param>
     public static IEnumerable<string> Find(
         DesiredState now,
         ObservedState seen,
@@ -88,7 +90,10 @@ internal static class LastingChanges
         }
     }
 
-    /// <summary>'rollback --boot' switches between two images: on a node that is back already, it would boot the unwanted one.</summary>
+    /// <summary>
+    /// Describes the boot image that the rollback leaves in place. Returns null if the node already runs its previous image, because
+    /// 'rollback --boot' toggles between two images and would boot the unwanted one.
+    /// </summary>
     private static string? FindKeptImage(string name, NodeObservation seen, FormerState former, bool isUpgradedAgain)
     {
         var boot = former.Boots.GetValueOrDefault(name);

@@ -3,11 +3,12 @@ using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Rollbacks;
 
-/// <summary>A former state is a change like any other: it passes the refusals of 'up'.</summary>
+/// <summary>Applies the refusal rules of 'up' to the state that a rollback would restore.</summary>
 internal static class RollbackRefusals
 {
     /// <summary>
-    /// Leaves out the refusals that would hold if nothing were undone. They concern the spec, which may be the reason for the rollback.
+    /// Finds the rollback's refusals, except those that would apply even if nothing were undone. Those concern the spec, which may be the
+    /// reason for the rollback.
     /// </summary>
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState now, ObservedState seen, FormerState former)
     {
@@ -58,7 +59,7 @@ internal static class RollbackRefusals
         };
         var refusals = FindAll(now, seen, present).SelectMany(Split).ToHashSet();
 
-        // Every rollback applies the taints of the nodes' configs, even of unchanged configs, so these refusals always count.
+        // Every rollback applies the taints from the nodes' configs, even unchanged configs, so taint refusals are never ignored.
         refusals.ExceptWith(TaintRefusals.Find(RollbackTarget.Create(now, seen, present), seen).SelectMany(Split));
         return refusals;
     }
@@ -81,7 +82,10 @@ internal static class RollbackRefusals
     private static FormerRelease? FindLiveRelease(ObservedState seen) =>
         seen.Cluster.RunningRelease is { } release ? new FormerRelease(release.Revision, release.Chart, release.Values) : null;
 
-    /// <summary>Disks and network of the spec are not those of the former config.</summary>
+    /// <summary>
+    /// Returns the node with its network taken from the restored config and without data disks, because the spec's values may not match
+    /// that config.
+    /// </summary>
     private static NodeSpec AsConfigured(NodeSpec node, DesiredState target) =>
         node with
         {

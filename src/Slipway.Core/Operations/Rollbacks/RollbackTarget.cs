@@ -14,11 +14,11 @@ internal static class RollbackTarget
 {
     public static DesiredState Create(DesiredState now, ObservedState seen, FormerState former)
     {
-        // A node that does not answer, or lost its config, has nothing that could be put back.
+        // Skip nodes that are unreachable or have lost their config, because nothing can be restored on them.
         var nodes = now
             .ActiveNodes.Where(node => seen.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured, Config: not null })
             .Select(node => node with { Talos = seen.Nodes[node.Name].Talos ?? now.Spec.TalosOf(node) })
-            // The former config goes to the machine that the plan saw, also where the spec names none.
+            // Pin each node to the observed machine's UUID if the spec has none, so that no other machine gets the previous config.
             .Select(node => node with { Identity = node.Identity with { Uuid = node.Identity.Uuid ?? seen.Nodes[node.Name].Uuid } })
             .ToList();
         var configs = now.Configs.ToDictionary();
@@ -57,9 +57,10 @@ internal static class RollbackTarget
         ];
 
     /// <summary>
-    /// Finds nodes that were installed anew since the run. A former config has the disks, addresses and encryption of the old machine.
+    /// Finds the nodes that were reinstalled since the run. Their previous config has the disks, addresses and encryption settings of the
+    /// old machine.
     /// </summary>
-    /// <param name="installed">Nodes that were installed or wiped in that run or after it, as far as this machine's journals tell.</param>
+    /// <param name="installed">Nodes that were installed or wiped in that run or later, according to the local journals.</param>
     public static IReadOnlyList<string> FindReinstalled(
         DesiredState now,
         ObservedState seen,
@@ -75,7 +76,9 @@ internal static class RollbackTarget
                 .Select(node => node.Name),
         ];
 
-    /// <summary>Somebody may have replaced it from another checkout, whose journals are not here.</summary>
+    /// <summary>
+    /// Detects a replaced machine by observation. It may have been replaced from another checkout, whose journals are not available here.
+    /// </summary>
     private static bool IsOtherMachine(NodeSpec node, NodeObservation? seen, FormerState former)
     {
         if (seen is not { Mode: NodeMode.Configured, Config: { } live, Talos: { } talos })
@@ -93,7 +96,7 @@ internal static class RollbackTarget
             return true;
         }
 
-        // Runs of older releases kept no UUID, but their configs name the install disk.
+        // Journals from older releases have no UUID, but their configs identify the install disk.
         if (former.Configs.GetValueOrDefault(node.Name) is not { } config || ReadInstallDiskId(config, talos) is not { } mark)
         {
             return false;
@@ -103,7 +106,7 @@ internal static class RollbackTarget
         return mark != ReadInstallDiskId(live, talos) && !runsFromThatDisk;
     }
 
-    /// <summary>Serial number or WWID of the install disk; null where the config names a device.</summary>
+    /// <summary>Returns the serial number or WWID of the install disk; null if the config selects it by device path.</summary>
     private static string? ReadInstallDiskId(Sensitive text, ReleaseVersion talos)
     {
         var config = new BaseConfig(talos, MachineConfigText.Parse("config", text.Reveal(), new List<Diagnostic>()));
@@ -135,7 +138,7 @@ internal static class RollbackTarget
         return FirewallPlanner.Open(config, live, spec.Nodes) ?? config;
     }
 
-    /// <summary>True if the previous config of a running node has a minor version of Kubernetes that cannot be brought back.</summary>
+    /// <summary>True if the node's previous config has a Kubernetes minor version that cannot be restored.</summary>
     internal static bool KeepsKubernetes(ClusterSpec spec, NodeSpec node, Sensitive former, ObservedState seen)
     {
         var machine = seen.Nodes[node.Name];

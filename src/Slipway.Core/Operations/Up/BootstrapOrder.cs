@@ -10,7 +10,10 @@ namespace Slipway.Core.Planning;
 /// </summary>
 internal static class BootstrapOrder
 {
-    /// <summary>Includes a wiped worker that kept its network in META, because the next phase deletes that network.</summary>
+    /// <summary>
+    /// Lists the nodes to wait for before the bootstrap. That includes a wiped worker that kept its network in META, because the next phase
+    /// deletes that network.
+    /// </summary>
     public static IReadOnlyList<NodeSpec> NodesBefore(DesiredState desired, ObservedState observed)
     {
         var later = NodesAfter(desired, observed)
@@ -20,8 +23,9 @@ internal static class BootstrapOrder
     }
 
     /// <summary>
-    /// A plan and its run must put each worker in the same phase. So, unlike <see cref="EtcdBootstrap.IsYetToCome"/>, the result does not
-    /// change at the bootstrap, and unlike <see cref="EtcdBootstrap.IsCreatedByThisRun"/>, it is the same for a resumed run.
+    /// Lists the workers to wait for after the bootstrap. A plan and its run must put each worker in the same phase, so the result stays
+    /// the same across the bootstrap (unlike <see cref="EtcdBootstrap.IsYetToCome"/>) and in a resumed run (unlike
+    /// <see cref="EtcdBootstrap.IsCreatedByThisRun"/>).
     /// </summary>
     public static IReadOnlyList<NodeSpec> NodesAfter(DesiredState desired, ObservedState observed)
     {

@@ -13,7 +13,7 @@ namespace Slipway.Core.Planning;
 /// </summary>
 internal static class DeferralRule
 {
-    /// <returns>Null when none of the actions has to wait.</returns>
+    /// <returns>Null if no action has to be deferred.</returns>
     public static Deferral? Find(DesiredState desired, ObservedState observed, IReadOnlyList<PlannedAction> actions)
     {
         if (observed.Cluster.Etcd is not { Count: > 1 } members)

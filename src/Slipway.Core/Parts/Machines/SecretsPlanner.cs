@@ -6,7 +6,7 @@ namespace Slipway.Core.Secrets;
 public static class SecretsPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
-        // Nodes that run belong to a cluster, whose secrets are somewhere: new ones would fit none of them.
+        // Never generate secrets if a node already belongs to a cluster: its secrets exist elsewhere, and new ones would not match.
         observed.Local.HasSecrets || observed.Nodes.Values.Any(ForeignSecrets.IsForeign)
             ? []
             :

@@ -7,15 +7,19 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>'slipway policy audit', the way out of policies that drop too much. It needs only the Kubernetes API.</summary>
+/// <summary>
+/// Implements 'slipway policy audit', which stops enforcement when network policies drop wanted traffic. It needs only the Kubernetes API.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AuditSwitch
 {
-    /// <summary>Switches all nodes, whatever that opens.</summary>
+    /// <summary>Switches all nodes to audit mode, even if that exposes a validator's RPC.</summary>
     public static Task<StoppedEnforcement> RunAsync(OperationRunner runner, CancellationToken cancellationToken) =>
         RunAsync(runner, [], cancellationToken);
 
-    /// <param name="unguarded">Nodes without Talos' firewall. Those whose validator's RPC listens on all addresses are left out.</param>
+    /// <param name="unguarded">
+    /// The nodes without Talos' firewall. Such a node is not switched if its validator's RPC listens on all addresses.
+    /// </param>
     public static Task<StoppedEnforcement> RunAsync(
         OperationRunner runner,
         IReadOnlyList<NodeSpec> unguarded,
@@ -27,7 +31,10 @@ public static class AuditSwitch
             cancellationToken
         );
 
-    /// <summary>A failure to read the validators must not block the way out.</summary>
+    /// <summary>
+    /// Lists the nodes whose validator's RPC listens on all addresses. A read failure is only a warning, because it must not block the
+    /// switch to audit mode.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> FindOpenRpcAsync(
         RunContext run,
         IReadOnlyList<NodeSpec> nodes,
@@ -49,8 +56,8 @@ public static class AuditSwitch
 }
 
 /// <summary>
-/// 'slipway xdp mode observe' and 'off', the ways out of a filter that drops too much. They need only the Talos API: each node gets its
-/// own config back, in which only the filter's settings are new.
+/// Implements 'slipway xdp mode observe' and 'off', for when the XDP filter drops wanted traffic. Both need only the Talos API: they
+/// reapply each node's current config and change only the filter's settings.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ObserveSwitch
@@ -74,7 +81,7 @@ public sealed class ObserveSwitch
 
     internal string ModeName => _mode.ToString().ToLowerInvariant();
 
-    /// <summary>False when every node answered, and none has a filter.</summary>
+    /// <summary>False if every node responded and no node has a filter.</summary>
     public bool MayHaveFilters => _change.MayHaveFilters;
 
     public Proposal Proposal =>
@@ -83,7 +90,10 @@ public sealed class ObserveSwitch
             Unchanged = MayHaveFilters ? Unchanged : "No node has a filter that is on.",
         };
 
-    /// <summary>Looks at the validators; at all nodes when the spec has errors, and so does not tell which they are.</summary>
+    /// <summary>
+    /// Prepares the switch to observe mode for the validator nodes, or for all nodes if the spec has errors and the validator nodes are
+    /// unknown.
+    /// </summary>
     public static async Task<ObserveSwitch> PrepareAsync(OperationRunner runner, SpecSource source, CancellationToken cancellationToken)
     {
         var validators = SpecReader
@@ -96,7 +106,7 @@ public sealed class ObserveSwitch
         var change = await FilterSettingsChange.PrepareAsync(
             readOnly,
             nodes,
-            // An agent that drops although its settings were removed has none that could observe.
+            // An agent may still drop packets after its settings were removed. It has no settings to change, so it is switched off.
             (node, seen) =>
                 FilterSettings.Observing(seen.Config!)
                 ?? (seen.FilterAgent is { MayDrop: true } ? FilterSettings.SwitchOff(seen.Config!, node) : null),
@@ -105,7 +115,7 @@ public sealed class ObserveSwitch
         return new ObserveSwitch(runner, source, change, FilterMode.Observe, readOnly.Facts);
     }
 
-    /// <summary>Looks at all nodes, since an agent runs wherever the image has the extension.</summary>
+    /// <summary>Prepares the switch to 'off' for all nodes, because an agent runs on every node whose image has the extension.</summary>
     internal static async Task<ObserveSwitch> PrepareOffAsync(
         OperationRunner runner,
         SpecSource source,
@@ -159,7 +169,7 @@ public sealed class ObserveSwitch
         }
         finally
         {
-            // Also when the wait for an agent is interrupted, or the next run would bring the drops back.
+            // Write the spec even if the wait for an agent is interrupted. Otherwise the next run would restore the old mode.
             if (MayHaveFilters)
             {
                 WriteSpec();

@@ -12,8 +12,8 @@ public static class FilterModeOperation
     private const string DaemonGoesOn =
         "a daemon that 'slipway xdp mode' has held goes on after this, and applies what else is new in its spec; 'slipway pause' holds it";
 
-    /// <summary>The change of the spec, from which the runner's desired state is to be built.</summary>
-    /// <exception cref="BadInputException">The text has no place for the mode.</exception>
+    /// <summary>Creates the spec edit. The runner's desired state must be built from the edited text.</summary>
+    /// <exception cref="BadInputException">The mode cannot be written to the spec automatically.</exception>
     public static SpecEdit Edit(SpecSource source, FilterMode mode)
     {
         var line = $"write 'xdp: {{mode: {mode.ToString().ToLowerInvariant()}}}'";
@@ -122,7 +122,10 @@ public static class FilterModeOperation
         }
     }
 
-    /// <summary>Its ports and links follow other parts of the spec, which this run does not apply.</summary>
+    /// <summary>
+    /// True if the action changes an active filter's ports or interfaces. These derive from other parts of the spec, which this run does
+    /// not apply.
+    /// </summary>
     private static bool MovesFilter(PlannedAction action, NodeObservation seen) =>
         FilterSettings.ReadMode(seen.Config!) is not (null or FilterMode.Off)
         && action.Changes.Any(change =>
@@ -135,7 +138,10 @@ public static class FilterModeOperation
     private static SlipwayException NoFilter(string mode) =>
         new(FailureReason.Unsafe, $"no node has the extension {FilterExtension.Name} yet") { Hint = SuggestUp(mode) };
 
-    /// <summary>Talos takes only whole configs, so the filter's settings would bring a staged one into force, or discard it.</summary>
+    /// <summary>
+    /// Refuses the change while a node has a staged or trial config. Talos accepts only whole configs, so sending the filter's settings
+    /// would activate or discard that config.
+    /// </summary>
     private static SlipwayException? FindUnsettled(List<NodeObservation> seen, string mode) =>
         seen.Find(one => one is { HasFilterExtension: true, ActiveConfig: not null }) is { } node
             ? new(FailureReason.Unsafe, "a machine config is staged or being tested") { Node = node.Name, Hint = SuggestUp(mode) }

@@ -4,7 +4,9 @@ using Slipway.Core.Identity.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>Sends these nodes the filter's settings of the spec. A node that is away fails the run after the others have them.</summary>
+/// <summary>
+/// Sends the spec's filter settings to the given nodes. An unreachable node fails the run, but only after the other nodes are updated.
+/// </summary>
 internal sealed class FilterModePhase(
     IReadOnlyList<NodeSpec> nodes,
     NodeFacts facts,

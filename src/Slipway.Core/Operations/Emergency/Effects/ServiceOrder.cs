@@ -4,12 +4,14 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>'slipway service --restart', '--start' and '--stop'. Takes no lock: a run may be waiting for that very service.</summary>
+/// <summary>
+/// Implements 'slipway service --restart', '--start' and '--stop'. It takes no lock, because a run may be waiting for the same service.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServiceOrder
 {
-    /// <summary>Asks one node after the other, and stops at the first that fails.</summary>
-    /// <exception cref="SlipwayException">WrongNode: another machine answers for one of them, and none was asked.</exception>
+    /// <summary>Sends the command to one node at a time, and stops at the first failure.</summary>
+    /// <exception cref="SlipwayException">WrongNode: a different machine responds at a node's address. No command was sent.</exception>
     public static async Task<IReadOnlyList<ServiceAnswer>> RunAsync(
         OperationRunner runner,
         IReadOnlyList<NodeSpec> nodes,
@@ -35,7 +37,7 @@ public static class ServiceOrder
             {
                 try
                 {
-                    // A machine that has not said who it is gets no order, even if it answers by now.
+                    // A machine whose identity could not be verified gets no command, even if it has become reachable since.
                     if (readOnly.Facts.Nodes[node.Name] is { Mode: NodeMode.Unreachable, Failure: { } failure })
                     {
                         throw new SlipwayException(failure.Reason, failure.Message);
@@ -66,6 +68,6 @@ public static class ServiceOrder
     }
 }
 
-/// <param name="Text">What the node answered; null when it has a <paramref name="Problem"/>.</param>
+/// <param name="Text">The node's response; null if there is a <paramref name="Problem"/>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServiceAnswer(string Node, string? Text, string? Problem);

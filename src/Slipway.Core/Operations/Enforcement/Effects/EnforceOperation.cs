@@ -48,7 +48,7 @@ internal static class EnforceOperation
                 throw CreateSpecError(source, "cilium.values keeps Cilium in audit mode", "remove policyAuditMode from cilium.values");
             }
 
-            // Without a trial now, a node that gets a profile later would enforce policies that were never tested.
+            // Enforcement needs a trial. Without one, a node that later gets a validator profile would enforce untested policies.
             if (edit is not null && GuardedNodes.Find(readOnly.Desired).Count == 0)
             {
                 var profile = ValidatorNodes.SuggestProfile(readOnly.Desired.Spec);
@@ -106,7 +106,10 @@ internal static class EnforceOperation
         };
     }
 
-    /// <summary>While 'policy audit' is in effect, 'up' accepts a spec that enforces policies only for a run on some nodes.</summary>
+    /// <summary>
+    /// Suggests how to apply pending changes while 'policy audit' is in effect. In that state, 'up' accepts a spec that enforces policies
+    /// only with --node.
+    /// </summary>
     private static string SuggestApplyDuringAudit(ClusterSpec spec, List<PlannedAction> changes)
     {
         var targets = changes.Select(action => action.Target).Distinct().ToList();

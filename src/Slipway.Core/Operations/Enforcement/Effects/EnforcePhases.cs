@@ -40,8 +40,8 @@ internal static class EnforcePhases
         // If the release itself is in audit mode, its upgrade restarts the agents.
         if (auditing.Count > 0 && !isReleaseInAudit)
         {
-            // A guarded node may only appear to enforce, during the trial of a killed run, so its agent restarts in any case. The other
-            // nodes come last: as long as one of them is in audit mode, a repeated command knows that this work is unfinished.
+            // A guarded node may only appear to enforce because a killed run left a trial active, so its agent always restarts. The other
+            // nodes come last: while one of them is in audit mode, a repeated command can detect the unfinished work.
             phases.Add(CreateRestart([.. guarded.Union(auditing)]));
         }
 
@@ -82,7 +82,10 @@ internal static class EnforcePhases
         );
     }
 
-    /// <summary>A restart discards the option that 'policy audit' has set, and also the trial's timer, which would set it again.</summary>
+    /// <summary>
+    /// Creates the phase that restarts Cilium's agents. A restart discards the audit option that 'policy audit' set, and the trial's timer,
+    /// which would set the option again.
+    /// </summary>
     private static PhaseDefinition CreateRestart(List<NodeSpec> nodes)
     {
         var action = PlannedAction.Execute(CiliumPlanner.Target, $"restart the agents on {ListNames(nodes)}, one at a time") with

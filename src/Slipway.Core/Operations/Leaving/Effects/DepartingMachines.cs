@@ -10,7 +10,7 @@ internal static class DepartingMachines
     /// Pins a wiped worker to its machine's current fingerprint, so that the run reaches no other machine. The worker is recognized by its
     /// hardware identity, or by its address alone if it has neither an identity nor a fingerprint.
     /// </summary>
-    /// <returns>The node with the new fingerprint; null if its entry in the spec applies as it is.</returns>
+    /// <returns>The node with the new fingerprint; null if its spec entry can be used unchanged.</returns>
     public static async Task<NodeSpec?> PinToBlankMachineAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
     {
         if (node.Role == NodeRole.ControlPlane)
@@ -43,7 +43,9 @@ internal static class DepartingMachines
         return isPinnedAlready ? null : node with { MaintenanceFingerprint = machine.Fingerprint };
     }
 
-    /// <summary>Returns the node with its maintenanceAddress as address if it still runs there, and otherwise unchanged.</summary>
+    /// <summary>
+    /// Returns the node with its address replaced by its maintenanceAddress if it still runs there. Otherwise returns the node unchanged.
+    /// </summary>
     public static async Task<NodeSpec> LocateAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
     {
         if (node.MaintenanceAddress is not { } lease)
@@ -64,10 +66,10 @@ internal static class DepartingMachines
     }
 
     /// <summary>
-    /// Refuses early what the run would find only after a timeout or after its first change: a machine that is dead, has moved or is
-    /// unrecognized, and a blank machine whose fingerprint is not confirmed.
+    /// Detects problems that the run would otherwise find only after a timeout or after its first change: a dead, moved or unrecognized
+    /// machine, or a blank machine with an unconfirmed fingerprint.
     /// </summary>
-    /// <param name="planned">The context whose facts made the plan.</param>
+    /// <param name="planned">The context from whose facts the plan was made.</param>
     /// <param name="spec">The spec that still contains all leaving nodes.</param>
     /// <param name="planRefusal">The plan's own refusal, if it has one.</param>
     public static SlipwayException? FindRefusal(

@@ -6,17 +6,17 @@ using Slipway.Core.Operating;
 namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>
-/// Keeps the steps of a 'node remove' or 'node replace' in its run's folder. The same command can then finish them when neither the spec
-/// nor the cluster has the old machines any more.
+/// Records the steps of a 'node remove' or 'node replace' in the run's folder. A repeated command can then finish them even when the old
+/// machines are gone from both the spec and the cluster.
 /// </summary>
 internal static class DepartureRecord
 {
     private const string FileName = "removal.txt";
 
-    /// <summary>Returns the same proposal, whose run writes the record first.</summary>
+    /// <summary>Returns a copy of the proposal whose run writes the record first.</summary>
     public static Proposal AddTo(Proposal proposal, IReadOnlyList<string> names)
     {
-        // Before day 0 a removal has no steps but the edit of the spec.
+        // If the cluster does not exist yet, a removal only edits the spec, so there are no steps to record.
         if (proposal.Desired is not { Steps: { } steps } wanted)
         {
             return proposal;

@@ -8,8 +8,8 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Leaving.Effects;
 
-/// <summary>Carries out the steps of one node that leaves its cluster, in the order of this file.</summary>
-/// <param name="before">The spec with all nodes that leave.</param>
+/// <summary>Runs the steps that take one node out of its cluster. The methods appear in execution order.</summary>
+/// <param name="before">The spec that still contains all leaving nodes.</param>
 /// <param name="wanted">The spec without the nodes that leave permanently.</param>
 internal sealed class DepartureSteps(
     Departure departure,
@@ -101,7 +101,7 @@ internal sealed class DepartureSteps(
         }
     }
 
-    /// <summary>Waits until the node's validator may stop. This replaces a skipped drain, which includes that wait.</summary>
+    /// <summary>Waits until the node's validator may stop. Used when the drain, which includes this wait, is skipped.</summary>
     public Task AwaitValidatorAsync(CancellationToken cancellationToken) =>
         State.MayHavePods ? drain.AwaitValidatorAsync(_node, cancellationToken) : Task.CompletedTask;
 
@@ -188,7 +188,7 @@ internal sealed class DepartureSteps(
         }
     }
 
-    /// <summary>Tells the operator in which state a refusal after the drain leaves the node.</summary>
+    /// <summary>Describes the node's state for the error message of a refusal after the drain.</summary>
     private string OutcomeAfterDrain
     {
         get
@@ -206,7 +206,7 @@ internal sealed class DepartureSteps(
         }
     }
 
-    /// <summary>Tells the operator in which state a refused removal from etcd leaves the node.</summary>
+    /// <summary>Describes the node's state for the error message of a refused removal from etcd.</summary>
     private string OutcomeBeforeRemoval => departure.IsDead ? EtcdUnchanged : $"{EtcdUnchanged}; {OutcomeAfterDrain}";
 
     private bool HasDone(string phase) => effects.Done.Any(action => action.Phase == phase && action.Target == _node.Name);
@@ -285,8 +285,8 @@ internal sealed class DepartureSteps(
         );
 
     /// <summary>
-    /// Makes one attempt to remove the member. Returns null once etcd no longer lists it, and otherwise the reason to retry. The list
-    /// decides, because the response to a removal may be lost.
+    /// Makes one attempt to remove the member. Returns null once etcd no longer lists it, and otherwise the reason to retry. Success is
+    /// read from the member list, because the response to a removal may be lost.
     /// </summary>
     private async Task<string?> TryToLeaveAsync(PlannedAction action, CancellationToken cancellationToken)
     {
@@ -311,7 +311,7 @@ internal sealed class DepartureSteps(
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason) || error.Reason == FailureReason.NotFound)
         {
-            // A member that is not found was removed since it was listed.
+            // NotFound means that the member was removed after it was listed.
             return error.Message;
         }
     }
@@ -354,8 +354,8 @@ internal sealed class DepartureSteps(
             .FirstOrDefault(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null });
 
     /// <summary>
-    /// Applies the departure rules again if another node responds at the address. No wipe is planned then, so its checks do not run, but
-    /// the leaving node may still run elsewhere.
+    /// Applies the departure rules again if another node responds at the address. In that case no wipe is planned and the wipe's checks are
+    /// skipped, but the leaving node may still run elsewhere.
     /// </summary>
     private void ThrowIfAddressChangedHands()
     {
@@ -373,7 +373,7 @@ internal sealed class DepartureSteps(
         await effects.EffectAsync(action, () => WipeAsync(cancellationToken));
     }
 
-    /// <summary>With this record, a resumed run does not wipe the reinstalled machine again.</summary>
+    /// <summary>Records the wipe, so that a resumed run does not wipe the reinstalled machine again.</summary>
     private void RecordWipe()
     {
         resets.Note(_node.Name, clock.Time.GetUtcNow());
@@ -417,7 +417,9 @@ internal sealed class DepartureSteps(
         return found;
     }
 
-    /// <summary>Deletes the Secret first, because a resumed run finds it only through the StatefulSet.</summary>
+    /// <summary>
+    /// Deletes the validator's Secret and StatefulSet. The Secret goes first, because a resumed run finds it only through the StatefulSet.
+    /// </summary>
     private async Task DeleteAsync(DeployedValidator validator, CancellationToken cancellationToken)
     {
         if (validator.Secret is { } secret)

@@ -81,7 +81,7 @@ internal static class EndpointWipeCheck
     {
         var wantedEndpoint = remaining.Find(node => NodeEndpoints.IsAddressOf(node, spec.Endpoint));
 
-        // A removal plans with a moved endpoint, which it has not written to the spec yet.
+        // A removal is planned with the new endpoint before that endpoint is written to the spec.
         var isMovedOnlyInPlan = departure.IsRemoved && wantedEndpoint is not null;
         if (NodeEndpoints.IsAddressOf(departure.Node, spec.Endpoint) || isMovedOnlyInPlan)
         {

@@ -9,8 +9,8 @@ namespace Slipway.Core.Operating;
 /// <summary>Turns the departures of a node operation into a plan that can be approved, or into its refusal.</summary>
 internal static class LeavingProposals
 {
-    /// <param name="current">A context for the cluster as its spec is now.</param>
-    /// <param name="wanted">The cluster afterwards.</param>
+    /// <param name="current">A context for the cluster with its current spec.</param>
+    /// <param name="wanted">The desired state after the departures.</param>
     public static async Task<Proposal> ProposeAsync(
         RunContext current,
         DesiredState wanted,
@@ -45,8 +45,8 @@ internal static class LeavingProposals
     }
 
     /// <summary>
-    /// Proposes a replacement before the bootstrap, when there is no cluster to leave. The new machine is written to the spec, and day 0
-    /// continues as in 'up'.
+    /// Proposes a replacement before the bootstrap, when there is no cluster to leave. The new machine is written to the spec, and the
+    /// initial install continues as in 'up'.
     /// </summary>
     /// <returns>Null for a cluster that has been bootstrapped, or may have been.</returns>
     public static async Task<Proposal?> ProposeDayZeroAsync(
@@ -125,7 +125,9 @@ internal static class LeavingProposals
         };
     }
 
-    /// <summary>Finds a replacement that has no etcd to join, and whose machine must be in the spec before etcd can start.</summary>
+    /// <summary>
+    /// Returns an error if there is no etcd for the replacement to join, and the new machine must be in the spec before etcd can start.
+    /// </summary>
     private static SlipwayException? FindMissingCluster(ClusterSpec before, ClusterSpec after, ObservedState observed, Departure departure)
     {
         var node = departure.Node;

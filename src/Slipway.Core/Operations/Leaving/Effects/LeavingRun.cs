@@ -21,8 +21,8 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     public const string SpecId = PhaseIds.Spec;
 
     /// <summary>
-    /// Finds a node in the spec, or else a node of a previous spec that is still in the cluster. The second case observes the whole
-    /// cluster. Returns null if there is no such node.
+    /// Finds a node in the spec. Otherwise observes the whole cluster to find a node left over from a previous spec. Returns null if there
+    /// is no such node.
     /// </summary>
     public static async Task<NodeSpec?> FindNodeAsync(RunContext readOnly, string name, CancellationToken cancellationToken)
     {
@@ -62,8 +62,8 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         };
     }
 
-    /// <param name="readOnly">A context for the cluster that is wanted afterwards.</param>
-    /// <param name="before">The cluster as its spec wants it now.</param>
+    /// <param name="readOnly">A context for the desired state after the departures.</param>
+    /// <param name="before">The desired state of the current spec.</param>
     public async Task<LeavingPlan> PlanAsync(RunContext readOnly, DesiredState before, CancellationToken cancellationToken)
     {
         var observed = await ObserveAsync(readOnly, before, cancellationToken);
@@ -91,8 +91,8 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         };
     }
 
-    /// <param name="now">The spec as the run reads it.</param>
-    /// <param name="before">The spec with all nodes that leave.</param>
+    /// <param name="now">The spec that the run uses.</param>
+    /// <param name="before">The spec that still contains all leaving nodes.</param>
     public RunPhases CreatePhases(ClusterSpec now, ClusterSpec before)
     {
         var departures = Departures.SelectMany(departure => DeparturePhases.Create(WithCurrentNode(departure, now), before, now));
@@ -119,7 +119,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         };
     }
 
-    /// <summary>Proposes only the edit of the spec. Before day 0, a node exists nowhere else.</summary>
+    /// <summary>Proposes only the spec edit. Before the cluster is created, a node exists only in the spec.</summary>
     internal Proposal ProposeEditAlone() => new(Complete(new Plan([], [])), new RunPhases([.. CreateEditPhases()]));
 
     /// <summary>Proposes to write the spec and then fail, for a command whose remaining work needs another command.</summary>
@@ -159,7 +159,9 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     public static SlipwayException Refuse(ChangeRefusal refusal, string state = DataGuard.NothingChanged) =>
         DataGuard.Refuse(refusal, state);
 
-    /// <summary>Observes the wanted cluster, and also the leaving nodes and control planes that its spec no longer has.</summary>
+    /// <summary>
+    /// Observes the nodes of the desired spec, plus the leaving nodes and the control planes that this spec no longer lists.
+    /// </summary>
     private async Task<ObservedState> ObserveAsync(RunContext readOnly, DesiredState before, CancellationToken cancellationToken)
     {
         await DayZero.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
@@ -201,14 +203,19 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
             : new([node.Name], refusal.Message, "a validator that can start again", refusal.Found!, refusal.Step!);
     }
 
-    /// <summary>Takes the node from the run's spec, which no longer has a fingerprint that the wipe invalidates.</summary>
+    /// <summary>
+    /// Replaces the departure's node with its entry in the run's spec, from which the fingerprint that the wipe invalidates has been
+    /// removed.
+    /// </summary>
     private static Departure WithCurrentNode(Departure departure, ClusterSpec spec)
     {
         var current = spec.Nodes.FirstOrDefault(node => node.Name == departure.Node.Name);
         return departure with { Node = current ?? departure.Node with { MaintenanceFingerprint = null } };
     }
 
-    /// <summary>Builds installers while the nodes still run. <see cref="Limit"/> restricts the phase to the builds in the plan.</summary>
+    /// <summary>
+    /// Creates the phase that builds installers before any node is wiped. <see cref="Limit"/> restricts it to the builds in the plan.
+    /// </summary>
     private IEnumerable<PhaseDefinition> CreateBuildPhases()
     {
         if (Departures.Any(departure => departure.Returns))

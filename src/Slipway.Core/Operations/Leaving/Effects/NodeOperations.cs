@@ -25,7 +25,7 @@ public static class NodeOperations
     /// <param name="hasFingerprint">True if the command gives the machine's fingerprint. No other fingerprint is then accepted.</param>
     internal static Operation Reprovision(string name, bool hasFingerprint)
     {
-        // A command may plan again, and --yes approves each plan. This variable outlives one plan, so that later plans can be compared.
+        // A command may plan more than once, and --yes approves every plan. This variable lets later plans be compared with the first.
         bool? firstPlanWipes = null;
         return async (readOnly, cancellationToken) =>
         {
@@ -50,7 +50,7 @@ public static class NodeOperations
         new NodeRemoval(source, names, dead, switchedOff).ProposeAsync;
 
     /// <summary>'slipway node replace': another machine takes the name and role of a dead one.</summary>
-    /// <param name="address">The address of the new machine, which is in maintenance mode; null for that of the dead one.</param>
+    /// <param name="address">The address of the new machine, which is in maintenance mode; null to use the dead machine's address.</param>
     /// <param name="switchedOff">An operator has confirmed that the dead machine is switched off.</param>
     /// <param name="fingerprints">The fingerprints that an operator has compared with a console, each as <c>node=fingerprint</c>.</param>
     public static Operation Replace(

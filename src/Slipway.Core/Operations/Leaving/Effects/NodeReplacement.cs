@@ -123,7 +123,10 @@ internal sealed class NodeReplacement(
         }
     }
 
-    /// <summary>The node either never died, or an earlier run has replaced it. That run may have steps left.</summary>
+    /// <summary>
+    /// Creates the proposal for a node that is running: it never died, or an earlier run has replaced it. Resumes any steps that this
+    /// earlier run left.
+    /// </summary>
     private async Task<Proposal> ProposeForRunningNodeAsync(
         RunContext readOnly,
         NodeSpec node,

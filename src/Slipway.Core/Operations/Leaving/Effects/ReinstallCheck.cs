@@ -18,7 +18,7 @@ internal sealed class ReinstallCheck(RunContext run)
     }
 
     /// <summary>Runs the checks for a plan that is not approved yet. The context must hold the facts of that plan.</summary>
-    /// <returns>The refusal; null when the run would go on.</returns>
+    /// <returns>The refusal; null if the checks pass.</returns>
     public async Task<SlipwayException?> PreviewAsync(NodeSpec node, Plan plan, CancellationToken cancellationToken)
     {
         try
@@ -39,7 +39,7 @@ internal sealed class ReinstallCheck(RunContext run)
             await runCheck(check);
         }
 
-        // A dry run sends the config. A blank machine must not get it before the checks of its name.
+        // A dry run sends the config, and a blank machine must not receive it before the checks of its node name have passed.
         var isConfigured = run.Facts.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured;
         await ConfigDryRun.For(run).RunAsync(isConfigured ? [node] : [], cancellationToken);
     }

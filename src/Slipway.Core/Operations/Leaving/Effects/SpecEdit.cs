@@ -5,7 +5,7 @@ namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>A change of cluster.yaml.</summary>
 /// <param name="Before">The original text. The file is not overwritten if its content has changed since.</param>
-/// <param name="Summary">One line for an operator.</param>
+/// <param name="Summary">A one-line description for the operator.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecEdit(string Path, string Before, string After, string Summary)
 {

@@ -3,7 +3,7 @@ using Slipway.Core.Leaving.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>The cluster.yaml of an operation that changes it.</summary>
+/// <summary>The cluster.yaml file that an operation edits.</summary>
 /// <param name="File">The file name as the user wrote it, for diagnostics.</param>
 /// <param name="Path">Where the changed text is written; null for a spec that came from standard input.</param>
 /// <param name="Build">Computes the desired state of the changed spec, with the same files and secrets.</param>

@@ -11,7 +11,7 @@ namespace Slipway.Core.Reboots.Effects;
 public sealed record NodeReboots(RunPhases Phases, Plan Plan)
 {
     /// <summary>Observes the nodes and plans their reboots. Changes nothing.</summary>
-    /// <exception cref="SlipwayException">Unreachable: one of them cannot be asked to reboot.</exception>
+    /// <exception cref="SlipwayException">Unreachable: one of the nodes cannot receive a reboot request.</exception>
     public static async Task<NodeReboots> PrepareAsync(RunContext run, IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         await ObserveAsync(run, nodes, cancellationToken);

@@ -9,7 +9,7 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Reboots.Effects;
 
 /// <summary>Connects to the chosen nodes and reboots them.</summary>
-/// <param name="otherEntry">The system from before the last upgrade; null to boot the present one.</param>
+/// <param name="otherEntry">The system from before the last upgrade; null to boot the current system.</param>
 internal sealed class RebootPhase(
     IReadOnlyCollection<string> nodes,
     OtherBootEntry? otherEntry,
@@ -95,7 +95,7 @@ internal sealed class RebootPhase(
             }
             else if (wasCordoned && UpgradeResult.FindLacks(desired.Spec, node, seen, latest.Local) is { } lacks)
             {
-                // The cordon may be from an interrupted upgrade that left no mark.
+                // The cordon may come from an interrupted upgrade that wrote no upgrade mark.
                 throw BootLosses.Refuse(node, lacks);
             }
         }
@@ -152,13 +152,13 @@ internal sealed class RebootPhase(
             return last.Mark with { IsLeft = true, New = BootedSystem.From(before) with { HasFailed = last.RunsFailed } };
         }
 
-        // After a choice in the boot menu, the mark still has to say that its image did not boot.
+        // If the operator chose the previous system in the boot menu, the mark must still record that the new image did not boot.
         if (last.Progress == UpgradeProgress.RunsFormer && other.IsRunning)
         {
             return last.Mark;
         }
 
-        // An image that was never booted must not count as one that failed to boot.
+        // An image that was never tried must not be recorded as having failed to boot.
         return last.Mark with
         {
             IsLeft = other.IsRunning,

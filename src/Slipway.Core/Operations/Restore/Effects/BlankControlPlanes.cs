@@ -3,7 +3,7 @@ using Slipway.Core.Identity.Effects;
 
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>Installs control planes for a restore when none is left, as 'up' does for these nodes alone.</summary>
+/// <summary>Installs blank control planes for a restore when no control plane is left. Works like 'up' limited to those nodes.</summary>
 internal static class BlankControlPlanes
 {
     public static IReadOnlyList<PhaseDefinition> Phases { get; } =
@@ -14,7 +14,7 @@ internal static class BlankControlPlanes
 
     /// <summary>Finds the blank control planes whose fingerprints are confirmed.</summary>
     /// <param name="blank">All nodes in maintenance mode.</param>
-    /// <exception cref="SlipwayException">Unsafe: there is none.</exception>
+    /// <exception cref="SlipwayException">Unsafe: there is no such control plane.</exception>
     public static List<NodeSpec> Choose(ClusterSpec spec, RestoreRequest request, IReadOnlyList<NodeSpec> blank, ObservedState observed)
     {
         var candidates = spec.ControlPlanes.Intersect(blank).ToList();
@@ -45,7 +45,9 @@ internal static class BlankControlPlanes
         return narrowed;
     }
 
-    /// <summary>A snapshot proves that etcd was bootstrapped, even if the state folder has no record of that.</summary>
+    /// <summary>
+    /// Returns a confirmed bootstrap record. A snapshot proves that etcd was bootstrapped, even if the state directory has no record of it.
+    /// </summary>
     private static BootstrapRecord ConfirmedBootstrap(RunContext run) =>
         run.Facts.Local.Bootstrap is { Confirmed: true } known ? known : new(run.Wanted.ActiveControlPlanes.First().Name, Confirmed: true);
 
@@ -55,7 +57,7 @@ internal static class BlankControlPlanes
         {
             var local = LocalFacts.For(run);
             local.Observe();
-            // After an interruption, 'up' must not begin an empty cluster on these machines.
+            // If the restore is interrupted, 'up' must not bootstrap an empty cluster on these machines.
             new BootstrapFile(run.Folder).Write(ConfirmedBootstrap(run));
             local.Observe();
             await NodeConnector.For(run).ReachAsync(run.Wanted.ActiveControlPlanes, cancellationToken);

@@ -4,24 +4,24 @@ namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>A run that starts etcd again from a snapshot.</summary>
 /// <param name="Desired">
-/// The cluster, in which dead machines and the blank ones that are installed afterwards are left out.
+/// The desired state, without the dead nodes and without the blank machines that are installed after the restore.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desired)
 {
-    /// <summary>True when no control plane is left, so that the restore installs blank ones.</summary>
+    /// <summary>True if no control plane is left, so the restore installs blank machines as control planes.</summary>
     internal bool Installs { get; init; }
 
     /// <summary>The dead nodes, including those of the interrupted restore that this one resumes.</summary>
     internal IReadOnlyCollection<string> Dead { get; init; } = [];
 
-    /// <summary>The request resumes a restore that has finished already.</summary>
+    /// <summary>True if the request resumes a restore that has already finished.</summary>
     internal bool WasFinished { get; init; }
 
     /// <summary>Observes the nodes and plans the restore. Changes nothing.</summary>
-    /// <param name="dead">Names of nodes that are gone for good.</param>
+    /// <param name="dead">The names of nodes that are permanently gone.</param>
     /// <exception cref="SlipwayException">
-    /// Unsafe: the snapshot is another cluster's, a dead node answers, or no control plane is left.
+    /// Unsafe: the snapshot belongs to another cluster, a node declared dead responds, or no control plane is left.
     /// </exception>
     public static Task<EtcdRestore> PrepareAsync(
         RunContext run,

@@ -6,8 +6,8 @@ using Slipway.Core.Upgrades.Effects;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Restores etcd from a snapshot, then restarts the workers' kubelets. All control planes lose their data at the same time: one that came
-/// back alone would join those that still have theirs.
+/// Restores etcd from a snapshot, then restarts the workers' kubelets. All control planes are wiped at the same time, because a single
+/// wiped node would rejoin the members that still have the old data.
 /// </summary>
 internal sealed class EtcdRestorePhase(
     RestoreRequest restore,

@@ -3,7 +3,7 @@ using Slipway.Core.Upgrades.Effects;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Checks that etcd still has the restored data, and marks the restore as finished. The same command then starts a new restore.
+/// Checks that etcd still has the restored data, and marks the restore as finished. Repeating the command afterwards starts a new restore.
 /// </summary>
 /// <param name="acceptsOldData">True if the operator has chosen to keep the data of old members that undid the restore.</param>
 internal sealed class FinishRestorePhase(
@@ -40,7 +40,7 @@ internal sealed class FinishRestorePhase(
             throw new SlipwayException(FailureReason.Unsafe, undone.Cause) { Step = undone.Step };
         }
 
-        // These records went back to the time of the snapshot, but the machine configs and images did not.
+        // The restore reverted these records to the time of the snapshot, but not the machine configs and images that they describe.
         await history.RecordAsync(changesCluster: true, appliesAll: false, cancellationToken);
         foreach (var node in desired.ActiveNodes)
         {

@@ -9,7 +9,7 @@ namespace Slipway.Core.Operating;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RestoreOperation
 {
-    /// <param name="dead">Names of nodes that are gone for good.</param>
+    /// <param name="dead">The names of nodes that are permanently gone.</param>
     public static Operation Create(EtcdSnapshot snapshot, IReadOnlyCollection<string> dead) => Create(new RestoreRequest(snapshot, dead));
 
     internal static Operation Create(RestoreRequest request, Action<EtcdRestore>? onPrepared = null) =>

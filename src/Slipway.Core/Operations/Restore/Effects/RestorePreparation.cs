@@ -66,7 +66,7 @@ internal static class RestorePreparation
         }
     }
 
-    /// <summary>Queries etcd, and refuses the restore if a member that it does not wipe could keep the old cluster running.</summary>
+    /// <summary>Queries etcd, and refuses the restore if a member that would not be wiped could keep the old cluster running.</summary>
     private static async Task<RestoreFacts> SurveyEtcdAsync(
         RunContext run,
         RestoreRequest request,
@@ -125,7 +125,7 @@ internal static class RestorePreparation
         throw new BadInputException([Diagnostic.ForFile("--dead", $"neither the spec nor Talos knows a node '{name}'", expected, null)]);
     }
 
-    /// <summary>Adds the data that etcd could start from, and the part that each control plane has in the restore.</summary>
+    /// <summary>Adds the possible data sources and each control plane's role in the restore to the request.</summary>
     private static async Task<RestoreRequest> AddSourcesAsync(
         RunContext run,
         RestoreRequest request,

@@ -2,7 +2,7 @@ using Slipway.Core.Journal;
 
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>Records how far a restore got, and reads the inputs of an interrupted one.</summary>
+/// <summary>Records the progress of a restore, and reads the inputs of an interrupted restore.</summary>
 internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
 {
     private readonly RestoreFile _file = new(folder);
@@ -11,7 +11,7 @@ internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
 
     public static RestoreProgress For(RunContext run) => new(run.Folder, run.Ports.Time);
 
-    /// <summary>Adds the nodes that the interrupted restore left out, unless they have returned.</summary>
+    /// <summary>Adds the interrupted restore's dead nodes to the request, unless they are reachable again.</summary>
     public RestoreRequest InheritDead(RestoreRequest request, ClusterSpec spec, ObservedState observed)
     {
         if (!request.Resumes || Last is not { } last)
@@ -79,7 +79,9 @@ internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
         }
     }
 
-    /// <param name="members">The current members. They are old ones if the operator has accepted an undone restore.</param>
+    /// <param name="members">
+    /// The current members. If the operator has accepted an undone restore, these are the members from before the restore.
+    /// </param>
     public void Finish(IEnumerable<EtcdMember> members)
     {
         if (Last is { } last)

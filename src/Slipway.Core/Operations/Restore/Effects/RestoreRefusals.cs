@@ -8,7 +8,7 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>The reasons to refuse a restore before its plan is shown.</summary>
 internal static class RestoreRefusals
 {
-    /// <summary>With two clusters, only a file says which data the operator wants to keep.</summary>
+    /// <summary>Refuses a restore without a file while etcd is split into two clusters, because it is unclear which data to keep.</summary>
     public static void ThrowIfSplit(RestoreRequest request, EtcdHealth health)
     {
         if (health.IsSplit && request.File is null)
@@ -85,7 +85,9 @@ internal static class RestoreRefusals
         };
     }
 
-    /// <summary>Refuses to install an outdated Talos CA. Blank control planes would accept any secrets.</summary>
+    /// <summary>
+    /// Refuses the restore if a node rejects the secrets, whose Talos CA may be outdated. Blank control planes would accept any secrets.
+    /// </summary>
     public static void ThrowIfSecretsAreRefused(DesiredState desired, ObservedState observed)
     {
         var spec = desired.Spec;

@@ -7,13 +7,14 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>Saves the data that a restore is about to wipe, and chooses the file that etcd starts from.</summary>
 internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBackup backup, EffectRecorder effects, RunLog log)
 {
-    /// <summary>A file in the run's folder, with the path of the saved data that the run restores.</summary>
+    /// <summary>The file in the run's folder that holds the path of the saved data chosen for the restore.</summary>
     private const string ChoiceFile = "restored-from";
 
     public static RestoreSource For(RunContext run) => new(run.Ports.Fleet, run.Journal, EtcdBackup.For(run), run.Effects, run.Log);
 
     /// <summary>
-    /// Finds the data that an interrupted restore saved and chose, which the wiped nodes no longer have. Returns null if etcd ran since.
+    /// Finds the data that an interrupted restore saved and chose, which the wiped nodes no longer have. Returns null if etcd has run
+    /// since.
     /// </summary>
     public static async Task<EtcdSnapshot?> FindUnfinishedAsync(StateFolder folder, CancellationToken cancellationToken)
     {
@@ -39,7 +40,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         };
 
     /// <returns>A complete snapshot, with its checksum.</returns>
-    /// <exception cref="SlipwayException">Unsafe: data could not be saved, or there are none to start from.</exception>
+    /// <exception cref="SlipwayException">Unsafe: the data could not be saved, or there is no data to start from.</exception>
     public async Task<EtcdSnapshot> PrepareAsync(RestoreRequest request, NodeSpec[] wiped, CancellationToken cancellationToken)
     {
         var health = await EtcdSurvey.AskAsync(fleet, wiped, cancellationToken);
@@ -59,7 +60,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
             return await AddChecksumAsync(file, cancellationToken);
         }
 
-        // On a tie MaxBy returns the first, and members that have applied more of etcd's log are ranked first.
+        // On a tie MaxBy returns the first item, and members that have applied more of etcd's log come first.
         var newest = saved.MaxBy(data => data.Newest ?? DateTimeOffset.MinValue)
             ?? throw NoData("no database that could be read", AdvisedCommand.RestoreEtcd("SNAPSHOT", request.Dead, blank: null));
         journal.Keep(ChoiceFile, Path.GetRelativePath(Path.GetDirectoryName(journal.Folder)!, newest.Path));
@@ -93,7 +94,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         return candidates;
     }
 
-    /// <returns>Null when the node has no database, or a damaged one, which may be the very reason for the restore.</returns>
+    /// <returns>Null if the node's database is missing or damaged, which may be the reason for the restore.</returns>
     private async Task<EtcdSnapshot?> SaveAsync(NodeSpec node, EtcdNode member, CancellationToken cancellationToken)
     {
         var path = BackupPath(node.Name);

@@ -4,11 +4,11 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Keeps a restore from starting a second holder of a staked identity. Holder records are stored on the ledger disks and are unaffected.
-/// But the restore rolls back the ConfigMap that revokes the record of a machine that was off during a switch, so the ConfigMap's term is
-/// rewritten from the disks.
+/// Prevents a restore from starting a second holder of a staked identity. The holder records on the ledger disks survive a restore, but the
+/// ConfigMap that revokes outdated records is rolled back. A machine that was off during a switch has such a record, so the ConfigMap's
+/// term is rewritten from the disks.
 /// </summary>
-/// <param name="Terms">One for each validator whose disks record a term.</param>
+/// <param name="Terms">One entry for each validator whose disks record a term.</param>
 internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadOnlyList<string> Warnings)
 {
     /// <summary>Reads the holder records through Talos, because Kubernetes may be down.</summary>

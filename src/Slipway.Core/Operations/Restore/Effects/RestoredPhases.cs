@@ -7,7 +7,7 @@ using Slipway.Core.Rollouts;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Waits until every kubelet has renewed its lease. Until then the state of a Node is that of the snapshot, whatever became of the node.
+/// Waits until every kubelet has renewed its lease. Until then, a Node's status comes from the snapshot and may be wrong.
 /// </summary>
 internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, DesiredState desired, IFacts latest, RunOptions options)
     : Phase
@@ -16,7 +16,7 @@ internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, 
 
     public static HeartbeatsPhase For(RunContext run) => new(KubernetesFacts.For(run), run.Kubernetes, run.Wanted, run.Facts, run.Options);
 
-    /// <summary>A renewal is known by a change, not by its time, so no two clocks are compared.</summary>
+    /// <summary>Reads the restored leases. A renewal is detected as a changed value, so no clocks need to be compared.</summary>
     public override Task ObserveAsync(CancellationToken cancellationToken) =>
         api.AwaitAsync(async token => _restored = await kubernetes.ReadHeartbeatsAsync(token), cancellationToken);
 
@@ -43,8 +43,8 @@ internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, 
 }
 
 /// <summary>
-/// Restarts Cilium, whose watches do not notice that the data went back. It deletes the pods itself: a rolling restart of the DaemonSet
-/// would wait for ever for the agent of a dead node.
+/// Restarts Cilium, whose watches do not notice that etcd's data was rolled back. The pods are deleted directly, because a rolling restart
+/// of the DaemonSet would wait forever for a dead node's agent.
 /// </summary>
 internal sealed class CiliumRestartPhase(
     AgentReturn agents,
@@ -65,7 +65,7 @@ internal sealed class CiliumRestartPhase(
 
     private async Task RestartAsync(CancellationToken cancellationToken)
     {
-        // The operator goes first: an agent that starts may need it.
+        // Restart the operator first, because a starting agent may need it.
         await RestartOperatorsAsync(cancellationToken);
         foreach (var node in desired.ActiveNodes)
         {
@@ -108,10 +108,10 @@ internal sealed class CiliumRestartPhase(
     }
 
     /// <summary>
-    /// Deletes the old operators, and new ones that were scheduled on a dead node. The snapshot calls such a node Ready, and the operator
-    /// tolerates its taints, so Kubernetes would leave it there.
+    /// Deletes the old operator pods, and new pods that were scheduled on a dead node. Such a node is Ready in the snapshot, and the
+    /// operator tolerates its taints, so Kubernetes would not move the pod.
     /// </summary>
-    /// <returns>Null when a new operator is ready on a living node.</returns>
+    /// <returns>Null once a new operator is ready on a live node; otherwise the reason to keep waiting.</returns>
     private async Task<string?> ReplaceOperatorsAsync(HashSet<string> old, CancellationToken cancellationToken)
     {
         var living = desired.ActiveNodes.Select(node => latest.Cluster.NodeFor(node)?.Name).ToHashSet();
@@ -137,7 +137,7 @@ internal sealed class CiliumRestartPhase(
         kubernetes.DeleteAsync(new ManifestId("v1", "Pod", pod.Namespace, pod.Name), cancellationToken);
 }
 
-/// <summary>Waits until the nodes are Ready in Kubernetes, and Talos says that the control planes have finished their boot.</summary>
+/// <summary>Waits until the nodes are Ready in Kubernetes and Talos reports that the control planes have finished booting.</summary>
 internal sealed class RestoredNodesPhase(
     NodesPhase nodes,
     NodeFacts facts,
@@ -179,7 +179,9 @@ internal sealed class RestoredNodesPhase(
             };
     }
 
-    /// <summary>A component that keeps exiting needs other settings, which a restore does not apply.</summary>
+    /// <summary>
+    /// Stops waiting for control planes on which a component keeps exiting. The fix needs a config change, which a restore does not apply.
+    /// </summary>
     private async Task SkipFailingComponentsAsync(CancellationToken cancellationToken)
     {
         var observed = latest.Snapshot();

@@ -10,7 +10,10 @@ internal static partial class SnapshotMembers
 {
     private const int MaxEntryLength = 1024;
 
-    /// <summary>Returns the IDs of the members that joined the cluster. A later cluster can repeat only its first member's ID.</summary>
+    /// <summary>
+    /// Returns the IDs of the members that joined an existing cluster. The first member is excluded, because a later cluster can get the
+    /// same ID for its first member.
+    /// </summary>
     public static async Task<IReadOnlySet<string>> ReadJoinedAsync(string path, CancellationToken cancellationToken)
     {
         var members = await ReadAsync(path, cancellationToken);

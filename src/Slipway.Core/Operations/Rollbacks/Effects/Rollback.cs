@@ -20,7 +20,7 @@ namespace Slipway.Core.Rollbacks.Effects;
 
 /// <summary>Undoes one run by restoring the state that its journal saved, with the same phases and checks as 'up'.</summary>
 /// <param name="Desired">The state before the run.</param>
-/// <param name="Plan">Its warnings say what stays as it is.</param>
+/// <param name="Plan">The plan. Its warnings list the changes that cannot be undone.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
 {
@@ -39,7 +39,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         var reinstalled = RollbackTarget.FindReinstalled(now, seen, saved, [.. departed, .. since.SelectMany(JournalReader.Installed)]);
         var ciliumOwner = saved.Release is null ? null : seen.Cluster.Release?.Owner;
 
-        // Another tool's Cilium release and nodes that were installed again stay as they are.
+        // Do not roll back a Cilium release that another tool manages, or nodes that were reinstalled.
         var former = saved with
         {
             Release = ciliumOwner is null ? saved.Release : null,
@@ -80,17 +80,17 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     }
 
     /// <summary>
-    /// Returns the run to undo when an operator selects this one. An unfinished rollback is continued instead, because undoing it would
-    /// bring back the unwanted change.
+    /// Returns the run to undo for the run that the operator selected. If that is an unfinished rollback, returns the run that it was
+    /// undoing, because undoing the rollback would bring back the unwanted change.
     /// </summary>
     public static string FindTarget(string runFolder) =>
         IsUnfinished(runFolder) ? Path.Combine(Path.GetDirectoryName(runFolder)!, FormerFiles.FindUndone(runFolder)!) : runFolder;
 
-    /// <summary>Whether it is a rollback that was interrupted or failed.</summary>
+    /// <summary>True if the run is a rollback that was interrupted or failed.</summary>
     public static bool IsUnfinished(string runFolder) =>
         FormerFiles.FindUndone(runFolder) is not null && !JournalReader.Read(runFolder).Succeeded;
 
-    /// <summary>Whether a run left something to go back to. The one that created a cluster has no former state.</summary>
+    /// <summary>True if the run saved a previous state to roll back to. The run that created a cluster has none.</summary>
     public static bool IsOffered(string runFolder) => FormerFiles.CanUndo(runFolder);
 
     private static FormerState ReadPreviousState(DesiredState desired, string runFolder)
@@ -137,7 +137,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         HarmfulChangesCheck.ThrowIfAny(RollbackRefusals.Find(run.Wanted, seen with { Cluster = cluster }, former));
     }
 
-    /// <summary>Adds the final wait for votes, and what the run records and reports.</summary>
+    /// <summary>Adds the final wait for the validators' votes, and sets what the run records and reports.</summary>
     private static RunPhases CompletePhases(
         RunPhases phases,
         ClusterSpec spec,
@@ -150,7 +150,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         PhaseDefinition[] votes = hasVoters ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.ForRollback)] : [];
         return new RunPhases([.. phases.All, .. votes])
         {
-            // A rollback that failed for lack of votes has no change left, but must not succeed until the validators vote.
+            // A rollback that failed while waiting for votes has no changes left, but its repetition must still wait for the votes.
             AlwaysRuns = hasVoters && interrupted is not null,
             Begin = recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted),
             Work = new("rollback") { LeavesSpec = true },
@@ -163,7 +163,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
 
     private static List<string> Targets(IEnumerable<JournalLine> effects) => [.. effects.Select(effect => effect.Target).OfType<string>()];
 
-    /// <summary>Lists the phases in the reverse order of day 0, so that changes which may block other phases are undone first.</summary>
+    /// <summary>Lists the phases in the reverse order of 'up', so that changes that may block other phases are undone first.</summary>
     private static RunPhases CreatePhases(FormerState former, ReleaseObservation? live)
     {
         PhaseDefinition[] policies = former.Policies is null
@@ -192,7 +192,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
                 ),
             ];
 
-        // If the rollback ends audit mode, the policies wait until each node has tried enforcement in the Cilium phase.
+        // If the rollback ends audit mode, restore the policies only after the Cilium phase has tested enforcement on each node.
         var endsAudit = former.Release is not null && live is not null && CiliumPlanner.EndsAudit(live.Values, former.Release.Values);
         PhaseDefinition[] network = endsAudit ? [.. cilium, .. policies] : [.. policies, .. cilium];
         return new([
@@ -203,7 +203,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             )),
             .. validators.Take(1),
             .. network,
-            // After a minor upgrade that has served, the target config keeps the images that run now.
+            // If a minor upgrade has already taken effect, the target config keeps the current Kubernetes images.
             new(PhaseIds.Kubernetes, "Restore the version of Kubernetes", KubernetesPlanner.Plan, KubernetesPhase.For),
             new(
                 PhaseIds.ControlPlanes,
@@ -219,7 +219,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     }
 }
 
-/// <summary>Rolls the Cilium release back. Where policies begin to drop packets by that, each node tries it first.</summary>
+/// <summary>Rolls back the Cilium release. If that ends audit mode, enforcement is first tested on each node.</summary>
 internal sealed class CiliumRollbackPhase(
     int revision,
     CiliumInstaller installer,

@@ -11,13 +11,13 @@ namespace Slipway.Core.Operating;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RollbackOperation
 {
-    /// <param name="name">The run to undo, by the name of its folder; null for the last one that changed something.</param>
+    /// <param name="name">The folder name of the run to undo; null for the last run that changed something.</param>
     public static Operation Create(string? name = null)
     {
         string? chosen = null;
         return async (readOnly, cancellationToken) =>
         {
-            // The run is chosen only once, because for a second plan the last run would be this rollback itself.
+            // Choose the run only once. When the command plans a second time, the last run would be this rollback itself.
             chosen ??= Find(readOnly.Folder, readOnly.Ports.Time.GetUtcNow(), name);
             return await ProposeAsync(readOnly, chosen, cancellationToken);
         };

@@ -33,7 +33,7 @@ public sealed record ClusterStatus
     /// <summary>Cilium's Helm release, such as <c>cilium-1.16.19, deployed, revision 1</c>; null if there is none.</summary>
     public required string? Release { get; init; }
 
-    /// <summary>True while helm's release is failed or pending: manual edits of its objects cannot be seen then.</summary>
+    /// <summary>True while the Helm release is failed or pending. Manual edits of its objects cannot be detected in that state.</summary>
     [JsonIgnore]
     public bool IsReleaseUnfinished { get; init; }
 
@@ -42,13 +42,15 @@ public sealed record ClusterStatus
 
     public required int PoliciesWanted { get; init; }
 
-    /// <summary>Whether Cilium's release, or an agent that was switched, is in audit mode; null when the release was not seen.</summary>
+    /// <summary>
+    /// True if the Cilium release or an individually switched agent is in audit mode; null if the release was not observed.
+    /// </summary>
     internal bool? AuditsPolicies { get; init; }
 
     /// <summary>Why parts of the cluster could not be observed.</summary>
     public required ClusterGaps Gaps { get; init; }
 
-    /// <summary>False before etcd is bootstrapped: there is no cluster to look at yet.</summary>
+    /// <summary>False until etcd is bootstrapped, when there is no cluster to observe yet.</summary>
     public required bool Bootstrapped { get; init; }
 
     public required Plan Pending { get; init; }
@@ -71,16 +73,22 @@ public sealed record ClusterStatus
     /// <summary>The parts that a check without the cluster's keys skipped; null after a full check.</summary>
     internal string? NotChecked { get; init; }
 
-    /// <summary>Empty until <see cref="WithValidatorsAsync"/>, and before there is a cluster.</summary>
+    /// <summary>The validators' reports. Empty until <see cref="WithValidatorsAsync"/> is called, and before the cluster exists.</summary>
     public IReadOnlyList<ValidatorReport> Validators { get; init; } = [];
 
-    /// <summary>The modes of policies and filter on each node; empty until <see cref="WithProtectionAsync"/>.</summary>
+    /// <summary>
+    /// The modes of the network policies and the packet filter on each node. Empty until <see cref="WithProtectionAsync"/> is called.
+    /// </summary>
     public IReadOnlyList<NodeProtection> Protection { get; init; } = [];
 
-    /// <summary>The protection of all validator nodes. <see cref="Protection"/> omits those without a filter and a host policy.</summary>
+    /// <summary>
+    /// The protection of all validator nodes. <see cref="Protection"/> omits nodes that have neither a filter nor a host policy.
+    /// </summary>
     internal IReadOnlyList<NodeProtection> ValidatorProtection { get; init; } = [];
 
-    /// <summary>Null until <see cref="WithDaemonAsync"/>, and where no daemon has repaired or was paused.</summary>
+    /// <summary>
+    /// The daemon's status. Null until <see cref="WithDaemonAsync"/> is called, and if no daemon has made a repair or been paused.
+    /// </summary>
     public DaemonStatus? Daemon { get; init; }
 
     /// <summary>
@@ -104,7 +112,7 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.AdviceCheck"/>
     internal AdviceCheck? AdviceCheck { get; init; }
 
-    /// <summary>What is wrong, worst first.</summary>
+    /// <summary>The cluster's problems, most severe first.</summary>
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings => Judge().Findings;
 
@@ -195,7 +203,7 @@ public sealed record ClusterStatus
     /// <summary>
     /// Observes the cluster once and evaluates the conditions that 'up' verifies, so that all commands agree on its state.
     /// </summary>
-    /// <param name="checkups">Whether every node is examined as 'slipway doctor' does.</param>
+    /// <param name="checkups">True to run the checks of 'slipway doctor' on every node.</param>
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, bool checkups, CancellationToken cancellationToken)
     {
         var seen = await GatherAsync(run, cancellationToken);
@@ -290,7 +298,10 @@ public sealed record ClusterStatus
         };
     }
 
-    /// <summary>A restore is refused unless it names these machines, so its advice must know them.</summary>
+    /// <summary>
+    /// If etcd is down, finds unreachable control planes that are not in the spec. A suggested restore command must list them, or the
+    /// restore is refused.
+    /// </summary>
     private static async Task ObserveGoneControlPlanesAsync(RunContext run, CancellationToken cancellationToken)
     {
         if (run.Facts.Cluster.Etcd is not null)
@@ -306,7 +317,7 @@ public sealed record ClusterStatus
         }
         catch (SlipwayException)
         {
-            // The restore asks again, and names what is missing.
+            // Ignored: the restore repeats this query and reports any missing names.
         }
     }
 
@@ -345,7 +356,10 @@ public sealed record ClusterStatus
         return isNotReady && Conditions.Any(condition => condition.Node.Name == node.Name && condition.State == NodeState.Running);
     }
 
-    /// <summary>A daemon that has stopped leaves its requests behind, even after the node was installed or removed.</summary>
+    /// <summary>
+    /// True if the request's node still needs a reinstall. A stopped daemon leaves its requests behind even after the node was installed or
+    /// removed.
+    /// </summary>
     private bool IsOpen(ReinstallRequest request) => Conditions.Any(one => one.Node.Name == request.Node && one.State != NodeState.Running);
 
     private static UnmetVerification DescribeMissing(NodeCondition condition) =>
@@ -374,18 +388,20 @@ public sealed record ClusterStatus
 }
 
 /// <param name="State">The node's state as display text.</param>
-/// <param name="KubernetesReady">Null when Kubernetes does not know the node or does not answer.</param>
+/// <param name="KubernetesReady">Null if Kubernetes does not know the node or does not respond.</param>
 /// <param name="Ready">True if Talos reports that the node is ready.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeStatus(string Name, string Address, string Role, string? Talos, string State, bool? KubernetesReady, bool Ready)
 {
-    /// <summary>The kubelet's version; null when Kubernetes does not know the node or does not answer.</summary>
+    /// <summary>The kubelet's version; null if Kubernetes does not know the node or does not respond.</summary>
     public string? Kubelet { get; init; }
 
-    /// <summary>True when the node takes no new pods.</summary>
+    /// <summary>True if the node accepts no new pods.</summary>
     public bool IsCordoned { get; init; }
 
-    /// <summary>True when a machine in maintenance mode answers at the address, and nothing shows that it is another one.</summary>
+    /// <summary>
+    /// True if a machine in maintenance mode responds at the address, and nothing indicates that it is the wrong machine.
+    /// </summary>
     [JsonIgnore]
     public bool IsBlank { get; init; }
 }

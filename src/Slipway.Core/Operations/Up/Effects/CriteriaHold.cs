@@ -77,7 +77,7 @@ internal sealed class CriteriaHold(
         return Verdict.Skipped("unknown");
     }
 
-    /// <summary>Names each command once, with its first error: several criteria read the same answer.</summary>
+    /// <summary>Describes each failed command once, with its first error, because several criteria share one command's output.</summary>
     private static List<string> DescribeUnanswered(IEnumerable<Proof> proofs) =>
         [
             .. from proof in proofs

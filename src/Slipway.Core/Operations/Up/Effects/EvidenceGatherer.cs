@@ -162,7 +162,10 @@ public static class EvidenceGatherer
         };
     }
 
-    /// <summary>Cilium's agent shares the node's network, so it also finds a validator that Slipway did not deploy.</summary>
+    /// <summary>
+    /// Finds the nodes on which no validator runs. The query runs in Cilium's agent, which uses the host network and so also finds
+    /// validators that Slipway did not deploy.
+    /// </summary>
     private static async Task<HashSet<string>> FindNodesWithoutValidatorAsync(
         RunContext run,
         IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
@@ -227,7 +230,7 @@ public static class EvidenceGatherer
         var timeout = NodesConnected.For(run).Patience;
         onWait?.Invoke(reason, timeout);
         await run.Ports.Time.AttemptsAsync(timeout, s_poll, cancellationToken).UntilAsync(AskAgainAsync, cancellationToken);
-        // By now Hubble's buffer may have lost the flows of the test pods.
+        // Keep the dropped flows from the first query, because Hubble's buffer may have lost the probe pods' flows by now.
         return last with { Nodes = [.. last.Nodes.Zip(first.Nodes, (now, then) => now with { Refused = then.Refused })] };
 
         async Task<string?> AskAgainAsync(CancellationToken token)
@@ -296,7 +299,7 @@ public static class EvidenceGatherer
         }
     }
 
-    /// <param name="exportFile">Where Hubble writes flows; null when it writes none.</param>
+    /// <param name="exportFile">The file to which Hubble exports flows; null if the export is disabled.</param>
     internal static async Task<NodeAnswers> AskAllAsync(
         AgentQueries agent,
         NodeAnswers node,
@@ -317,7 +320,7 @@ public static class EvidenceGatherer
             ExportSize = exportFile is null ? Answer.NotAsked<string>() : await AskExportSizeAsync(agent, exportFile, cancellationToken),
         };
 
-    /// <summary>Reads the size of the flow log. A missing file is an answer too: no flow was written.</summary>
+    /// <summary>Reads the size of the flow log. A missing file counts as size 0, because it means that no flow was written.</summary>
     private static async Task<Answer<string>> AskExportSizeAsync(AgentQueries agent, string file, CancellationToken cancellationToken)
     {
         var size = await agent.RunAsync(["stat", "-c", "%s", file], text => text.Trim(), cancellationToken);

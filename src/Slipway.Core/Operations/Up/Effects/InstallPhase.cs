@@ -31,7 +31,7 @@ internal sealed class InstallPhase(
     private static readonly TimeSpan s_maintenanceExitTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long a worker may be unreachable after the bootstrap before a warning points to its path to the control planes.
+    /// How long a worker may stay unreachable after the bootstrap before a warning suggests checking its connection to the control planes.
     /// </summary>
     private static readonly TimeSpan s_certificateWarningDelay = TimeSpan.FromMinutes(5);
 
@@ -89,7 +89,7 @@ internal sealed class InstallPhase(
     }
 
     /// <summary>
-    /// Checks facts that blank machines could not report, before anything runs on them: their NICs' NUMA nodes, and their CPUs' flags.
+    /// Checks the NICs' NUMA nodes and the CPU flags before any workload runs. Machines cannot report these in maintenance mode.
     /// </summary>
     public override Verification Verify() =>
         checkups.Create(
@@ -98,7 +98,7 @@ internal sealed class InstallPhase(
             [.. Nodes.Where(node => (node.Layout?.Cpus is not null || ValidatorNodes.Contains(node)) && latest.IsInstalledNow(node.Name))]
         );
 
-    /// <summary>Asks for a new plan if these workers, which were unreachable, turn out to need a config.</summary>
+    /// <summary>Requests a new plan if these previously unreachable workers turn out to need a config.</summary>
     private void ThrowIfConfigOutdated(IEnumerable<NodeSpec> workers)
     {
         var pending = ConfigPlanner.Workers(desired, latest.Snapshot());
@@ -177,7 +177,7 @@ internal sealed class InstallPhase(
         var isBlank = seen is { IsBlank: true, Stage: NodeStage.Maintenance or NodeStage.Unknown };
         if (isBlank && wait.WasUnreachable)
         {
-            // A worker that the plan could not see may have no config yet, which is not a failed install.
+            // A worker that was unreachable during planning may not have a config yet. That is not a failed install.
             ThrowIfConfigOutdated([node]);
         }
 
@@ -197,7 +197,7 @@ internal sealed class InstallPhase(
         }
         else if (seen.Mode == NodeMode.Unreachable)
         {
-            // The node is rebooting, so its last attempt has succeeded.
+            // The node is rebooting, so its last install attempt has succeeded.
             wait.InstallFailure = null;
         }
     }
@@ -246,7 +246,8 @@ internal sealed class InstallPhase(
     }
 
     /// <summary>
-    /// A worker asks trustd for its certificate at the endpoint and at addresses from discovery (Talos: controllers/secrets/api.go).
+    /// True if the worker may be unreachable for lack of a certificate. It requests one from trustd at the endpoint and at the addresses
+    /// from discovery (Talos: controllers/secrets/api.go).
     /// </summary>
     private bool MayLackCertificate(NodeSpec node) =>
         isAfterBootstrap && latest.Nodes.GetValueOrDefault(node.Name) is { IsNotAnswering: true };

@@ -45,7 +45,7 @@ internal sealed class NewWorkersPhase(RunContext run) : Phase
         }
         else
         {
-            // The run ends with an error about other nodes.
+            // The run already fails with an error about other nodes, so only warn about these.
             run.Log.Notice(SkippedNodes.Notice(conditions), warning: true);
         }
 

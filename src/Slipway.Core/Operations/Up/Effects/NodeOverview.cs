@@ -29,7 +29,7 @@ public sealed record NodeOverview
     /// <summary>The kubelet's version.</summary>
     public string? Kubernetes { get; init; }
 
-    /// <summary>Null when Kubernetes does not know the node, or does not answer.</summary>
+    /// <summary>Null if Kubernetes does not know the node or does not respond.</summary>
     public bool? KubernetesReady { get; init; }
 
     public bool IsCordoned { get; init; }

@@ -19,7 +19,7 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
     /// <summary>True if the filter's agent is stopped, has no current status, or reports a problem.</summary>
     internal bool IsFilterUnwell { get; private init; }
 
-    /// <summary>What the filter does against a flood, whatever the spec says; null for a node that is not a validator node.</summary>
+    /// <summary>The filter's actual flood protection, regardless of the spec; null if the node is not a validator node.</summary>
     [JsonInclude]
     internal FilterProtection? FilterProtection { get; private init; }
 

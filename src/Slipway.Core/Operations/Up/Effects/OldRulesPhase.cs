@@ -42,7 +42,9 @@ internal sealed class OldRulesPhase(
         return Task.FromResult(CniReplacement.IsMarked(node, before, latest.Cluster) ? reboot : null);
     }
 
-    /// <summary>Up to 1.12, Talos can create the DaemonSets again while a control plane's config still lists them.</summary>
+    /// <summary>
+    /// Deletes the replaced CNI's DaemonSets again. Talos up to 1.12 can recreate them while a control plane's config still lists them.
+    /// </summary>
     private async Task<Takedown> DeleteRecreatedAsync(CancellationToken cancellationToken)
     {
         foreach (var daemonSet in CniReplacement.ListReplaceable(desired))

@@ -79,8 +79,8 @@ public static class RefusedPlan
     }
 
     /// <summary>
-    /// False if the run would stop while connecting, at an unrecognized machine or at an unreachable node that it needs. The plan lists
-    /// both as unknown.
+    /// False if the run would stop in the connect phase, because of an unrecognized machine or an unreachable node that it needs. The plan
+    /// lists both as unknown.
     /// </summary>
     private static bool ReachesPreflight(RunContext run) =>
         NodeCondition

@@ -110,7 +110,10 @@ internal sealed class VerifyPhase(
             clock.Options.VerifyTimeout
         );
 
-    /// <summary>Checks settings that Talos accepts even if they have no effect. A run of chosen steps does not answer for them.</summary>
+    /// <summary>
+    /// Creates the checks for settings that Talos accepts even if they have no effect. A run that is limited to selected steps skips these
+    /// checks.
+    /// </summary>
     private IEnumerable<Condition> CreateEffectsOfConfigs() =>
         desired.Steps is null ? manifests.Create().Prepend(new("the kubelets run the version of the spec", null, CheckKubeletsAsync)) : [];
 

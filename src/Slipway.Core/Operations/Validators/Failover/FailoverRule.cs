@@ -8,7 +8,7 @@ namespace Slipway.Core.Failover;
 /// <param name="Since">The slot of the last vote, or the slot at which the holder's replay stalled.</param>
 internal sealed record Outage(OutageKind Kind, string? From, string Target, long Since)
 {
-    /// <summary>True if the missing votes may be those of another node than <see cref="From"/>.</summary>
+    /// <summary>True if the missing votes may belong to a node other than <see cref="From"/>.</summary>
     public bool IsHolderUncertain { get; init; }
 
     public string Reason =>
@@ -26,7 +26,7 @@ internal enum OutageKind
 {
     NoVotes,
 
-    /// <summary>The holder's replay has stalled. It produces no blocks, although it may still vote to skip.</summary>
+    /// <summary>The holder's replay has stalled. It produces no blocks, although it may still cast skip votes.</summary>
     Stalled,
 
     NoHolder,
@@ -38,10 +38,13 @@ internal enum OutageKind
 /// <summary>Decides when the daemon may start a switch. How the identity then moves is up to <see cref="Handover"/>.</summary>
 internal static class FailoverRule
 {
-    /// <summary>Under TowerBFT a slot is final after 32 more.</summary>
+    /// <summary>
+    /// The largest gap between the newest and the last finalized slot at which the chain counts as finalizing. Under TowerBFT the normal
+    /// gap is 32 slots.
+    /// </summary>
     private const int MaxUnfinalSlots = 64;
 
-    /// <returns>Null when the holder works, no spare sees it fail, or the validator is not meant to vote now.</returns>
+    /// <returns>Null if the holder works, no spare observes a failure, or the validator is not meant to vote now.</returns>
     public static Outage? FindOutage(ValidatorSpec validator, PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
         var target = ChooseTarget(pair, validator.Nodes, last);
@@ -104,7 +107,7 @@ internal static class FailoverRule
     }
 
     /// <summary>
-    /// Checks that the validator has had a holder, and is not stopped. Only an operator starts a stopped validator, or chooses the first
+    /// Checks that the validator has had a holder and is not stopped. Only an operator may start a stopped validator or choose the first
     /// holder, because the identity may still run elsewhere.
     /// </summary>
     private static bool IsMeantToVote(PairObservation pair, SwitchEntry? last) =>
@@ -137,7 +140,7 @@ internal static class FailoverRule
         return true;
     }
 
-    /// <summary>Checks whether the holder has visibly recovered. A missing response is no recovery.</summary>
+    /// <summary>Checks whether the holder has visibly recovered. A missing response does not count as a recovery.</summary>
     /// <inheritdoc cref="Lasts"/>
     public static bool IsOver(Outage outage, VoteProgress? votes, long? holderSlot) =>
         outage.Kind switch
@@ -162,7 +165,7 @@ internal static class FailoverRule
 
         if (IsOpenFailover(last))
         {
-            // A target that has died since is fenced like any other holder, and cannot get the identity back.
+            // If the failover's target has died since, it is fenced like any other holder and cannot get the identity back.
             var hasTargetDied = pair.On(last.To) is { IsOutOfReach: true };
             var didNotHelp = last.Result == SwitchResult.Failed || WouldGoBack(outage, last);
             if (didNotHelp && !hasTargetDied)
@@ -175,8 +178,8 @@ internal static class FailoverRule
     }
 
     /// <summary>
-    /// Checks for signs that the presumed holder was not the voter. An unreachable node is treated as the holder even if it was terminated
-    /// earlier, or was only about to take the identity.
+    /// Checks for signs that the presumed holder was not the node that voted. An unreachable node is presumed to be the holder even if it
+    /// was terminated earlier, or was only about to take the identity.
     /// </summary>
     private static bool IsHolderUncertain(string node, PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
@@ -192,7 +195,7 @@ internal static class FailoverRule
     /// <summary>Checks whether 'up' or 'validator start' is giving the identity to a node, or has yet to do so.</summary>
     public static bool IsBeingStarted(PairObservation pair, SwitchEntry? last)
     {
-        // The signs of a start can outlast it by months, so they count only while no member may be the holder.
+        // The signs of a start can remain for months, so they count only while no member can be the holder.
         var mayHaveHolder = pair.Voter is not null || Handover.Find(pair).FirstUnseen is not null;
         var isStartOpen = last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
         return !mayHaveHolder && (isStartOpen || pair.EmptiedHolder is not null);

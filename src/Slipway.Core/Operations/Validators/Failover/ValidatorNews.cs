@@ -1,7 +1,7 @@
 namespace Slipway.Core.Failover;
 
 /// <summary>A notification about a validator, which the daemon sends to operators.</summary>
-/// <param name="Text">Whole sentences, which name the validator. They may quote a client or a command.</param>
+/// <param name="Text">Complete sentences that name the validator. They may quote a client or a command.</param>
 internal sealed record ValidatorNews(NewsKind Kind, string Validator, string Text)
 {
     /// <summary>The command that the operator should run; null if there is none.</summary>

@@ -19,10 +19,13 @@ internal sealed class VoteTally
 {
     public const int Limit = CatchUp.MaxSlotsMissed;
 
-    /// <summary>Keeps a single poll from reaching the limit.</summary>
+    /// <summary>The most slots that one poll adds to a count, so that a single poll cannot reach the limit.</summary>
     private const int MaxPerPoll = 20;
 
-    /// <summary>A halted chain resumes at a much later slot, and nobody could vote on the slots in between.</summary>
+    /// <summary>
+    /// The most slots that count after a poll without progress. A halted chain resumes at a much later slot, and no validator could vote on
+    /// the slots in between.
+    /// </summary>
     private const int MaxAfterPause = 4;
 
     private readonly Dictionary<string, Count> _counts = [];
@@ -35,7 +38,7 @@ internal sealed class VoteTally
     /// <summary>The responses to the last poll, by node.</summary>
     public IReadOnlyDictionary<string, Pulse> Pulses { get; private set; } = new Dictionary<string, Pulse>();
 
-    /// <summary>True if the last poll showed a recent vote for the first time, and no replaying node misses the votes.</summary>
+    /// <summary>True if the last poll showed a new, recent vote, and no replaying node reports missing votes.</summary>
     public bool HasNewVote { get; private set; }
 
     public bool IsSilent => Pulses.Keys.Any(MissesVotes);
@@ -64,7 +67,7 @@ internal sealed class VoteTally
     /// <summary>Checks whether a node ran without the staked identity when it last responded.</summary>
     public bool WasSpare(string node) => _counts.GetValueOrDefault(node) is { Pulse.IsHolder: false };
 
-    /// <summary>Checks whether a node is so far behind another that it can make no blocks.</summary>
+    /// <summary>Checks whether a node is too far behind another node to produce blocks.</summary>
     public bool Lags(string node) =>
         Pulses.TryGetValue(node, out var own) && _previousSlots.Values.Max(slot => (long?)slot) - own.Slot > CatchUp.HealthyBehind;
 
@@ -92,7 +95,9 @@ internal sealed class VoteTally
         }
     }
 
-    /// <summary>Checks whether a node replays old slots, as a previous holder does when it catches up through its own outage.</summary>
+    /// <summary>
+    /// Checks whether a node is replaying old slots, as a previous holder does while it catches up on the period of its own outage.
+    /// </summary>
     private bool ReplaysThePast(string node) => Pulses.Values.Any(other => other.LastVote > Pulses[node].Slot + (Limit / 2));
 
     private long CountReplayedSlots(string node, Pulse pulse)
@@ -108,7 +113,7 @@ internal sealed class VoteTally
 
     private static Count Advance(Count? last, Pulse pulse, long replayed, long replayedByFastest)
     {
-        // Counting starts when the account has stake, because it then needs time for its first vote.
+        // Start counting only once the account has stake, because the validator then needs time for its first vote.
         if (!pulse.HasStake || last is { Pulse.HasStake: false })
         {
             return new(pulse, replayed);
@@ -128,7 +133,7 @@ internal sealed class VoteTally
         return new(pulse, replayed, withoutVote, stalled);
     }
 
-    /// <param name="Replayed">The slots that the node replayed between its last two pulses, as far as they count.</param>
+    /// <param name="Replayed">The slots that the node replayed between its last two pulses, capped at the maximum for one poll.</param>
     /// <param name="WithoutVote">The slots that the node has replayed since it last saw a new vote.</param>
     /// <param name="Stalled">The slots that other nodes have replayed since this node last advanced.</param>
     private sealed record Count(Pulse Pulse, long Replayed, long WithoutVote = 0, long Stalled = 0);

@@ -6,12 +6,12 @@ namespace Slipway.Core.Access;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessPlanner
 {
-    /// <summary>The target of the action that writes this file.</summary>
+    /// <summary>The target of the action that writes the talosconfig file.</summary>
     internal const string Talosconfig = "talosconfig";
 
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
-        // Made from another cluster's secrets they would open nothing.
+        // Files made from another cluster's secrets would grant no access.
         if (ForeignSecrets.Problem(desired, observed) is not null)
         {
             return [];

@@ -6,8 +6,8 @@ namespace Slipway.Core.Etcd;
 public static class BootstrapPlanner
 {
     /// <summary>
-    /// Plans the bootstrap, unless etcd has or had a member. If a bootstrapped cluster lists no member, the run waits for it, and never
-    /// starts a new one.
+    /// Plans the bootstrap, unless etcd has or had a member. If a bootstrapped cluster lists no member, the run waits for one and never
+    /// creates a new cluster.
     /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
@@ -36,7 +36,7 @@ public static class BootstrapPlanner
             yield return $"{problem}; 'slipway up' renames it to bootstrap.json.damaged and writes a new one";
         }
 
-        // The flag would not help while a control plane is unreachable.
+        // --bootstrap-etcd would not help while a control plane is unreachable.
         if (
             EtcdBootstrap.HasHappened(desired.Spec, observed) is null
             && !observed.Cluster.IsEtcdLate

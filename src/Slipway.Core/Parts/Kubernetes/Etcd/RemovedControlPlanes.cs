@@ -3,14 +3,14 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Etcd;
 
 /// <summary>
-/// Refuses to go on when control planes that were taken out of the spec carry etcd's quorum: an operator who switches them off
-/// would take etcd away. Fewer of them are named among the leftovers, and stop no run.
+/// Refuses a run if etcd's quorum depends on control planes that were removed from the spec, because switching them off would stop etcd. If
+/// the quorum does not depend on them, they are only reported as leftovers.
 /// </summary>
 internal static class RemovedControlPlanes
 {
     public static ChangeRefusal? Find(DesiredState desired, ObservedState observed)
     {
-        // A member may go by another name and address than the node's; then the node itself knows which one it is.
+        // A member's name and address may differ from its node's, so also match the member IDs that the nodes report.
         var known = observed.Nodes.Values.Select(node => node.EtcdMemberId).OfType<string>().ToHashSet();
         var removed = Leftovers
             .Members(desired.Spec, observed.Cluster)

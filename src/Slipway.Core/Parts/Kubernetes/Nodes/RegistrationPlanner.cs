@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Slipway.Core.Registration;
 
 /// <summary>
-/// Running machines without a Node in Kubernetes, because somebody deleted it. A kubelet registers its node only when it starts.
+/// Plans a kubelet restart for running machines whose Node object was deleted. A kubelet registers its node only when it starts.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RegistrationPlanner
@@ -23,7 +23,7 @@ public static class RegistrationPlanner
                     .Select(node => RestartKubelet(node.Name)),
             ];
 
-    /// <summary>Talos calls a boot complete when all services run.</summary>
+    /// <summary>True if the kubelet is running. Talos reports a completed boot only when all services run.</summary>
     private static bool KubeletRuns(NodeObservation? seen) =>
         seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running } && seen.Unmet.All(unmet => unmet.Name != "services");
 

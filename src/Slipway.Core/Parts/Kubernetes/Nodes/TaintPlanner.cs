@@ -5,8 +5,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Registration;
 
 /// <summary>
-/// Workers whose Node lacks the taints of their machine config, or still has former ones. Talos tries to change them as the node, which
-/// Kubernetes' NodeRestriction forbids, and the labels in the same request are refused with them (Talos: node_apply.go, syncOnce).
+/// Plans taint updates for workers whose Node lacks the taints of their machine config, or still has outdated ones. Talos tries the update
+/// with the node's credentials, but Kubernetes' NodeRestriction rejects it, including the labels in the same request (Talos: node_apply.go,
+/// syncOnce).
 /// </summary>
 internal static class TaintPlanner
 {
@@ -15,11 +16,11 @@ internal static class TaintPlanner
             ? []
             : [.. desired.ActiveWorkers.Select(node => Plan(desired, node, observed.Cluster.NodeFor(node))).OfType<PlannedAction>()];
 
-    /// <summary>Those of the machine config, to which patches may add.</summary>
+    /// <summary>Returns the taints in the node's desired machine config, including those that patches add.</summary>
     public static IReadOnlyList<NodeTaint> FindWanted(DesiredState desired, NodeSpec node) =>
         Read(desired.Configs.GetValueOrDefault(node.Name));
 
-    /// <summary>Without transient ones, which every run would put back.</summary>
+    /// <summary>Reads a config's taints, except transient ones, which every run would otherwise add again.</summary>
     public static IReadOnlyList<NodeTaint> Read(Sensitive? config) => [.. ReadAll(config).Where(taint => !taint.IsTransient)];
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
@@ -29,7 +30,7 @@ internal static class TaintPlanner
         select $"{node.Name}: no run sets the taint {taint}, which Kubernetes or Cilium removes; "
             + "while its Node lacks it, it gets no labels. Move it to the kubelet's registerWithTaints";
 
-    /// <summary>Warns about a cluster in which no node takes Hubble's pods.</summary>
+    /// <summary>Warns if no node can schedule Hubble's pods.</summary>
     public static IEnumerable<string> WarnWithoutWorkers(DesiredState desired, ObservedState observed)
     {
         var values = new ValueReader(desired.CiliumValues);
@@ -41,7 +42,10 @@ internal static class TaintPlanner
         }
     }
 
-    /// <summary>From Talos 1.14 on the taint stands in a document. Without that document, Talos adds it unless a flag is set.</summary>
+    /// <summary>
+    /// True if the config taints a control plane. From Talos 1.14 on, the taint is in the KubeNodeConfig document. Without that document,
+    /// Talos adds the taint unless scheduling on control planes is allowed.
+    /// </summary>
     private static bool TaintsControlPlane(Sensitive config)
     {
         var documents = MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
@@ -51,7 +55,7 @@ internal static class TaintPlanner
             : !Scalars.IsTrue(cluster?.Find("allowSchedulingOnControlPlanes") ?? cluster?.Find("allowSchedulingOnMasters"));
     }
 
-    /// <summary>Most configs have none, and are not parsed for this.</summary>
+    /// <summary>Reads all taints of a config. Most configs have none, so a text search avoids parsing them.</summary>
     private static IReadOnlyList<NodeTaint> ReadAll(Sensitive? config) =>
         config?.Reveal() is { } text && text.Contains("taints", StringComparison.OrdinalIgnoreCase)
             ? NodeIntentReader.Read(text).Taints

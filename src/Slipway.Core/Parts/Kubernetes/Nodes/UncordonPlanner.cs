@@ -6,8 +6,8 @@ using Slipway.Core.Upgrades;
 namespace Slipway.Core.Draining;
 
 /// <summary>
-/// Nodes that an earlier run cordoned and, cut off, did not give back. One that is still to go down is not among them: it is
-/// uncordoned when it is back. Nor is one that lacks kernel arguments or extensions: its cordon keeps pods off it.
+/// Plans to uncordon nodes that an interrupted run left cordoned. It skips a node that still has to reboot, which is uncordoned afterwards,
+/// and a node that lacks kernel arguments or extensions, whose cordon must keep pods away.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UncordonPlanner
@@ -23,7 +23,7 @@ public static class UncordonPlanner
         var fit = marked
             .Where(node => UpgradeResult.FindLacks(desired.Spec, node, observed.Nodes.GetValueOrDefault(node.Name), observed.Local) is null)
             .Select(node => node.Name);
-        // It is not known yet what a blank machine will lack, or whether it will go down again.
+        // Always include blank machines: it is not yet known whether they will lack anything or need another reboot.
         var blank = marked.Select(node => node.Name).Where(name => observed.Nodes.GetValueOrDefault(name)?.Mode == NodeMode.Maintenance);
         return [.. fit.Except(GoingDown(desired, observed)).Union(blank).Select(name => Uncordon(name, observed))];
     }
@@ -35,7 +35,7 @@ public static class UncordonPlanner
             (PhaseIds.Upgrade, UpgradePlanner.BeforeConfig(desired, observed)),
             (PhaseIds.ControlPlanes, ConfigPlanner.ControlPlanes(desired, observed)),
             (PhaseIds.Workers, ConfigPlanner.Workers(desired, observed)),
-            // A plan has each of these upgrades in one of two phases.
+            // Each of these upgrades can be in either of two phases, so list both.
             (PhaseIds.UpgradeInstalled, UpgradePlanner.AfterConfig(desired, observed)),
             (PhaseIds.UpgradeWorkers, UpgradePlanner.AfterConfig(desired, observed)),
             (PhaseIds.OldRules, CniReplacement.PlanReboots(desired, observed)),

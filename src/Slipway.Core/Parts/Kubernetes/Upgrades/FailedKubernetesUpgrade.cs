@@ -3,12 +3,12 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.KubernetesUpgrades;
 
 /// <summary>
-/// A minor upgrade of Kubernetes that stopped because its first API server does not start. That API server may go back, although Kubernetes
-/// supports no downgrade. Talos does not report whether it has served before.
+/// Detects a Kubernetes minor upgrade that stopped because its first API server does not start. That API server may be reverted, although
+/// Kubernetes supports no downgrade. Talos does not report whether it has ever served requests.
 /// </summary>
 internal static class FailedKubernetesUpgrade
 {
-    /// <summary>True if the change from the node's live settings to the wanted ones takes such an API server back.</summary>
+    /// <summary>True if changing from the live to the wanted settings reverts such a failed API server.</summary>
     public static bool IsRevertedBy(
         RunningSettings live,
         RunningSettings wanted,
@@ -25,7 +25,7 @@ internal static class FailedKubernetesUpgrade
         FindUnreadyPods(node, observed)?.Contains(KubernetesPart.ApiServer.Name, StringComparison.Ordinal) == true;
 
     /// <summary>
-    /// Returns Talos' text about the static pods that are not ready although etcd works; null if there are none (Talos: machine_status.go,
+    /// Returns Talos' message about static pods that are not ready although etcd works; null if there are none (Talos: machine_status.go,
     /// staticPodsCheck).
     /// </summary>
     public static string? FindUnreadyPods(NodeSpec node, ObservedState observed)
@@ -34,7 +34,7 @@ internal static class FailedKubernetesUpgrade
         return observed.Cluster.HasEtcdMembers ? unmet.FirstOrDefault(one => one.Name == "staticPods")?.Reason : null;
     }
 
-    /// <summary>True if the node's API server fails, and all other components still have that version.</summary>
+    /// <summary>True if the node's API server is failing, and no other component is newer than the previous minor version.</summary>
     private static bool CanRevert(ClusterSpec spec, NodeSpec node, ReleaseVersion previous, ObservedState observed)
     {
         return IsApiServerFailing(node, observed) && spec.ControlPlanes.All(HasStayed);

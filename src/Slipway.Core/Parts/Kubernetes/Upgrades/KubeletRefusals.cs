@@ -4,9 +4,8 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.KubernetesUpgrades;
 
 /// <summary>
-/// Kubelets that a run would install, or upgrade to, with a newer minor version than an API server, because it was told to leave that
-/// control plane alone.
-/// Kubernetes does not support that (kubernetes.io/releases/version-skew-policy).
+/// Refuses to install or upgrade a kubelet to a newer minor version than an API server outside the run's scope. Kubernetes does not support
+/// that skew (kubernetes.io/releases/version-skew-policy).
 /// </summary>
 internal static class KubeletRefusals
 {

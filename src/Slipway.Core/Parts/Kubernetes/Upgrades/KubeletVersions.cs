@@ -2,7 +2,9 @@ using Slipway.Core.Configs.Generation;
 
 namespace Slipway.Core.KubernetesUpgrades;
 
-/// <summary>Compares the version that each kubelet reports with the spec. A config that Talos has accepted does not prove it.</summary>
+/// <summary>
+/// Compares the version that each kubelet reports with the spec. An accepted config does not prove that the kubelet runs that version.
+/// </summary>
 internal static class KubeletVersions
 {
     public static Verdict Evaluate(DesiredState desired, ClusterObservation cluster)
@@ -40,11 +42,13 @@ internal static class KubeletVersions
         return Verdict.Met;
     }
 
-    /// <summary>An image without a version in its tag matches every kubelet.</summary>
+    /// <summary>True if the reported version matches the image's tag. A tag without a version matches every kubelet.</summary>
     public static bool MatchesImage(string image, string reported) =>
         Images.VersionOf(image) is not { } wanted || Matches(wanted, reported);
 
-    /// <summary>Images of a kubelet may have a suffix such as -fat, which the kubelet does not report.</summary>
+    /// <summary>
+    /// Compares versions without suffixes. A kubelet image may have a suffix such as -fat, which the kubelet does not report.
+    /// </summary>
     private static bool Matches(ReleaseVersion wanted, string reported) =>
         ReleaseVersion.TryParse(reported, out var version) && (version.Line, version.Patch) == (wanted.Line, wanted.Patch);
 }

@@ -4,8 +4,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.KubernetesUpgrades;
 
 /// <summary>
-/// The flags that config patches give the components of Kubernetes. A minor version may remove a flag or a feature gate, and a component
-/// does not start with one that it does not know.
+/// Handles the flags that config patches pass to Kubernetes components. A minor version may remove a flag or a feature gate, and a
+/// component does not start with an unknown one.
 /// </summary>
 internal static class KubernetesFlags
 {
@@ -14,7 +14,7 @@ internal static class KubernetesFlags
     private const string GatesKey = "featureGates";
     private const int MaxNames = 12;
 
-    /// <summary>Names the flags that a pending minor upgrade would start the new version with.</summary>
+    /// <summary>Warns about the custom flags and feature gates with which a pending minor upgrade would start the new version.</summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {
         if (!KubernetesPlanner.ChangesMinorVersion(desired, observed))
@@ -32,8 +32,8 @@ internal static class KubernetesFlags
     }
 
     /// <summary>
-    /// Returns the live config with the wanted values for the flags and feature gates that these components have, and without those that
-    /// were removed; null if that changes nothing. New flags and paths are left out, because they may need a file that arrives later.
+    /// Returns the live config with these components' existing flags and feature gates updated or removed as wanted; null if nothing
+    /// changes. New flags and path values are not applied, because they may need a file that is written later.
     /// </summary>
     public static string? Correct(string live, string wanted, IEnumerable<KubernetesPart> parts)
     {
@@ -42,8 +42,8 @@ internal static class KubernetesFlags
     }
 
     /// <summary>
-    /// Returns the live config with all wanted settings of the API server, including its image. Returns null if that changes nothing,
-    /// if the two configs have these settings in different places, or if the settings may need a file that arrives later.
+    /// Returns the live config with all wanted settings of the API server, including its image. Returns null if nothing changes, if the two
+    /// configs store these settings in different documents, or if the settings may need a file that is written later.
     /// </summary>
     public static string? ReplaceApiServer(string live, string wanted)
     {
@@ -124,7 +124,7 @@ internal static class KubernetesFlags
             }
         }
 
-        // The comparison of configs would see a difference between an empty mapping and none.
+        // Remove the empty mapping, because the config diff distinguishes it from a missing one.
         if (entries.Children.Count == 0 && wantedEntries is null)
         {
             section.Put(key, null);
@@ -133,7 +133,7 @@ internal static class KubernetesFlags
         return isCorrected;
     }
 
-    /// <summary>From Talos 1.13 on, a flag may have a list of values.</summary>
+    /// <summary>Lists a flag's values. From Talos 1.13 on, a flag may have several.</summary>
     private static IEnumerable<string> ListValues(YamlNode? value) =>
         value is YamlSequenceNode list ? list.Select(item => item.Text() ?? "") : [value.Text() ?? ""];
 

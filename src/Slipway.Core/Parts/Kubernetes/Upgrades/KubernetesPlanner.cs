@@ -5,8 +5,8 @@ using Slipway.Core.Configs.Generation;
 namespace Slipway.Core.KubernetesUpgrades;
 
 /// <summary>
-/// Which parts of Kubernetes are to run from other images, in the order of 'talosctl upgrade-k8s': all API servers, then controller
-/// managers and schedulers, then kubelets. A node that is still blank gets them with its first config.
+/// Plans the image changes of Kubernetes components in the order of 'talosctl upgrade-k8s': all API servers, then controller managers and
+/// schedulers, then kubelets. A blank node gets the images with its first config.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KubernetesPlanner
@@ -29,22 +29,22 @@ public static class KubernetesPlanner
     }
 
     /// <summary>
-    /// Plans to give each failing API server the settings of the spec, or the image that it had before. This comes before other changes,
-    /// because they need a working control plane.
+    /// Plans to give each failing API server the spec's settings or its previous image. This runs before other changes, because they need a
+    /// working control plane.
     /// </summary>
     internal static IReadOnlyList<PlannedAction> PlanRepairs(DesiredState desired, ObservedState observed) =>
         [
             .. from node in desired.ActiveControlPlanes
             where FailedKubernetesUpgrade.IsApiServerFailing(node, observed)
             let changes = ListRepairs(desired, node, observed.Nodes[node.Name])
-            // An upgrade may need a newer Talos first.
+            // Leave minor upgrades to a later phase, because they may need a newer Talos first.
             where !changes.Any(change => change.IsMinorUpgrade)
             let action = ForNode(desired.Spec, KubernetesStep.ApiServers, node, changes)
             where action is not null
             select action,
         ];
 
-    /// <summary>Lists the change of a failing API server; empty if it has the settings of the spec.</summary>
+    /// <summary>Lists the repair of a failing API server; empty if it already has the spec's settings.</summary>
     internal static IReadOnlyList<KubernetesImageChange> ListRepairs(DesiredState desired, NodeSpec node, NodeObservation seen)
     {
         var part = KubernetesPart.ApiServer;
@@ -64,15 +64,15 @@ public static class KubernetesPlanner
             ? KubernetesImages.Compare(live, desired.Configs[node.Name].Reveal())
             : [];
 
-    /// <summary>True if a component on any node goes to another minor version.</summary>
+    /// <summary>True if a component on any node changes its minor version.</summary>
     internal static bool ChangesMinorVersion(DesiredState desired, ObservedState observed) =>
         desired
             .ActiveNodes.SelectMany(node => Changes(desired, node, observed.Nodes.GetValueOrDefault(node.Name)))
             .Any(change => Images.VersionOf(change.Before) is { } before && before.Line != Images.VersionOf(change.After)?.Line);
 
     /// <summary>
-    /// Lists the components that get another image. During a minor upgrade, also lists those that have the new image with previous flags:
-    /// such a component may be the one that has stopped the upgrade.
+    /// Lists the components whose image changes. During a minor upgrade it also lists components that have the new image but outdated
+    /// flags, because such a component may have stopped the upgrade.
     /// </summary>
     internal static IReadOnlyList<KubernetesImageChange> ListChanges(
         DesiredState desired,
@@ -123,7 +123,7 @@ public static class KubernetesPlanner
             )
             .FirstOrDefault(found => found is not null);
 
-        // A rollback goes to another version than the spec has.
+        // A rollback's target version differs from the spec's.
         var version = downgrade is null ? spec.Kubernetes : Images.VersionOf(changes[0].After);
         var summary = changes.TrueForAll(change => change.Before == change.After)
             ? $"restart the {step.Title} with the settings of the spec"
@@ -153,7 +153,9 @@ public static class KubernetesPlanner
             After = change.After,
         };
 
-    /// <summary>A new minor version of the API server writes objects that the old one cannot read.</summary>
+    /// <summary>
+    /// Describes the risks of changing the API server's minor version. A new minor version writes objects that the old one cannot read.
+    /// </summary>
     private static IEnumerable<string> Consequences(KubernetesImageChange change)
     {
         if (change.IsMinorUpgrade)

@@ -3,8 +3,8 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Says what users of the endpoint notice when an API server restarts. Measured on Talos 1.13: it restarts also when only the settings of
-/// controller manager, scheduler or kube-proxy change, and its node keeps the virtual IP meanwhile.
+/// Describes how an API server restart affects clients of the endpoint. Measured on Talos 1.13: the API server also restarts when only
+/// controller manager, scheduler or kube-proxy settings change, and its node keeps the virtual IP during the restart.
 /// </summary>
 internal static class ApiServerRestarts
 {

@@ -9,7 +9,7 @@ using Slipway.Core.Upgrades;
 
 namespace Slipway.Core.Configs;
 
-/// <summary>Which nodes need their machine config sent, and what that costs each.</summary>
+/// <summary>Plans which nodes need a new machine config, and whether each needs an install, a reboot or only a live change.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigPlanner
 {
@@ -24,8 +24,9 @@ public static class ConfigPlanner
         ControlPlanes(desired, observed).Concat(Workers(desired, observed)).Where(action => action.Trial is { Refusal: not null });
 
     /// <summary>
-    /// One action for each node of <paramref name="role"/> whose config is not the desired one. Workers come in the spec's order. Control
-    /// planes come by address: of two operators whose specs order them differently, the second one stops at the first control plane.
+    /// Plans one action for each node of <paramref name="role"/> whose config differs from the desired one. Workers are in spec order.
+    /// Control planes are sorted by address, so that two concurrent operators conflict at the first control plane even if their specs list
+    /// them in different orders.
     /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(NodeRole role, DesiredState desired, ObservedState observed) =>
         [
@@ -39,7 +40,9 @@ public static class ConfigPlanner
             ),
         ];
 
-    /// <summary>Adds the sources that a new or changed Talos firewall allows, once for all nodes with the same rules.</summary>
+    /// <summary>
+    /// Adds the sources that a new or changed Talos firewall allows to the actions' consequences. Identical rules are listed only once.
+    /// </summary>
     private static IEnumerable<PlannedAction> WithFirewall(DesiredState desired, IEnumerable<PlannedAction> actions)
     {
         var firstNodeByRules = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -50,7 +53,9 @@ public static class ConfigPlanner
         }
     }
 
-    /// <param name="firstNodeByRules">The node on which each set of rules was listed. Rules that are listed now are added.</param>
+    /// <param name="firstNodeByRules">
+    /// Maps each set of rules to the node for which it was first listed. This method adds new entries.
+    /// </param>
     /// <returns>The lines to add to the action's consequences; none if it does not affect a firewall.</returns>
     private static IReadOnlyList<string> DescribeFirewall(
         DesiredState desired,
@@ -88,7 +93,7 @@ public static class ConfigPlanner
             _ => null,
         };
 
-    /// <summary>Returns the config that a run sends: the rendered config, with the settings that the node keeps.</summary>
+    /// <summary>Returns the config that a run sends: the rendered config, plus the settings that are preserved from the node.</summary>
     internal static Sensitive Wanted(DesiredState desired, NodeSpec node, NodeObservation seen)
     {
         var config = FilterSettings.Complete(desired.Configs[node.Name], node, seen, NodeImage.Select(desired.Spec, node).FilterVersion);
@@ -96,9 +101,8 @@ public static class ConfigPlanner
     }
 
     /// <summary>
-    /// The config that a change to <paramref name="wanted"/> starts from: the one in force, or the saved one when only that one has to
-    /// change.
-    /// Null when it is not known.
+    /// Returns the config that a change to <paramref name="wanted"/> starts from: the active config, or the saved config if only that one
+    /// differs. Null if unknown.
     /// </summary>
     public static string? Start(NodeObservation seen, Sensitive wanted) =>
         seen.ActiveConfig is { } active && ConfigDiff.Between(active.Reveal(), wanted.Reveal()).Count > 0
@@ -144,7 +148,9 @@ public static class ConfigPlanner
     private static IEnumerable<string> DescribeMove(NodeSpec node, NodeObservation seen) =>
         seen.Lease is { } lease ? [$"gets its config at {lease}, and responds at {node.Address} from then on"] : [];
 
-    /// <summary>An operator who builds installers locally may not expect the image factory to see their kernel arguments.</summary>
+    /// <summary>
+    /// Discloses that the image factory receives the kernel arguments, which an operator who builds installers locally may not expect.
+    /// </summary>
     private static IEnumerable<string> DescribeFirstInstaller(ClusterSpec spec, NodeSpec node)
     {
         if (NodeImage.Select(spec, node) is { Archive: not null, ReferenceSchematic.KernelArguments: { Count: > 0 } arguments })

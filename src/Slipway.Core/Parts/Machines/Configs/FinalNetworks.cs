@@ -6,8 +6,8 @@ using Slipway.MachineConfig.Validation;
 namespace Slipway.Core.Configs.Rendering;
 
 /// <summary>
-/// Reads each node's network from its patched config. This goes before rendering, because the firewall and the filter of one node list the
-/// addresses of all. It needs no secrets, and neither checks nor writes a config.
+/// Reads each node's network from its patched config. This runs before rendering, because each node's firewall and filter list the
+/// addresses of all nodes. It needs no secrets, and neither validates nor writes a config.
 /// </summary>
 internal sealed class FinalNetworks
 {
@@ -15,10 +15,13 @@ internal sealed class FinalNetworks
 
     private readonly Dictionary<PatchSource, bool> _mayChange = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Stands in for the secrets in configs that are never sent.</summary>
+    /// <summary>Placeholder secrets for configs that are never sent.</summary>
     public static SecretsBundle NoSecrets { get; } = Placeholders(new Sensitive("none"));
 
-    /// <summary>What the spec's keys say, when the patches do not apply: the reasons are added to the findings.</summary>
+    /// <summary>
+    /// Reads the node's network. If the patches cannot be applied, adds their errors to the findings and returns the network that the spec
+    /// declares.
+    /// </summary>
     public NodeNetwork Read(RenderRequest request, List<Diagnostic> findings)
     {
         var declared = request.Spec.NetworkOf(request.Node with { FinalNetwork = null });
@@ -41,8 +44,8 @@ internal sealed class FinalNetworks
         return NodeRenderer.Patch(read, request, new SourceMap(read.Places), findings);
     }
 
-    /// <summary>Reads Talos' firewall from the node's patched config. Returns null when the patches do not apply.</summary>
-    /// <param name="findings">Gets the findings of <see cref="FirewallRule"/>, and no others.</param>
+    /// <summary>Reads Talos' firewall from the node's patched config. Returns null if the patches cannot be applied.</summary>
+    /// <param name="findings">Receives only the findings of <see cref="FirewallRule"/>.</param>
     public FirewallChain? ReadFirewall(RenderRequest request, List<Diagnostic> findings)
     {
         var read = request.ReadBase ?? Generated(request);
@@ -62,7 +65,10 @@ internal sealed class FinalNetworks
     private bool MayChange(PatchSource patch) =>
         _mayChange.TryGetValue(patch, out var may) ? may : _mayChange[patch] = NodeNetworkReader.MayChange(patch.Text);
 
-    /// <summary>Not marked as generated, so that patches get a copy as they do of a user's base config.</summary>
+    /// <summary>
+    /// Returns the cached base config for the node's role. It is not marked as generated, so that patches are applied to a copy, as with a
+    /// user's base config.
+    /// </summary>
     private ReadConfig Generated(RenderRequest request)
     {
         var key = (request.Node.Role, request.Spec.Talos);

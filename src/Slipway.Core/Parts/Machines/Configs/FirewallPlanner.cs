@@ -5,8 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Talos' firewall knows nodes by their addresses. A run for some nodes adds theirs to the rules of all others, and leaves the rest of
-/// those configs alone.
+/// Plans firewall updates for a run that is limited to some nodes. Talos' firewall allows nodes by address, so the run adds these nodes'
+/// addresses to the rules of all other nodes, and changes nothing else in their configs.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FirewallPlanner
@@ -31,7 +31,7 @@ public static class FirewallPlanner
             },
         ];
 
-    /// <summary>Lists the nodes whose rules are opened, each with the nodes that it lets in and its new config.</summary>
+    /// <summary>Lists the nodes whose rules must be extended, each with the peers to allow and its new config.</summary>
     internal static IEnumerable<(NodeSpec Node, List<NodeSpec> Peers, Sensitive Config)> FindOpenings(
         DesiredState desired,
         ObservedState observed
@@ -42,7 +42,8 @@ public static class FirewallPlanner
         var candidates = Others(desired).Select(node => (Node: node, Peers: inScope));
         if (waiting.Count > 0)
         {
-            // Nodes in the scope get their rules with their configs, but those changes would wait for the nodes that cannot join.
+            // Nodes in the scope normally get their rules with their configs, but those changes would wait for the nodes that the rules
+            // block.
             candidates = candidates.Concat(inScope.Except(waiting).Select(node => (node, waiting)));
         }
 
@@ -71,11 +72,13 @@ public static class FirewallPlanner
         }
     }
 
-    /// <summary>The node's config with what its rules lack; null when they lack nothing, or are not known.</summary>
+    /// <summary>
+    /// Returns the node's live config with the missing firewall sources added; null if none is missing or the config is unknown.
+    /// </summary>
     public static Sensitive? Open(DesiredState desired, NodeSpec node, NodeObservation? seen) =>
         Open(desired, node, seen, desired.NodesInScope);
 
-    /// <summary>Adds the sources of another config's rules that let some nodes in; null when none is missing.</summary>
+    /// <summary>Copies the firewall sources that allow the given nodes from another config; null if none is missing.</summary>
     public static Sensitive? Open(Sensitive config, Sensitive other, IEnumerable<NodeSpec> nodes)
     {
         var peers = NodeAddresses.Collect(nodes);

@@ -7,8 +7,8 @@ using Slipway.Core.Policies.Simulation;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Finds ports that somebody's Cilium policy opens on a node and Talos' firewall closes: their clients would be cut off, and Cilium's
-/// reports do not show it. A policy that opens a validator's RPC to everybody gets the opposite advice.
+/// Warns about ports that a user's Cilium policy opens on a node but Talos' firewall blocks, because Cilium's reports do not show those
+/// drops. If a policy opens a validator's RPC to everyone, the warning advises closing it instead.
 /// </summary>
 internal static class FirewallWarnings
 {
@@ -16,7 +16,7 @@ internal static class FirewallWarnings
 
     public static IEnumerable<string> Find(DesiredState desired, ObservedState observed)
     {
-        // Ours open no more than the firewall does.
+        // Check only the user's policies. Slipway's own policies never allow a port that the firewall blocks.
         var live = LiveLabels.AddTo(desired.Spec, observed.Cluster).Nodes;
         foreach (var policy in observed.Cluster.OtherPolicies)
         {
@@ -41,7 +41,10 @@ internal static class FirewallWarnings
 
     private static bool OpensNodes(JsonObject spec) => spec.ContainsKey("nodeSelector") && spec.ContainsKey("ingress");
 
-    /// <summary>Cilium adds policies together, so one rule for everybody undoes the RPC's protection by Slipway's policies.</summary>
+    /// <summary>
+    /// Warns if the policy opens a validator's RPC to everyone. Cilium's policies are additive, so one such rule defeats the protection by
+    /// Slipway's policies.
+    /// </summary>
     private static string? FindOpenRpc(
         DesiredState desired,
         ObservedState observed,
@@ -82,7 +85,7 @@ internal static class FirewallWarnings
             == PolicyOutcome.Dropped;
     }
 
-    /// <summary>One warning for each rule.</summary>
+    /// <summary>Creates one warning for each rule whose ports the firewall blocks.</summary>
     private static IEnumerable<string> Find(DesiredState desired, ManifestId policy, IReadOnlyList<JsonObject> rules, List<NodeSpec> nodes)
     {
         var guarded = nodes
@@ -144,7 +147,9 @@ internal static class FirewallWarnings
 
     private static bool IsWorld(string entity) => entity is "all" or "world" or "world-ipv4" or "world-ipv6";
 
-    /// <summary>All where a rule names none, or 0. A node's ports have no names.</summary>
+    /// <summary>
+    /// Lists the ports that a rule opens: all ports if it lists none, or port 0. Named ports are skipped, because a node has none.
+    /// </summary>
     private static List<(string Protocol, PortRange Range)> Ports(JsonObject rule) =>
         rule.ContainsKey("toPorts")
             ?

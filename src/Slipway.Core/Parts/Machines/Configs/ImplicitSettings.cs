@@ -1,19 +1,22 @@
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Handles the settings that a node has without its config naming them: a generated hostname, DHCP and the default MTU. An imported spec
-/// names them. That alone is no reason to send a config, so they reach the node with its next change.
+/// Handles the settings that a node has by default: a generated hostname, DHCP and the default MTU. An imported spec sets them explicitly.
+/// That alone does not justify sending a config, so they reach the node with its next change.
 /// </summary>
 internal static class ImplicitSettings
 {
-    /// <summary>A larger MTU may be left over from a previous config, and would then be lost at the next boot.</summary>
+    /// <summary>
+    /// The largest MTU that is treated as a link's default. A larger MTU may be left over from a previous config, and would be lost at the
+    /// next boot.
+    /// </summary>
     private const int MaxMtu = 1500;
 
     /// <summary>True for a change of the links or the hostname. Any other change makes the costly full comparison unnecessary.</summary>
     public static bool MayInclude(ConfigChange change) =>
         NetworkChanges.Touches(change) || change.Document == "HostnameConfig" || ConfigPaths.IsBelow(change.Path, "machine.network");
 
-    /// <summary>True if the wanted config differs from the live one only by naming settings that are already in effect.</summary>
+    /// <summary>True if the wanted config differs from the live one only by making settings explicit that are already in effect.</summary>
     public static bool AreOnlyDifference(NodeObservation seen, string live, string wanted)
     {
         var described = DescribeLinks(seen, live, wanted);

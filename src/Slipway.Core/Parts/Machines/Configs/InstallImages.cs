@@ -4,18 +4,18 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Upgrades;
 
-/// <summary>The installer image that a machine config names.</summary>
+/// <summary>Reads and preserves the installer image in a machine config.</summary>
 internal static class InstallImages
 {
-    /// <summary>One plan asks several times for each node, and parsing is most of its work.</summary>
+    /// <summary>Caches each config's image, because one plan asks several times per node and parsing dominates the planning time.</summary>
     private static readonly ConditionalWeakTable<Sensitive, string?> s_known = [];
 
-    /// <summary>Null when it names none.</summary>
+    /// <summary>Returns the config's installer image; null if it has none.</summary>
     public static string? In(Sensitive config) => s_known.GetValue(config, Read);
 
     /// <summary>
-    /// Returns the wanted config with the node's current first installer, if that is only another choice for the same image. An installed
-    /// node no longer uses its first installer, so there is no reason to change it.
+    /// Returns the wanted config with the node's original installer, if that is an equivalent reference to the same image. An installed
+    /// node no longer uses that installer, so there is no reason to change it.
     /// </summary>
     public static Sensitive KeepFirstInstaller(ClusterSpec spec, NodeSpec node, NodeObservation seen, Sensitive wanted)
     {

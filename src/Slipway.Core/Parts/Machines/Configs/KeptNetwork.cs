@@ -4,27 +4,28 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// The way back to a machine that is wiped. Static addresses, bonds and VLANs are in its config and go with it, so they are written to
-/// META first, which Talos refuses in maintenance mode. Once the machine has a config again they are deleted there: Talos would go on
-/// adding them to every later config.
+/// Keeps a wiped machine reachable. A wipe deletes the config with its static addresses, bonds and VLANs, so they are first written to
+/// META; Talos refuses that write in maintenance mode. Once the machine has a config again, they are deleted from META, or Talos would add
+/// them to every later config.
 /// </summary>
-/// <param name="Key">The value to write before the wipe; null when there is none.</param>
-/// <param name="Summary">What the wiped machine will have, for the plan; null when Talos' own DHCP is enough.</param>
-/// <param name="Gap">Why the wiped machine may not answer; null when nothing speaks against it.</param>
+/// <param name="Key">The value to write to META before the wipe; null if none is needed.</param>
+/// <param name="Summary">The plan's description of the wiped machine's network; null if Talos' default DHCP is enough.</param>
+/// <param name="Gap">Why the wiped machine may be unreachable; null if no problem is known.</param>
 internal sealed record KeptNetwork(string? Key = null, string? Summary = null, string? Gap = null)
 {
     /// <summary>
-    /// Any checkout knows Slipway's keys by this first line. Talos' dashboard drops comments, so an edited key is the operator's.
+    /// The first line of Slipway's META values, by which any checkout recognizes them. Talos' dashboard drops comments, so a value edited
+    /// there counts as the operator's.
     /// </summary>
     private const string Mark = "# Written by Slipway before a wipe; 'slipway up' deletes it.";
 
-    /// <summary>Begins each line that names an address of the key.</summary>
+    /// <summary>The prefix of each comment line that lists an address in the META value.</summary>
     private const string Holds = "# holds ";
 
     /// <summary>There is nothing to write to META, and nothing to report.</summary>
     private static KeptNetwork None => new();
 
-    /// <summary>Uses the config that the node runs, because the spec may have changes that were never tested.</summary>
+    /// <summary>Determines the network to keep. It uses the node's running config, because the spec may have untested changes.</summary>
     public static KeptNetwork Find(NodeSpec node, NodeObservation? seen)
     {
         if (seen is not { Mode: NodeMode.Configured } || (seen.ActiveConfig ?? seen.Config) is not { } config)
@@ -100,7 +101,8 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     }
 
     /// <summary>
-    /// Kubelet and etcd may have chosen an address that only the key has, and after its removal the new one may not answer before a reboot.
+    /// Plans the deletion of the META key, with a reboot if the key has an address that the config lacks. The kubelet and etcd may be using
+    /// that address, and may not respond on the new one before a reboot.
     /// </summary>
     private static PlannedAction Delete(NodeSpec node, NodeObservation seen, Sensitive? wanted)
     {
@@ -119,8 +121,8 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     }
 
     /// <summary>
-    /// The link on which the node is reached, and those with a default route. Other addresses are left free: another machine may get them
-    /// while this one is blank. Behind a DNS name or NAT any link may be the one.
+    /// Selects the links to keep: the link on which the node is reached, and those with a default route. Other addresses are released,
+    /// because another machine may get them while this one is blank. Behind a DNS name or NAT, all links are kept.
     /// </summary>
     private static List<KeptLink> FindNeeded(NodeNetwork network, NodeSpec node, NodeObservation seen)
     {
@@ -146,7 +148,10 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
             link.Addresses.Any(own => NetworkSettings.ParseRange(own)?.Address.Equals(address) == true);
     }
 
-    /// <summary>Aliases and selectors go with the config, so the key needs the kernel's name.</summary>
+    /// <summary>
+    /// Finds the kernel's link for a configured link. The wipe deletes aliases and selectors with the config, so the key needs the kernel's
+    /// name.
+    /// </summary>
     private static LinkObservation? FindLive(NetworkLink link, NodeObservation seen) =>
         seen.Links.FirstOrDefault(live => live.Name == link.Name)
         ?? seen.Links.FirstOrDefault(live => live.Addresses.Select(NetworkSettings.ParseRange).Intersect(link.Addresses).Any())
@@ -161,5 +166,5 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     private static string Clean(string text) => Excerpt.Clean(text, 200);
 }
 
-/// <summary>One link, as the node's config and its kernel have it.</summary>
+/// <summary>One link, as configured and as the kernel reports it.</summary>
 internal sealed record KeptLink(NetworkLink Config, LinkObservation Live);

@@ -4,10 +4,12 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.KubernetesUpgrades;
 
-/// <summary>The images of Kubernetes in machine configs. They change before and apart from all other settings.</summary>
+/// <summary>
+/// Reads and replaces the Kubernetes images in machine configs. These images are changed separately, before all other settings.
+/// </summary>
 internal static class KubernetesImages
 {
-    /// <summary>Each part whose image differs; parts that the new config leaves to Talos are not among them.</summary>
+    /// <summary>Lists the components whose image differs, except those for which the wanted config sets no image.</summary>
     public static IReadOnlyList<KubernetesImageChange> Compare(string live, string wanted)
     {
         if (live == wanted)
@@ -27,7 +29,7 @@ internal static class KubernetesImages
         ];
     }
 
-    /// <summary>Lists the parts whose image the config names.</summary>
+    /// <summary>Lists the components for which the config sets an image.</summary>
     public static IEnumerable<(KubernetesPart Part, string Image)> List(string config)
     {
         var read = Read(Parse(config));
@@ -38,12 +40,12 @@ internal static class KubernetesImages
             select (part, image);
     }
 
-    /// <summary>Returns the part's image; null where the config leaves it to Talos.</summary>
+    /// <summary>Returns the component's image; null if the config uses Talos' default.</summary>
     public static string? FindImage(string config, KubernetesPart part) => part.ImageIn(Read(Parse(config)));
 
     public static ReleaseVersion? FindVersion(string config, KubernetesPart part) => Images.VersionOf(FindImage(config, part));
 
-    /// <summary>The live config with these images, and with nothing else changed.</summary>
+    /// <summary>Returns the live config with only these images changed.</summary>
     public static string Replace(string live, IReadOnlyCollection<KubernetesImageChange> changes)
     {
         if (changes.Count == 0)
@@ -78,25 +80,25 @@ internal static class KubernetesImages
         return place;
     }
 
-    /// <remarks>The version only matters to rules, and none is asked here.</remarks>
+    /// <remarks>The Talos version is arbitrary, because only version-dependent rules use it and none runs here.</remarks>
     private static BaseConfig Read(IReadOnlyList<ConfigDocument> documents) => new(new ReleaseVersion(1, 14, 0), documents);
 
     public static IReadOnlyList<ConfigDocument> Parse(string text) => MachineConfigText.Parse("config", text, new List<Diagnostic>());
 }
 
-/// <param name="Before">Null where the config left it to Talos.</param>
+/// <param name="Before">Null if the config used Talos' default image.</param>
 internal sealed record KubernetesImageChange(KubernetesPart Part, string? Before, string After)
 {
-    /// <summary>True if the part's flags change too, so that a new minor version never starts with the previous ones.</summary>
+    /// <summary>True if the component's flags change too, so that a new minor version never starts with the old flags.</summary>
     public bool CorrectsFlags { get; init; }
 
     public bool IsMinorUpgrade =>
         Images.VersionOf(Before) is { } before && Images.VersionOf(After) is { } after && !before.IsAtLeast(after.Major, after.Minor);
 }
 
-/// <summary>A part of Kubernetes that Talos runs from an image, and where a machine config names that image.</summary>
-/// <param name="Kind">The document that names it from Talos 1.14 on.</param>
-/// <param name="Field">The field of v1alpha1 that names it before.</param>
+/// <summary>A Kubernetes component that Talos runs from an image, and the place in a machine config that sets the image.</summary>
+/// <param name="Kind">The document that sets the image from Talos 1.14 on.</param>
+/// <param name="Field">The v1alpha1 field that sets the image in earlier versions.</param>
 internal sealed record KubernetesPart(string Name, string Kind, string Field)
 {
     public static KubernetesPart ApiServer { get; } = new("kube-apiserver", "KubeAPIServerConfig", "cluster.apiServer");
@@ -106,7 +108,7 @@ internal sealed record KubernetesPart(string Name, string Kind, string Field)
 
     public static KubernetesPart Scheduler { get; } = new("kube-scheduler", "KubeSchedulerConfig", "cluster.scheduler");
 
-    /// <summary>Not a part that runs where Cilium replaces it, but configs name its image all the same.</summary>
+    /// <summary>kube-proxy does not run where Cilium replaces it, but configs still set its image.</summary>
     public static KubernetesPart Proxy { get; } = new("kube-proxy", "KubeProxyConfig", "cluster.proxy");
 
     public static KubernetesPart Kubelet { get; } = new("kubelet", "KubeletConfig", "machine.kubelet");
@@ -116,13 +118,13 @@ internal sealed record KubernetesPart(string Name, string Kind, string Field)
         documents.FirstOrDefault(document => document.Kind == Kind)?.Root
         ?? documents.FirstOrDefault(document => document.Kind == ConfigDocument.LegacyKind)?.Root.FindPath(Field) as YamlMappingNode;
 
-    /// <summary>Null where the config leaves it to Talos.</summary>
+    /// <summary>Returns the component's image; null if the config uses Talos' default.</summary>
     public string? ImageIn(BaseConfig config) => config.Text(Kind, "image") ?? config.Text(ConfigDocument.LegacyKind, $"{Field}.image");
 }
 
 /// <summary>
-/// Parts of Kubernetes that are replaced together on one node. A step is done on every node before the next one begins: no other part may
-/// be newer than an API server that it may be sent to (kubernetes.io/releases/version-skew-policy).
+/// The Kubernetes components that are replaced together on one node. A step finishes on every node before the next step begins, because no
+/// component may be newer than an API server that it may connect to (kubernetes.io/releases/version-skew-policy).
 /// </summary>
 internal sealed record KubernetesStep(string Title, params IReadOnlyList<KubernetesPart> Parts)
 {

@@ -46,7 +46,7 @@ internal sealed class LinkEditor
             .FirstOrDefault(document => document.Name == name)
             ?.Root;
 
-    /// <summary>Does nothing for a bond, a VLAN or a bond member that the config does not describe.</summary>
+    /// <summary>Sets a link's MTU. Does nothing for a bond, a VLAN or a bond member that is not in the config.</summary>
     /// <param name="useDocument">Describe a NIC by a LinkConfig document instead of an item of machine.network.interfaces.</param>
     public void SetMtu(string name, int mtu, bool useDocument) => FindOrAddLink(name, useDocument)?.Put("mtu", Tree.Number(mtu));
 
@@ -90,8 +90,8 @@ internal sealed class LinkEditor
     }
 
     /// <summary>
-    /// With the first link document, Talos stops bringing up the other NICs and running DHCP on them (Talos: container.go,
-    /// RunDefaultDHCPOperators). So each of them needs documents too.
+    /// Adds documents for the NICs that rely on Talos' defaults. As soon as a config has a link document, Talos stops bringing up the other
+    /// NICs and running DHCP on them (Talos: container.go, RunDefaultDHCPOperators).
     /// </summary>
     private void DescribeDefaultNics()
     {
@@ -105,7 +105,10 @@ internal sealed class LinkEditor
         }
     }
 
-    /// <summary>Moves the settings that the spec has keys for. Others, such as a virtual IP or a route metric, stay in the item.</summary>
+    /// <summary>
+    /// Moves the settings that the spec supports from a legacy interface item to documents. Others, such as a virtual IP or a route metric,
+    /// stay in the item.
+    /// </summary>
     private void MoveToDocuments(YamlMappingNode item, YamlMappingNode document, string name)
     {
         item.Put("mtu", null);
@@ -138,7 +141,7 @@ internal sealed class LinkEditor
     private static bool IsPlainRoute(YamlMappingNode route) =>
         route.Find("gateway").TextOrNothing().Length > 0 && route.Children.Keys.All(key => key.KeyText() is "network" or "gateway");
 
-    /// <summary>In a document, a default route has no destination.</summary>
+    /// <summary>Converts a legacy route to the document format, in which a default route has no destination.</summary>
     private static YamlMappingNode ConvertRoute(YamlMappingNode route)
     {
         var destination = route.Find("network").TextOrNothing();
@@ -147,8 +150,9 @@ internal sealed class LinkEditor
     }
 
     /// <summary>
-    /// Keeps the DHCP client identifier, by which a server may recognize the lease. An item of machine.network.interfaces sends none,
-    /// whereas the default DHCP and a document send the MAC address (Talos: controllers/network/operator_config.go).
+    /// Adds a DHCP document that keeps the client identifier, by which a server may recognize the lease. An item of
+    /// machine.network.interfaces sends no identifier, whereas the default DHCP and a document send the MAC address (Talos:
+    /// controllers/network/operator_config.go).
     /// </summary>
     private void AddDhcpDocument(string name, bool replacesItem)
     {
@@ -178,7 +182,7 @@ internal sealed class LinkEditor
 
     private YamlMappingNode AddLinkDocument(string name) => AddDocument("LinkConfig", name, ("up", Tree.True));
 
-    /// <summary>Returns an existing document unchanged.</summary>
+    /// <summary>Adds a document, or returns the existing one unchanged.</summary>
     private YamlMappingNode AddDocument(string kind, string name, (string Key, YamlNode? Value) setting)
     {
         var document = _documents.Find(other => other.Kind == kind && other.Name == name);

@@ -50,7 +50,7 @@ internal static class LostServerWarnings
             return true;
         }
 
-        // A lease that the running config does not request comes from the platform, and outlasts a config change.
+        // A lease that the running config does not request comes from the platform, and survives a config change.
         return seen.Config is { } running && !RequestsLease(NodeNetworkReader.Read(Parse(running), node.Address), servers.Link, seen);
     }
 

@@ -6,15 +6,15 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// The first of two steps when a node's network changes together with something that needs a reboot. This config can be tested, because
-/// Talos applies it at once; the rest follows with the reboot.
+/// Builds an intermediate config for a network change that is combined with a change that needs a reboot. Talos applies this config
+/// immediately, so it can be tested; the rest follows with the reboot.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkFirst
 {
     /// <summary>
-    /// Prefers the node's config with the new network. When the two do not fit together, as after an upgrade to a Talos with other
-    /// documents, it is the new config without the documents that need a reboot. Null when neither works.
+    /// Returns the live config with the new network. If that is invalid, as after an upgrade to a Talos version with other documents,
+    /// returns the new config without the changes that need a reboot. Null if neither works.
     /// </summary>
     /// <param name="talos">The node's Talos version when the config is sent; null when it is not known.</param>
     public static Sensitive? Select(string live, string wanted, ReleaseVersion? talos)
@@ -42,9 +42,9 @@ public static class NetworkFirst
     }
 
     /// <summary>
-    /// Kubelet and etcd choose their addresses anew as soon as a link has another, and etcd tells its peers at once (Talos:
-    /// internal/app/machined/pkg/controllers, k8s/nodeip.go and etcd/advertised_peer.go). So the subnets that decide go with the links,
-    /// unless those in force keep the service where it is.
+    /// Adds the new kubelet and etcd subnets to the link change, unless the current subnets keep those services on their addresses. Both
+    /// choose a new address as soon as a link's address changes, and etcd announces it to its peers immediately (Talos:
+    /// internal/app/machined/pkg/controllers, k8s/nodeip.go and etcd/advertised_peer.go).
     /// </summary>
     private static string WithSubnets(string config, NodeNetwork live, NetworkSettings wanted)
     {
@@ -66,7 +66,7 @@ public static class NetworkFirst
             var etcd = Child(Child(legacy, "cluster"), "etcd");
             etcd.Put("subnet", null);
             etcd.Put("advertisedSubnets", Tree.Texts(wanted.EtcdSubnets));
-            // Where etcd listens changes only at boot. This difference keeps the reboot in the plan of a run that follows a killed one.
+            // etcd's listen addresses change only at boot. Leaving this difference keeps the reboot in the next plan if this run is killed.
             etcd.Put("listenSubnets", etcd.Find("listenSubnets") ?? Tree.Texts(["0.0.0.0/0", "::/0"]));
         }
 
@@ -122,7 +122,10 @@ public static class NetworkFirst
         }
     }
 
-    /// <summary>Names are no network and stay as they are: documents of theirs exclude fields whose change needs a reboot.</summary>
+    /// <summary>
+    /// Replaces machine.network, but keeps the live hostname and extra host entries. They are not link settings, and their documents
+    /// conflict with fields whose change needs a reboot.
+    /// </summary>
     private static void SetNetwork(YamlMappingNode root, YamlMappingNode? network)
     {
         if (root.Find("machine") is not YamlMappingNode machine)

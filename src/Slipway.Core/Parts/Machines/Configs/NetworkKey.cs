@@ -3,10 +3,15 @@ namespace Slipway.Core.Configs;
 /// <summary>Writes links as the value of META's key 0x0a (Talos: pkg/machinery/resources/network, PlatformConfigSpec).</summary>
 internal static class NetworkKey
 {
-    /// <summary>The key is in force beside the config, whose routes have 1024. Linux refuses two gateways of one priority.</summary>
+    /// <summary>
+    /// The priority of the first route. The key is active alongside the config, whose routes have priority 1024, and Linux rejects two
+    /// gateways with the same priority.
+    /// </summary>
     private const int FirstPriority = 2048;
 
-    /// <summary>A larger MTU is not needed for the API, and a smaller one is a limit of the network.</summary>
+    /// <summary>
+    /// Only an MTU below this value is kept, because it is a limit of the network. The Talos API does not need a larger MTU.
+    /// </summary>
     private const int UsualMtu = 1500;
 
     public static bool CanDescribe(LinkObservation link, NodeObservation seen) =>
@@ -17,7 +22,7 @@ internal static class NetworkKey
             && lower.TrueForAll(other => CanDescribe(other, seen))
         );
 
-    /// <param name="kept">The link whose routes shall win comes first.</param>
+    /// <param name="kept">The links, with the link whose routes take precedence first.</param>
     public static string Write(IReadOnlyList<KeptLink> kept, NodeNetwork network, NodeObservation seen)
     {
         var addresses =
@@ -32,7 +37,9 @@ internal static class NetworkKey
             + List("operators", kept.SelectMany(link => Operators(link, network)));
     }
 
-    /// <summary>A NIC needs no entry: Talos brings it up.</summary>
+    /// <summary>
+    /// Writes the entries for a link and its lower links. A NIC needs an entry only for a small MTU, because Talos brings it up.
+    /// </summary>
     private static IEnumerable<string> Links(LinkObservation link, NodeNetwork network, NodeObservation seen)
     {
         var isSmall = link.Mtu is > 0 and < UsualMtu;
@@ -54,7 +61,7 @@ internal static class NetworkKey
             ];
         }
 
-        // A bond takes the MAC of its first member, and DHCP servers and hosters' switches go by that.
+        // A bond takes the MAC address of its first member, and DHCP servers and the hosting provider's switches depend on that address.
         var members = lower.OrderByDescending(member => member.PermanentMac == link.Mac).ToList();
         var mac = members[0].PermanentMac == link.Mac ? null : link.Mac;
         return
@@ -69,8 +76,8 @@ internal static class NetworkKey
     }
 
     /// <summary>
-    /// Before 1.12.2 Talos fills in none of these for META's bond, and the kernel refuses their zeros (Talos: adapters/network,
-    /// bond_master_spec.go, FillDefaults). A version ignores the keys that it does not know.
+    /// Returns explicit bond defaults. Before 1.12.2, Talos does not fill them in for a bond in META, and the kernel rejects the zero
+    /// values (Talos: adapters/network, bond_master_spec.go, FillDefaults). Talos ignores keys that it does not know.
     /// </summary>
     private static string BondDefaults(string mode) =>
         "useCarrier: true, resendIgmp: 1, lpInterval: 1, packetsPerSlave: 1, numPeerNotif: 1, tlbLogicalLb: 1, adLacpActive: 'on'"
@@ -81,13 +88,19 @@ internal static class NetworkKey
             _ => ", missedMax: 2",
         };
 
-    /// <summary>Talos fills in the scope only for a config's routes. Without it, a gateway outside the link's network is refused.</summary>
+    /// <summary>
+    /// Writes a route with an explicit scope, which Talos fills in only for a config's routes. Without the scope, a gateway outside the
+    /// link's network is rejected.
+    /// </summary>
     private static string Route(NetworkRoute route, string link) =>
         $"outLinkName: {Quote(link)}{Optional("dst", route.IsDefault ? null : $"{route.Destination}")}"
         + (route.Gateway is null ? ", scope: link" : $", gateway: '{route.Gateway}'")
         + $", family: {Family(route.Destination.IsIpv6)}, table: main, type: unicast, protocol: static";
 
-    /// <summary>A lease may depend on the client identifier, which only the documents of Talos 1.12 send by default.</summary>
+    /// <summary>
+    /// Writes the DHCP operators with the config's client identifier, on which a lease may depend. Only the documents of Talos 1.12 send
+    /// one by default.
+    /// </summary>
     private static IEnumerable<string> Operators(KeptLink link, NodeNetwork network)
     {
         var identifier = network.Settings.HasDefaultDhcp ? "" : ", clientIdentifier: {clientIdentifier: mac}";
@@ -98,7 +111,7 @@ internal static class NetworkKey
             );
     }
 
-    /// <summary>Only a VLAN can lie on a bond, and a bond only on NICs, so a walk downwards ends.</summary>
+    /// <summary>Lists a link's lower links. Only a VLAN can be on a bond, and a bond only on NICs, so the recursion terminates.</summary>
     private static List<LinkObservation> Lower(LinkObservation link, NodeObservation seen) =>
         [.. seen.Links.Where(other => link.RestsOn(other) && (other.IsPhysical || (link.Bond is null && other.Bond is not null)))];
 

@@ -8,7 +8,7 @@ public sealed record NodeIntent
 {
     public static NodeIntent Nothing { get; } = new();
 
-    /// <summary>Sysctls by their key, each with its file under /proc/sys.</summary>
+    /// <summary>The sysctls, each with its key and its file under /proc/sys.</summary>
     public IReadOnlyList<KernelSetting> Sysctls { get; init; } = [];
 
     /// <summary>Settings under /sys.</summary>
@@ -17,22 +17,22 @@ public sealed record NodeIntent
     /// <summary>Arguments that /proc/cmdline should show.</summary>
     public IReadOnlyList<string> KernelArguments { get; init; } = [];
 
-    /// <summary>By the link's name.</summary>
+    /// <summary>The link settings, by link name.</summary>
     public IReadOnlyDictionary<string, LinkIntent> Links { get; init; } = new Dictionary<string, LinkIntent>();
 
     /// <summary>Null when no config was read.</summary>
     internal NodeNetwork? Network { get; init; }
 
-    /// <summary>Soft limits of containers by their name, such as <c>RLIMIT_NOFILE</c>.</summary>
+    /// <summary>The containers' soft resource limits, by name, such as <c>RLIMIT_NOFILE</c>.</summary>
     public IReadOnlyDictionary<string, long> Limits { get; init; } = new Dictionary<string, long>();
 
-    /// <summary>File names below the kubelet's folder of seccomp profiles.</summary>
+    /// <summary>The file names in the kubelet's seccomp profile directory.</summary>
     public IReadOnlyList<string> SeccompProfiles { get; init; } = [];
 
     /// <summary>Extension services that the config configures, without <c>ext-</c>.</summary>
     public IReadOnlyList<string> ExtensionServices { get; init; } = [];
 
-    /// <summary>Kubernetes labels that the node is to bear.</summary>
+    /// <summary>The node's desired Kubernetes labels.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
     internal IReadOnlyList<NodeTaint> Taints { get; init; } = [];
@@ -40,24 +40,24 @@ public sealed record NodeIntent
     /// <summary>Port of KubePrism on the node's loopback; null when it is off.</summary>
     public int? KubePrismPort { get; init; }
 
-    /// <summary>kubelet's, such as <c>static</c>; null for its default, which is <c>none</c>.</summary>
+    /// <summary>The kubelet's CPU manager policy, such as <c>static</c>; null for the default, <c>none</c>.</summary>
     public string? CpuManagerPolicy { get; init; }
 
-    /// <summary>Expression by which Talos chooses the disk of its volume EPHEMERAL; null for the system disk.</summary>
+    /// <summary>The expression that selects the disk of the EPHEMERAL volume; null for the system disk.</summary>
     public string? EphemeralDisk { get; init; }
 
-    /// <summary>Whether Talos' firewall drops what no rule of it lets in.</summary>
+    /// <summary>True if Talos' firewall drops all ingress that no rule allows.</summary>
     public bool BlocksIngress { get; init; }
 
     /// <summary>Extensions that the spec lists for the image, by the names that nodes report.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
-    /// <summary>The value that an argument <c>name=value</c> gives; null when it is not among the arguments.</summary>
+    /// <summary>Returns the value of the kernel argument <c>name=value</c>; null if there is no such argument.</summary>
     public string? Argument(string name) =>
         KernelArguments.LastOrDefault(argument => argument.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
 }
 
-/// <param name="Path">Absolute.</param>
+/// <param name="Path">The absolute path of the setting's file.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KernelSetting(string Key, string Path, string Value);
 
@@ -65,7 +65,7 @@ public sealed record KernelSetting(string Key, string Path, string Value);
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkIntent
 {
-    /// <summary>Null leaves the link's own.</summary>
+    /// <summary>The MTU; null to keep the link's current MTU.</summary>
     public int? Mtu { get; init; }
 
     public IReadOnlyDictionary<string, int> Rings { get; init; } = new Dictionary<string, int>();

@@ -5,13 +5,13 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Doctor;
 
-/// <summary>
-/// Reads the intent out of a machine config: fields of v1alpha1 and documents together, the document winning as in Talos.
-/// </summary>
+/// <summary>Reads a node's desired settings from a machine config. As in Talos, a document overrides the matching v1alpha1 field.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeIntentReader
 {
-    /// <summary>Empty for a text that is no machine config: it was judged when it was rendered or taken.</summary>
+    /// <summary>
+    /// Reads the settings. Invalid text gives an empty result, because configs are validated when they are rendered or accepted.
+    /// </summary>
     public static NodeIntent Read(string config)
     {
         var documents = MachineConfigText.Parse("config", config, new List<Diagnostic>());
@@ -60,7 +60,9 @@ public static class NodeIntentReader
         };
     }
 
-    /// <summary>Null when it is off. Port 7445 is Talos' default (pkg/machinery/constants, DefaultKubePrismPort).</summary>
+    /// <summary>
+    /// Returns KubePrism's port; null if KubePrism is off. Talos' default is 7445 (pkg/machinery/constants, DefaultKubePrismPort).
+    /// </summary>
     internal static int? KubePrismPort(IReadOnlyList<ConfigDocument> documents)
     {
         if (FindKind(documents, "KubePrismConfig").LastOrDefault()?.Root is { } document)

@@ -6,9 +6,8 @@ using Slipway.MachineConfig.Patching;
 namespace Slipway.Core.Configs.Rendering;
 
 /// <summary>
-/// The machine config of one node: a base, what Slipway wants of every node (talos-patches), what the spec says of this
-/// one, and the user's patches, in this order. Always computed from the base and never from a live config, since Talos'
-/// patches make lists grow.
+/// Renders one node's machine config from, in order: a base config, Slipway's patches for every node (talos-patches), the node's settings
+/// in the spec, and the user's patches. It never starts from a live config, because Talos' patches append to lists.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRenderer
@@ -27,7 +26,7 @@ public static class NodeRenderer
         return new ConfigResult(text is null ? null : new Sensitive(text), [.. findings.Distinct()]);
     }
 
-    /// <summary>The findings alone, for somebody who has no use for the text: a large one costs time and room.</summary>
+    /// <summary>Returns only the findings, without serializing the config, which costs time and memory for a large config.</summary>
     public static IReadOnlyList<Diagnostic> Check(RenderRequest request)
     {
         var findings = new List<Diagnostic>();
@@ -39,7 +38,7 @@ public static class NodeRenderer
         return [.. findings.Distinct()];
     }
 
-    /// <summary>The config before any rule judges it, for an import that adds patches to it. Null when a patch fails.</summary>
+    /// <summary>Renders the config without validating it, for an import that adds more patches. Null if a patch fails.</summary>
     internal static Sensitive? RenderUnchecked(RenderRequest request)
     {
         var findings = new List<Diagnostic>();
@@ -47,7 +46,7 @@ public static class NodeRenderer
         return HasErrors(findings) ? null : new Sensitive(MachineConfigText.Write(rendered));
     }
 
-    /// <summary>The documents; of no use when there is an error among the findings.</summary>
+    /// <summary>Renders the config's documents. The result is unusable if the findings contain an error.</summary>
     private static List<ConfigDocument> Render(RenderRequest request, List<Diagnostic> findings, bool isChecked = true)
     {
         var read = request.ReadBase
@@ -81,7 +80,7 @@ public static class NodeRenderer
 
         if (isChecked && !HasErrors(findings))
         {
-            // A patch that was written for another Talos: its node would refuse the whole config, for one document.
+            // Validate the patched config: a node rejects the whole config if one document was written for another Talos version.
             findings.AddRange(FinalConfigCheck.Check($"rendered for {request.Node.Name}", rendered, request, sources, read));
         }
 

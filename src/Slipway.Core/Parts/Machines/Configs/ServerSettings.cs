@@ -15,8 +15,8 @@ internal sealed class ServerSettings(IReadOnlyList<ConfigDocument> documents, Re
     public static IReadOnlyList<string> GetDefaults(ServerKind kind) =>
         kind == ServerKind.Dns ? ["1.1.1.1", "8.8.8.8"] : ["time.cloudflare.com"];
 
-    /// <summary>Finds the servers in use that only Talos' defaults would replace: at most one entry for DNS and one for NTP.</summary>
-    /// <param name="isKept">Tells whether the node will still have a source.</param>
+    /// <summary>Finds the servers in use that would be replaced by Talos' defaults: at most one entry for DNS and one for NTP.</summary>
+    /// <param name="isKept">Returns true if the node will keep this source of servers.</param>
     public static List<ProvidedServers> FindLost(NodeObservation seen, Func<ProvidedServers, bool> isKept) =>
         [
             .. seen
@@ -60,14 +60,17 @@ internal sealed class ServerSettings(IReadOnlyList<ConfigDocument> documents, Re
             : $"{{machine: {{network: {{nameservers: [{list}]}}}}}}";
     }
 
-    /// <summary>Talos uses the servers of the highest-ranking kind of source, such as those of all DHCP leases.</summary>
+    /// <summary>Merges the servers that Talos uses: those from the highest-priority kind of source, such as all DHCP leases.</summary>
     private static ProvidedServers MergeInUse(IEnumerable<ProvidedServers> sources)
     {
         var inUse = sources.GroupBy(servers => servers.Source).MaxBy(group => group.Key)!;
         return inUse.First() with { Addresses = [.. inUse.SelectMany(servers => servers.Addresses).Distinct()] };
     }
 
-    /// <summary>Talos rejects a config that has both a document and the legacy fields that the document replaces.</summary>
+    /// <summary>
+    /// True if the patch should use the document format. Talos rejects a config that has both a document and the legacy fields that it
+    /// replaces.
+    /// </summary>
     private bool UsesDocument(string kind, params string[] legacyFields) =>
         Find(kind) is not null || (talos.IsAtLeast(1, 12) && legacyFields.All(field => FindLegacy(field) is null));
 

@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Configs;
 
-/// <summary>The risks of each setting in which two machine configs differ, by its path and its values.</summary>
+/// <summary>Assesses the risks of each setting that differs between two machine configs, from its path and its values.</summary>
 internal static partial class SettingRisks
 {
     private const string Filter = $"ExtensionServiceConfig/{FilterExtension.Name}";
@@ -40,7 +40,7 @@ internal static partial class SettingRisks
         ["kernel.pid_max"] = "262144",
     };
 
-    /// <param name="talos">The version that gets the config; null when unknown.</param>
+    /// <param name="talos">The Talos version of the node that gets the config; null if unknown.</param>
     public static IReadOnlyList<PlannedChange> Assess(IReadOnlyList<ChangedNode> differences, ReleaseVersion? talos)
     {
         var rebooting = differences.Select(one => one.Change).Where(change => ApplyCost.NeedsReboot(change, talos)).ToHashSet();
@@ -110,7 +110,7 @@ internal static partial class SettingRisks
                 || IsLowered(before.Reveal(), change.After!.Reveal())
             : change.Path.Contains(".limits", StringComparison.Ordinal);
 
-    /// <summary>Null for a setting that is none of <see cref="s_limits"/>.</summary>
+    /// <summary>Returns the sysctl's default value; null if the setting is not in <see cref="s_limits"/>.</summary>
     private static string? FindDefault(PlannedChange change) =>
         Sysctl().Match(change.Path) is { Success: true } match ? s_limits.GetValueOrDefault(match.Groups["key"].Value) : null;
 
@@ -139,7 +139,9 @@ internal static partial class SettingRisks
     )]
     private static partial Regex Data();
 
-    /// <summary>The values of the filter's mode off, which protect nothing: the mode, and the loopback as its only interface.</summary>
+    /// <summary>
+    /// Matches the values of a filter in mode off, which protects nothing: the mode itself, and the loopback as the only interface.
+    /// </summary>
     [GeneratedRegex(@"^(off|lo|\W+name\W+lo\W+slot\W+off\W+)$")]
     private static partial Regex OfModeOff();
 
@@ -158,7 +160,10 @@ internal static partial class SettingRisks
     )]
     private static partial Regex Network();
 
-    /// <summary>Images follow an upgrade, which has risks of its own. Of its variables, Talos reads only proxies and log levels.</summary>
+    /// <summary>
+    /// Matches harmless settings. Images change with an upgrade, whose risks are assessed separately. Among environment variables, Talos
+    /// reads only proxies and log levels.
+    /// </summary>
     [GeneratedRegex(
         """
             ^( machine\.(nodeLabels|nodeAnnotations|time\.servers|logging|certSANs|install\.(image|extraKernelArgs)|kubelet\.image)
@@ -176,7 +181,7 @@ internal static partial class SettingRisks
     [GeneratedRegex(@"^(machine\.sysctls|SysctlConfig\.params)\.(?<key>.+)$")]
     private static partial Regex Sysctl();
 
-    /// <summary>Harmless with any value.</summary>
+    /// <summary>Matches the sysctls that are harmless with any value.</summary>
     [GeneratedRegex(
         """
             ^(machine\.sysctls|SysctlConfig\.params)\.
@@ -189,7 +194,7 @@ internal static partial class SettingRisks
     )]
     private static partial Regex Tuning();
 
-    /// <summary>From Talos 1.14 on, these restart containerd.</summary>
+    /// <summary>Matches the settings that restart containerd from Talos 1.14 on.</summary>
     [GeneratedRegex(@"^(machine\.(registries|baseRuntimeSpecOverrides)|(CRI|Registry)\w+Config)($|\.)")]
     private static partial Regex Runtime();
 }

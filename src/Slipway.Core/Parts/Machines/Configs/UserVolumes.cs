@@ -2,10 +2,10 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Configs;
 
-/// <summary>The user volumes that a machine config asks for, and what keeps one from being mounted.</summary>
+/// <summary>Reads the user volumes of a machine config, and explains why a volume is not mounted.</summary>
 internal static class UserVolumes
 {
-    /// <returns>The <c>minSize</c> of each in bytes, by its name; 0 where it has none.</returns>
+    /// <returns>Each volume's <c>minSize</c> in bytes, by volume name; 0 if it has none.</returns>
     public static IReadOnlyDictionary<string, decimal> Read(Sensitive? config)
     {
         var volumes = new SortedDictionary<string, decimal>(StringComparer.Ordinal);
@@ -17,7 +17,7 @@ internal static class UserVolumes
         return volumes;
     }
 
-    /// <summary>Names of the volumes in the config that is in force on a node.</summary>
+    /// <summary>Lists the volume names in the node's active config.</summary>
     public static IReadOnlyList<string> Names(NodeObservation? seen) => [.. Read(seen?.ActiveConfig ?? seen?.Config).Keys];
 
     /// <summary>Asks the operator to name the disk of a volume in the spec.</summary>

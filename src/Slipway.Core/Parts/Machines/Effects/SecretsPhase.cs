@@ -3,7 +3,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Secrets.Effects;
 
-/// <summary>Makes the cluster's secrets durable before anything is built on them.</summary>
+/// <summary>Writes the cluster's secrets to disk before anything depends on them.</summary>
 internal sealed class SecretsPhase(LocalFacts local, DesiredState desired, EffectRecorder effects, RunLog log) : Phase
 {
     public static SecretsPhase For(RunContext run) => new(LocalFacts.For(run), run.Wanted, run.Effects, run.Log);
@@ -23,7 +23,7 @@ internal sealed class SecretsPhase(LocalFacts local, DesiredState desired, Effec
                 SecretFiles.Create(desired.SecretsPath, desired.SecretsYaml);
                 return Task.CompletedTask;
             });
-            // The run may go on for hours, or be killed before its last words.
+            // Report this immediately, because the run may take hours, or be killed before it prints its summary.
             log.Notice($"wrote the cluster's keys to {desired.SecretsPath}; back that file up");
         }
     }

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Slipway.Core.Upgrades;
 
 /// <summary>
-/// Which of the two places counts. systemd-boot never looks into the config; GRUB does unless grubUseUKICmdline is set, which
-/// configs generated for Talos 1.12 and later have (Talos: cmd/installer/cmd/installer/install.go).
+/// Determines where a node's kernel arguments must be set. systemd-boot never reads them from the config. GRUB does, unless
+/// grubUseUKICmdline is set, as in configs generated for Talos 1.12 and later (Talos: cmd/installer/cmd/installer/install.go).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ArgumentPlaces
@@ -15,13 +15,13 @@ public static class ArgumentPlaces
             : ArgumentPlace.Image;
 }
 
-/// <summary>Where kernel arguments have to stand for a node to boot with them.</summary>
+/// <summary>Where kernel arguments must be set for a node to boot with them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ArgumentPlace
 {
-    /// <summary>In the installer image: in its unified kernel image, from which GRUB takes them too since Talos 1.12.</summary>
+    /// <summary>In the installer's unified kernel image (UKI), which GRUB also uses since Talos 1.12.</summary>
     Image,
 
-    /// <summary>In machine.install.extraKernelArgs, which GRUB's entry is written from when the installer runs.</summary>
+    /// <summary>In machine.install.extraKernelArgs, from which the installer writes GRUB's boot entry.</summary>
     MachineConfig,
 }

@@ -4,19 +4,27 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// The kernel arguments <c>ip=</c>, <c>bond=</c> and <c>vlan=</c>, which give a blank machine its network until it has a config (Talos:
-/// internal/app/machined/pkg/controllers/network/cmdline.go).
+/// Builds the kernel arguments <c>ip=</c>, <c>bond=</c> and <c>vlan=</c>, which configure a blank machine's network until it has a config
+/// (Talos: internal/app/machined/pkg/controllers/network/cmdline.go).
 /// </summary>
 internal static class BootNetwork
 {
-    /// <summary>Stands for the link that the script runs over. Each script replaces it with the link's alias by MAC.</summary>
+    /// <summary>
+    /// A placeholder for the link over which the boot script runs. Each script replaces it with the link's MAC-based alias.
+    /// </summary>
     public const string BootLink = "{link}";
 
-    /// <summary>Talos adds the route to an IPv4 gateway outside the address's network by itself.</summary>
+    /// <summary>
+    /// Builds the <c>ip=</c> argument for a static address. Talos adds the route to an IPv4 gateway outside the address's network
+    /// automatically.
+    /// </summary>
     public static string ForAddress(Cidr address, IPAddress? gateway, string link) =>
         $"ip={Write(address.Address)}::{(gateway is null ? "" : Write(gateway))}:{Mask(address)}::{link}:off";
 
-    /// <summary>For the link on which the node is reached, and the one with its gateway. Empty where Talos' own DHCP is enough.</summary>
+    /// <summary>
+    /// Builds the arguments for the link on which the node is reached and the link with its gateway. Empty if Talos' default DHCP is
+    /// enough.
+    /// </summary>
     /// <exception cref="SlipwayException">BadInput: kernel arguments cannot describe these links.</exception>
     public static IReadOnlyList<string> ForNode(ClusterSpec spec, NodeSpec node)
     {

@@ -1,28 +1,34 @@
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// Scripts that start Talos in a machine's memory, from an image factory's files (siderolabs/image-factory: docs/api.md). Neither writes to
-/// a disk: that is left to 'up', which checks the machine and the disk first.
+/// Generates scripts that boot Talos in memory from an image factory's files (siderolabs/image-factory: docs/api.md). The scripts never
+/// write to a disk; 'up' does that after checking the machine and the disk.
 /// </summary>
 /// <param name="Factory">Host of the image factory.</param>
 /// <param name="Architecture"><c>amd64</c> or <c>arm64</c>.</param>
 internal sealed record BootScripts(string Factory, ReleaseVersion Talos, string Architecture)
 {
-    /// <summary>What Talos' own images have in every line. Talos does not boot without the first three (pkg/kernel/kspp).</summary>
+    /// <summary>The kernel arguments of all official Talos images. Talos does not boot without the first three (pkg/kernel/kspp).</summary>
     private const string Usual = "talos.platform=metal slab_nomerge pti=on init_on_alloc=1 consoleblank=0 printk.devkmsg=on";
 
-    /// <summary>Official extensions, as <c>vendor/name</c>: a NIC may need its firmware before the installation.</summary>
+    /// <summary>The official extensions to include, as <c>vendor/name</c>. A NIC may need its firmware before the installation.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
-    /// <summary>Those of the network and the node. They may have <see cref="BootNetwork.BootLink"/>, except with Secure Boot.</summary>
+    /// <summary>
+    /// The kernel arguments for the network and the node. They may contain <see cref="BootNetwork.BootLink"/>, except with Secure Boot.
+    /// </summary>
     public IReadOnlyList<string> KernelArguments { get; init; } = [];
 
     public bool SecureBoot { get; init; }
 
-    /// <summary>A signed image takes no arguments from a boot loader, so the factory has to build them in.</summary>
+    /// <summary>
+    /// The image's schematic. With Secure Boot it includes the kernel arguments, because a signed image accepts none from a boot loader.
+    /// </summary>
     public Schematic Schematic => new() { Extensions = Extensions, KernelArguments = SecureBoot ? KernelArguments : [] };
 
-    /// <summary>The command that makes the schematic known to the factory; null for the empty one, which every factory knows.</summary>
+    /// <summary>
+    /// The command that registers the schematic with the factory; null for the empty schematic, which every factory knows.
+    /// </summary>
     public string? Registration =>
         Schematic.IsEmpty
             ? null
@@ -33,17 +39,20 @@ internal sealed record BootScripts(string Factory, ReleaseVersion Talos, string 
     {
         get
         {
-            // The public factory has a second name for the TLS ciphers that iPXE knows.
+            // The public factory has a separate hostname that supports iPXE's TLS ciphers.
             var files = Files(Factory == ClusterSpec.PublicFactory ? "pxe.factory.talos.dev" : Factory);
             var line = CommandLine.Replace(BootNetwork.BootLink, "enx${netX/mac:hexraw}", StringComparison.Ordinal);
-            // Without imgfree, images that the hoster's script has loaded become part of the initramfs.
+            // Without imgfree, images that the hosting provider's script has loaded would become part of the initramfs.
             return SecureBoot
                 ? $"#!ipxe\nimgfree\nkernel {files}/metal-{Architecture}-secureboot-uki.efi\nboot\n"
                 : $"#!ipxe\nimgfree\nkernel {files}/{Kernel} {line}\ninitrd {files}/{Initramfs}\nboot\n";
         }
     }
 
-    /// <summary>For a Linux rescue system, as root. Null with Secure Boot: kexec would pass by the firmware's check of the image.</summary>
+    /// <summary>
+    /// The script to run as root on a Linux rescue system. Null with Secure Boot, because kexec would bypass the firmware's signature
+    /// check.
+    /// </summary>
     public string? Rescue
     {
         get
@@ -77,7 +86,9 @@ internal sealed record BootScripts(string Factory, ReleaseVersion Talos, string 
 
     private string Initramfs => $"initramfs-{Architecture}.xz";
 
-    /// <summary>A kexec needs no <c>initrd=</c>, but <see cref="Observing.MemoryBoot"/> knows a boot medium by it.</summary>
+    /// <summary>
+    /// The kernel command line. kexec does not need <c>initrd=</c>, but <see cref="Observing.MemoryBoot"/> uses it to detect a boot medium.
+    /// </summary>
     private string CommandLine =>
         string.Join(
             ' ',

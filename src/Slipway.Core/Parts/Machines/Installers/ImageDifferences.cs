@@ -8,7 +8,7 @@ namespace Slipway.Core.Installers;
 internal static class ImageDifferences
 {
     /// <summary>
-    /// Differences between the system that a wiped machine has kept from its former role, and an image without a schematic to compare.
+    /// Lists the differences between an image without a schematic and the system that a wiped machine has kept from its previous role.
     /// </summary>
     public static List<ConfigChange> RoleChanges(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot)
     {
@@ -64,7 +64,9 @@ internal static class ImageDifferences
         return !lacksArguments && RoleChanges(spec, node, image, boot).Count == 0;
     }
 
-    /// <summary>False if the recorded image was built from other inputs. The digest of an archive says nothing about them.</summary>
+    /// <summary>
+    /// False if the recorded image was built from other inputs. An archive's digest does not reveal its inputs, so it counts as a match.
+    /// </summary>
     /// <param name="recorded">An <see cref="UpgradeRecord.Image"/>.</param>
     public static bool MayHaveSameInputs(NodeImage image, string recorded) =>
         recorded.StartsWith("sha256:", StringComparison.Ordinal) || InstallerTag.Find(recorded) == InstallerTag.Find(image.Name);
@@ -89,7 +91,7 @@ internal static class ImageDifferences
         }
     }
 
-    /// <remarks>The names of extensions pass the mask as they are.</remarks>
+    /// <remarks>Masking leaves extension names unchanged.</remarks>
     public static IEnumerable<ConfigChange> Differences(string path, IReadOnlyList<string> before, IReadOnlyList<string> after) =>
         [
             .. before.Except(after).Select(gone => Change(path, KernelArgumentText.Mask(gone), null)),

@@ -2,7 +2,9 @@ using Slipway.Core.Filter;
 
 namespace Slipway.Core.Installers;
 
-/// <summary>The documents that services of extensions wait for. Until every service is up, a node's boot does not end.</summary>
+/// <summary>
+/// Handles the config documents that extension services wait for. A node's boot does not finish until every service is up.
+/// </summary>
 internal static class ServiceDocuments
 {
     public const string Kind = "ExtensionServiceConfig";
@@ -22,12 +24,15 @@ internal static class ServiceDocuments
         new("zerotier", "zerotier"),
     ];
 
-    /// <param name="extensions">Names without a vendor.</param>
-    /// <param name="documents">Names of a config's documents of this kind.</param>
+    /// <param name="extensions">The extension names, without the vendor.</param>
+    /// <param name="documents">The names of the config's ExtensionServiceConfig documents.</param>
     public static IEnumerable<WaitingService> FindWaiting(IEnumerable<string> extensions, IEnumerable<string?> documents) =>
         s_waiting.Where(service => extensions.Contains(service.Extension) && !documents.Contains(service.Name));
 
-    /// <summary>The live config with the documents that only the wanted one has; null for none. The filter waits for no document.</summary>
+    /// <summary>
+    /// Returns the live config plus the service documents that only the wanted config has; null if there are none. The XDP filter's
+    /// document is skipped, because the filter does not wait for it.
+    /// </summary>
     public static Sensitive? AddNew(Sensitive live, Sensitive wanted)
     {
         var present = Parse(live);
@@ -42,7 +47,7 @@ internal static class ServiceDocuments
         MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
 }
 
-/// <summary>The service of an extension that does not start without a document of its name.</summary>
+/// <summary>An extension's service that does not start without a config document of the same name.</summary>
 internal sealed record WaitingService(string Extension, string Name)
 {
     public string Problem =>

@@ -3,12 +3,15 @@ using Slipway.Core.Filter;
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// With xdp.mode off, a spec that names no installer asks for an image without the filter. A node that already has the filter keeps its
-/// image nevertheless, so that switching the filter off and on again reboots nothing.
+/// Lets a node keep its image while xdp.mode is off. A spec without its own installer then asks for an image without the filter, but
+/// keeping the image means that switching the filter off and on needs no reboot.
 /// </summary>
 internal static class SwitchedOffFilter
 {
-    /// <summary>True if the node may keep its image: it lacks nothing, and its last upgrade shows no other inputs.</summary>
+    /// <summary>
+    /// True if the node may keep its image: no extension or kernel argument is missing, and its last upgrade record shows no other build
+    /// inputs.
+    /// </summary>
     public static bool KeepsImage(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         if (FindKeptImage(spec, node, seen) is null)
@@ -16,7 +19,7 @@ internal static class SwitchedOffFilter
             return false;
         }
 
-        // Only the record reveals a kernel argument that was removed from the spec.
+        // Only the upgrade record reveals a kernel argument that was removed from the spec.
         var recorded = local.FindUpgrade(node.Name, seen)?.Image;
         return recorded is null or UpgradeRecord.Former
             || ImageDifferences.MayHaveSameInputs(SelectSwitchedOn(spec, node, InstallerTag.Find(recorded)?.Filter), recorded);
@@ -29,7 +32,9 @@ internal static class SwitchedOffFilter
         return isSwitchedOff && local.FindUpgrade(node.Name, seen)?.Image is { } name && InstallerTag.Find(name) is not null ? name : null;
     }
 
-    /// <summary>Returns the image for the filter switched on, if the node has all its contents and may keep them; otherwise null.</summary>
+    /// <summary>
+    /// Returns the image that the spec would select with the filter on, if the node has all its contents and may keep them; otherwise null.
+    /// </summary>
     public static NodeImage? FindKeptImage(ClusterSpec spec, NodeSpec node, NodeObservation seen)
     {
         if (spec.Xdp.Mode != FilterMode.Off || spec.DropExtensions.Contains(FilterExtension.Name))

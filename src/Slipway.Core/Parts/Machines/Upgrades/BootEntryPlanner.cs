@@ -27,7 +27,7 @@ internal static class BootEntryPlanner
             return null;
         }
 
-        // The upgrade itself continues or discards an image that an interrupted run has written.
+        // If an interrupted run has written an image, the pending upgrade either boots or discards it.
         var awaitsReboot = LastUpgrade.Find(seen, local)?.Progress == UpgradeProgress.AwaitsReboot;
         if (awaitsReboot && Enum.GetValues<UpgradeStage>().Any(stage => UpgradePlanner.ForNode(stage, spec, node, seen, local) is not null))
         {

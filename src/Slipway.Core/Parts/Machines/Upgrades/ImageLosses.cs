@@ -10,8 +10,8 @@ using Slipway.MachineConfig.Comparing;
 namespace Slipway.Core.Upgrades;
 
 /// <summary>
-/// Prevents an upgrade from silently removing anything, by comparing what a machine booted with to its next image. For a custom installer,
-/// only the content that the spec lists is known.
+/// Prevents an upgrade from silently removing Secure Boot, extensions or kernel arguments, by comparing the booted system with the next
+/// image. For a custom installer, only the content that the spec lists is known.
 /// </summary>
 internal static class ImageLosses
 {
@@ -40,10 +40,10 @@ internal static class ImageLosses
         "lockdown=confidentiality",
     ];
 
-    /// <summary>Names that come from a boot loader or a boot medium. An installed machine has no use for them.</summary>
+    /// <summary>The kernel arguments that a boot loader or a boot medium adds. An installed machine does not need them.</summary>
     private static readonly string[] s_ofLoader = ["BOOT_IMAGE", "BOOTIF", "initrd", "talos.config", "talos.halt_if_installed"];
 
-    /// <summary>Names that the installer copies into GRUB's next entry (Talos: internal/pkg/install/install.go).</summary>
+    /// <summary>The kernel arguments that the installer copies into GRUB's next entry (Talos: internal/pkg/install/install.go).</summary>
     private static readonly string[] s_preserved =
     [
         "siderolink.api",
@@ -58,7 +58,7 @@ internal static class ImageLosses
     /// <summary>Arguments that may appear several times, with independent values.</summary>
     private static readonly string[] s_repeatable = ["console", "vlan", "bond", "ip"];
 
-    /// <summary>One refusal with all losses; null for none.</summary>
+    /// <summary>Returns one refusal that lists everything the upgrade would remove; null if nothing is lost.</summary>
     public static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, NodeObservation seen, BootObservation boot)
     {
         var image = NodeImage.Select(spec, node);
@@ -114,18 +114,21 @@ internal static class ImageLosses
         }
     }
 
-    /// <summary>Kernel arguments that somebody added to the running system's image or boot entry.</summary>
+    /// <summary>Lists the custom kernel arguments in the running system's image or boot entry.</summary>
     public static IEnumerable<string> FindAddedArguments(BootObservation boot)
     {
         var words = boot.Cmdline?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [];
-        // Other platforms have arguments of their own, which stay with the platform.
+        // Other platforms have their own default arguments, so only the platform itself counts as custom.
         var added = boot.Platform is null or TalosPlatforms.Metal
             ? words.Except(s_defaults).Except(boot.FirmwareArguments).Where(word => !s_ofLoader.Contains(NameOf(word)))
             : [$"{Platform}={boot.Platform}"];
         return (boot.Schematic?.KernelArguments ?? []).Union(added);
     }
 
-    /// <summary>For a factory installer, the image name decides, whatever the spec says. An archive replaces that installer.</summary>
+    /// <summary>
+    /// True if the image supports Secure Boot. For a factory installer the image name decides, regardless of the spec, unless an archive
+    /// replaces that installer.
+    /// </summary>
     private static bool HasSecureBoot(NodeImage image) => image.Archive is null ? image.HasSignedReference : image.SecureBoot;
 
     private static List<string> FindExtensions(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot) =>
@@ -140,7 +143,10 @@ internal static class ImageLosses
                     .Order(StringComparer.Ordinal),
             ];
 
-    /// <summary>By name: an argument that gets another value is not lost, unless its name may repeat.</summary>
+    /// <summary>
+    /// Lists the kernel arguments that would be lost. They are compared by name, so a new value is not a loss, unless the argument may
+    /// repeat.
+    /// </summary>
     private static List<string> FindArguments(ClusterSpec spec, NodeSpec node, NodeImage image, GrubEntry grub, BootObservation boot)
     {
         List<string> kept =
@@ -165,13 +171,16 @@ internal static class ImageLosses
 
     private static bool KeepsSchematic(NodeImage image, BootObservation boot) => boot.SchematicId is { } id && id == image.SchematicId;
 
-    /// <summary>Falls back to the booted arguments if the node does not report its schematic's content.</summary>
+    /// <summary>
+    /// Returns the schematic's kernel arguments, or the booted custom arguments if the node does not report its schematic's content.
+    /// </summary>
     private static IEnumerable<string> ArgumentsOfSchematic(BootObservation boot) =>
         boot.Schematic?.KernelArguments ?? FindAddedArguments(boot).Where(word => NameOf(word) != Platform);
 
     /// <summary>
-    /// The installer writes GRUB's entry itself, unless the config says that the image counts. It keeps a serial console, and up to Talos
-    /// 1.12 it adds the config's arguments (Talos: cmd/installer/pkg/install/install.go, internal/app/lifecycle/container.go).
+    /// Predicts GRUB's next entry. The installer writes the entry itself, unless the config selects the image's arguments. It keeps a
+    /// serial console, and up to Talos 1.12 it adds the config's arguments (Talos: cmd/installer/pkg/install/install.go,
+    /// internal/app/lifecycle/container.go).
     /// </summary>
     private static GrubEntry FindGrubEntry(NodeObservation seen, BootObservation boot)
     {
@@ -195,7 +204,10 @@ internal static class ImageLosses
             || Scalars.IsTrue(new BaseConfig(talos, documents).Find(ConfigDocument.LegacyKind, UsesImage));
     }
 
-    /// <summary>The keys of a CPU layout decide on its arguments. Like the packet filter, they are of use to a validator only.</summary>
+    /// <summary>
+    /// True if the argument may be removed because the profile's layout determines it. Like the packet filter, such arguments are useful
+    /// only on a validator node.
+    /// </summary>
     private static bool FollowsLayout(NodeSpec node, string name) =>
         ProfileRules.FindSection(name) is { } section
         && (!ValidatorNodes.Contains(node) || (section == "cpus" && node.Layout?.Cpus is not null));
@@ -203,6 +215,8 @@ internal static class ImageLosses
     private static string NameOf(string argument) => argument.Split('=')[0];
 
     /// <param name="Kept">Arguments that the installer writes into the entry itself.</param>
-    /// <param name="IgnoresImage">From Talos 1.13 on, such an entry gets its arguments neither from the image nor from the config.</param>
+    /// <param name="IgnoresImage">
+    /// True from Talos 1.13 on, when such an entry gets its arguments from neither the image nor the config.
+    /// </param>
     private sealed record GrubEntry(IReadOnlyList<string> Kept, bool IgnoresImage);
 }

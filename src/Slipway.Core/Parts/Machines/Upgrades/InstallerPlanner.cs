@@ -26,7 +26,10 @@ internal static class InstallerPlanner
     public static NodeSpec FindNode(ClusterSpec spec, PlannedAction build) =>
         spec.Nodes.First(node => NodeImage.Select(spec, node) is { IsBuiltByUp: true } image && image.Name == build.Target);
 
-    /// <summary>An older Talos could not receive the archive, which <see cref="UpgradeRefusals"/> reports.</summary>
+    /// <summary>
+    /// True if 'up' must build the image's archive. False for a Talos version too old to receive an archive, which
+    /// <see cref="UpgradeRefusals"/> reports.
+    /// </summary>
     public static bool NeedsBuild(NodeImage image, LocalObservation local) =>
         image is { CanUpBuild: true, Archive: { } archive } && !local.Archives.ContainsKey(archive);
 

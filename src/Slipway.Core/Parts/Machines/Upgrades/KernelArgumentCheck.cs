@@ -4,11 +4,11 @@ using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Upgrades;
 
-/// <summary>Whether the kernel arguments that a profile wants are on the command line that the node booted with, and if not, why.</summary>
+/// <summary>Checks that a node booted with its profile's kernel arguments, and explains any that are missing.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KernelArgumentCheck
 {
-    /// <summary>Each wanted argument that did not arrive. Empty for a node that does not tell its command line.</summary>
+    /// <summary>Lists the missing arguments. Empty if the node does not report its command line.</summary>
     public static IReadOnlyList<MissingArgument> Missing(ClusterSpec spec, NodeSpec node, NodeObservation seen)
     {
         if (seen.Boot is not { Cmdline: { } cmdline } boot)
@@ -26,7 +26,9 @@ public static class KernelArgumentCheck
         ];
     }
 
-    /// <summary>Such as <c>w1 lacks 2 kernel arguments: nowatchdog, nohz=on (…)</c>; null when the node has all.</summary>
+    /// <summary>
+    /// Describes the missing arguments, such as <c>w1 lacks 2 kernel arguments: nowatchdog, nohz=on (…)</c>; null if none is missing.
+    /// </summary>
     public static string? Describe(ClusterSpec spec, NodeSpec node, NodeObservation seen)
     {
         var missing = Missing(spec, node, seen);
@@ -82,6 +84,6 @@ public static class KernelArgumentCheck
     }
 }
 
-/// <param name="Why">In a phrase, with what to do where there is something to do.</param>
+/// <param name="Why">The reason as a phrase, with a fix if there is one.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MissingArgument(string Argument, string Why);

@@ -9,8 +9,8 @@ using static Slipway.Core.Installers.ImageDifferences;
 namespace Slipway.Core.Upgrades;
 
 /// <summary>
-/// Which installed nodes need another image: for another Talos, other kernel arguments or other extensions. Changing the
-/// image in the config alone does nothing to an installed node.
+/// Plans upgrades for installed nodes that need another Talos version, other kernel arguments or other extensions. Changing the image in
+/// the config has no effect on an installed node.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpgradePlanner
@@ -32,7 +32,7 @@ public static class UpgradePlanner
                 .OfType<PlannedAction>(),
         ];
 
-    /// <summary>Null when the node needs no upgrade at this moment, or is not in a state in which that can be known.</summary>
+    /// <summary>Plans one node's upgrade. Null if the node needs none at this stage, or if its state does not allow a decision.</summary>
     public static PlannedAction? ForNode(UpgradeStage moment, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         if (SwitchedOffFilter.KeepsImage(spec, node, seen, local))
@@ -40,7 +40,7 @@ public static class UpgradePlanner
             return null;
         }
 
-        // In a new cluster, a node that is unreachable or still installing lacks its archive if the record says so. Only an upgrade
+        // In a new cluster, use the record to decide whether an unreachable or installing node still needs its archive. Only an upgrade
         // installs an archive.
         var isInstalling =
             local.IsDayZero
@@ -95,7 +95,7 @@ public static class UpgradePlanner
         return changes.Count == 0 ? null : Action(UpgradeStage.AfterConfig, spec, node, seen, local, changes);
     }
 
-    /// <summary>True unless the file and the record of the last upgrade show whether the node was sent this archive.</summary>
+    /// <summary>True if the local file and the last upgrade's record do not show whether the node has received this archive.</summary>
     private static bool IsArchiveUnknown(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         var record = local.FindUpgrade(node.Name, seen);
@@ -112,7 +112,10 @@ public static class UpgradePlanner
         && local.Upgraded.GetValueOrDefault(node.Name) is { } record
         && record.Image != local.IdentifyArchive(image);
 
-    /// <summary>An older Slipway would replace the filter that a newer one has installed, unless the spec pins its version.</summary>
+    /// <summary>
+    /// Detects a downgrade of the filter: an older Slipway would replace the filter that a newer one installed, unless the spec pins the
+    /// version.
+    /// </summary>
     private static Downgrade? FindFilterDowngrade(NodeImage image, NodeObservation seen) =>
         image is { IsBuiltByUp: true, FilterVersion: { } wanted } && ReleaseVersion.TryParse(seen.FilterVersion, out var runs)
             ? Downgrade.Find(FilterExtension.Name, "xdp.version", runs, wanted)
@@ -193,14 +196,14 @@ public static class UpgradePlanner
         {
             { IsBuiltByUp: true } => FindOtherImageByInputs(image, node, seen, local),
             { Archive: { } archive } => FindOtherImageByDigest(archive, node, seen, local),
-            // The stock installer has no schematic that would differ from an image with the filter.
+            // The stock installer has no schematic, so only the record distinguishes it from an image with the filter.
             { IsStock: true } when SwitchedOffFilter.FindBuiltImage(spec, node, seen, local) is { } built => built,
             _ => FindOtherImageByName(image, node, seen, local),
         };
         if (otherImage is not null)
         {
             changes.Add(Change("installer", otherImage, image.Name));
-            // The name of a built installer has only a checksum of its arguments.
+            // List the missing arguments too, because a built installer's name contains only their checksum.
             changes.AddRange(image.IsBuiltHere ? MissingArguments(image, boot) : []);
         }
 
@@ -221,7 +224,7 @@ public static class UpgradePlanner
             changes.AddRange(SchematicChanges(image, boot));
         }
 
-        // The stock installer has no arguments: those of an image that a factory made would stay for ever.
+        // The stock installer has no custom arguments. Without an upgrade, those of a factory image would stay forever.
         if (image.IsStock && boot.Schematic is { KernelArguments.Count: > 0 } other)
         {
             changes.AddRange(Differences("kernelArguments", other.KernelArguments, []));
@@ -230,7 +233,7 @@ public static class UpgradePlanner
         return changes;
     }
 
-    /// <summary>An image that no factory made and that has no extension is what the empty schematic gives.</summary>
+    /// <summary>True if the node runs the wanted schematic. A non-factory image without extensions counts as the empty schematic.</summary>
     private static bool RunsSchematic(BootObservation boot, string wanted) =>
         boot.SchematicId == wanted || (boot is { SchematicId: null, Extensions.Count: 0 } && wanted == Schematic.Empty.Id);
 
@@ -262,10 +265,10 @@ public static class UpgradePlanner
     }
 
     /// <summary>
-    /// A node reports only the content of a custom image, not its name. The name comes from an earlier run's record and from the node's
-    /// config, which is not changed until the upgrade is done. Either is outdated if its tag names another Talos than the node runs.
+    /// Identifies a custom image by name, because a node reports only its content. The name comes from an earlier run's record or from the
+    /// node's config, which changes only after the upgrade. A name is ignored if its tag has another Talos version than the node runs.
     /// </summary>
-    /// <returns>The image that the node runs; null when it is the wanted one, or not known.</returns>
+    /// <returns>The image that the node runs; null if that is the wanted image or unknown.</returns>
     private static string? FindOtherImageByName(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         if (local.FindUpgrade(node.Name, seen)?.Left == image.Reference)
@@ -288,14 +291,16 @@ public static class UpgradePlanner
     private static bool HasBooted(UpgradeRecord record, NodeObservation seen) =>
         record.WrittenIn is null || record.WrittenIn != seen.BootId;
 
-    /// <summary>False when the image's tag names another Talos. Operators append to the version, as in <c>v1.13.9-2</c>.</summary>
+    /// <summary>
+    /// False if the image's tag has another Talos version. A suffix that operators append, as in <c>v1.13.9-2</c>, is ignored.
+    /// </summary>
     private static bool MayBring(string image, ReleaseVersion talos) =>
         !ReleaseVersion.TryParse(image.Split('@')[0].Split(':')[^1], out var tagged)
         || (tagged.Major, tagged.Minor, tagged.Patch) == (talos.Major, talos.Minor, talos.Patch);
 
     /// <summary>
-    /// Returns the image that the node runs, unless it is this archive or unknown. The config names only the first installer, so the image
-    /// is unknown without an upgrade mark or record. A node that shows no difference is not rebooted just to find out.
+    /// Returns the image that the node runs; null if that is this archive or unknown. The config has only the original installer, so the
+    /// image is unknown without an upgrade mark or record. A node that shows no difference is not rebooted just to find out.
     /// </summary>
     private static string? FindOtherImageByDigest(string archive, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
@@ -309,8 +314,8 @@ public static class UpgradePlanner
     }
 
     /// <summary>
-    /// Returns the image that the node runs or will boot, if its last upgrade shows that it was built from other inputs. The node has all
-    /// that the wanted image contains, so it is not rebooted when the record says nothing about those inputs.
+    /// Returns the image that the node runs or will boot, if its last upgrade record shows other build inputs. The node has all contents of
+    /// the wanted image, so it is not rebooted if the record does not show the inputs.
     /// </summary>
     private static string? FindOtherImageByInputs(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
@@ -344,16 +349,18 @@ public static class UpgradePlanner
             : [];
 }
 
-/// <summary>When in a run a node is upgraded.</summary>
+/// <summary>The point in a run at which a node is upgraded.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum UpgradeStage
 {
-    /// <summary>Before its config is sent: a config is written for the version that is wanted, and an older node would refuse it.</summary>
+    /// <summary>
+    /// Before the node's config is sent, because the config is written for the new Talos version and an older version may reject it.
+    /// </summary>
     BeforeConfig,
 
     /// <summary>
-    /// After: GRUB up to Talos 1.11 takes kernel arguments out of the config that the node has when its installer runs, and only a
-    /// node with a config takes an installer that is sent to it (Talos: rights of ImageService.Import).
+    /// After the node's config is sent. Up to Talos 1.11, GRUB's kernel arguments come from the config at the time of the upgrade, and only
+    /// a configured node accepts an uploaded installer (Talos: permissions of ImageService.Import).
     /// </summary>
     AfterConfig,
 }

@@ -5,11 +5,11 @@ using Slipway.Core.Rollouts;
 
 namespace Slipway.Core.Upgrades;
 
-/// <summary>Upgrades that would harm a node, found before the first one begins.</summary>
+/// <summary>Finds upgrades that would harm a node, before the first upgrade begins.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpgradeRefusals
 {
-    /// <summary>One for each node that a run would upgrade, and must not.</summary>
+    /// <summary>Returns a refusal for each planned upgrade that must not happen.</summary>
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         Find(UpgradePlanner.BeforeConfig(desired, observed).Concat(UpgradePlanner.AfterConfig(desired, observed)), desired, observed);
 
@@ -22,7 +22,7 @@ public static class UpgradeRefusals
             .Concat(UpgradeResult.FindEarlierFailures(nodes.FindAll(node => desired.Concerns(node.Name)), desired, observed));
     }
 
-    /// <summary>Why a node must not be upgraded as the spec wants; null when it may.</summary>
+    /// <summary>Returns why the node must not be upgraded to the spec's image; null if it may.</summary>
     public static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, NodeObservation seen)
     {
         var image = NodeImage.Select(spec, node);
@@ -59,9 +59,9 @@ public static class UpgradeRefusals
     }
 
     /// <summary>
-    /// Talos upgrades from up to two minor versions back (pkg/machinery/compatibility, MinimumHostUpgradeVersion of talos110 to talos114).
-    /// It also accepts downgrades, but the config may have kinds that the older version does not know, and the node would then boot into
-    /// maintenance mode.
+    /// Refuses an upgrade by more than two minor versions (pkg/machinery/compatibility, MinimumHostUpgradeVersion of talos110 to talos114),
+    /// and a minor downgrade. Talos accepts downgrades, but if the config has document kinds that the older version does not know, the node
+    /// boots into maintenance mode.
     /// </summary>
     private static ChangeRefusal? Versions(NodeSpec node, ReleaseVersion runs, ReleaseVersion wanted) =>
         runs.Major != wanted.Major || wanted.Minor - runs.Minor > 2

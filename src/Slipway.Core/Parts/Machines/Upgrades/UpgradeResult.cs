@@ -11,8 +11,8 @@ internal static class UpgradeResult
     private const string Stopped = "the upgrade has stopped at this node";
 
     /// <summary>
-    /// A node that cannot boot a new image boots the former one again by itself. Version, extensions and kernel arguments count
-    /// before the boot entry, which Talos guesses after a kexec (controllers/runtime/booted_entry.go).
+    /// True if the node failed to boot the new image and automatically fell back to the previous one. The version, extensions and kernel
+    /// arguments must match too, because Talos only guesses the boot entry after a kexec (controllers/runtime/booted_entry.go).
     /// </summary>
     public static bool HasFallenBack(NodeImage image, NodeObservation before, NodeObservation seen) =>
         image.Talos.IsAtLeast(1, 12)
@@ -20,7 +20,9 @@ internal static class UpgradeResult
         && entry == seen.Boot?.Entry
         && BootedSystem.From(seen).LooksLike(BootedSystem.From(before));
 
-    /// <summary>The failure of a node that went down before its installer had ended. It says nothing about the image.</summary>
+    /// <summary>
+    /// Creates the error for a node that restarted before its installer finished. That does not mean that the image is faulty.
+    /// </summary>
     public static SlipwayException Restarted(NodeSpec node, NodeImage image, NodeObservation seen) =>
         new(FailureReason.Rejected, $"{node.Name} ({node.Address}): restarted before {image.Name} was written")
         {
@@ -76,8 +78,8 @@ internal static class UpgradeResult
     }
 
     /// <summary>
-    /// Arguments that the config carries are not looked for before the node has its config. A new cluster has nothing to protect: it is
-    /// brought up, and its verification names the arguments.
+    /// True if missing kernel arguments must fail the upgrade. Arguments that come from the config are checked only once the node has its
+    /// config. A new cluster has no workload to protect, so its run continues and the final verification reports them.
     /// </summary>
     public static bool LacksArguments(UpgradeStage stage, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local) =>
         KernelArgumentCheck.Missing(spec, node, seen).Count > 0
@@ -106,8 +108,8 @@ internal static class UpgradeResult
         return lost.Count > 0 ? $"{node.Name} lacks {string.Join(", ", lost)}" : KernelArgumentCheck.Describe(spec, node, seen);
     }
 
-    /// <summary>A run that is started again must stop at a node on which the image has failed.</summary>
-    /// <param name="next">The nodes that are to be upgraded.</param>
+    /// <summary>Refuses to continue past a node on which the image has failed in an earlier run.</summary>
+    /// <param name="next">The nodes that would be upgraded.</param>
     public static IEnumerable<ChangeRefusal> FindEarlierFailures(
         IReadOnlyList<NodeSpec> next,
         DesiredState desired,
@@ -191,7 +193,7 @@ internal static class UpgradeResult
         return string.Join("; ", hasFallenBack ? left.Append($"boot entry {seen.Boot!.Entry}, as before the upgrade") : left);
     }
 
-    /// <summary>Lists the missing extensions, of those that the node had before and those that the spec lists for the image.</summary>
+    /// <summary>Lists the extensions that are missing although the node had them before or the spec lists them for the image.</summary>
     public static List<string> FindLostExtensions(
         ClusterSpec spec,
         NodeSpec node,
@@ -207,7 +209,8 @@ internal static class UpgradeResult
 
         var expected = (before.Boot?.Extensions ?? []).Select(extension => extension.Name).Except(NodeImage.Droppable(spec, node));
 
-        // The spec's list is not used for a factory image, because the factory's name for an extension may differ from its own.
+        // Ignore the spec's list for a factory image, because the factory's name for an extension may differ from the name that the node
+        // reports.
         if (image.SchematicId is null)
         {
             expected = expected.Union(image.Extensions);

@@ -72,7 +72,10 @@ internal static class UpgradeWarnings
         }
     }
 
-    /// <summary>Says what the filter drops after an upgrade from an extension that needs a stake table to one that does not.</summary>
+    /// <summary>
+    /// Warns about the additional traffic that the filter drops after an upgrade from a version that needs a stake table to one that does
+    /// not.
+    /// </summary>
     private static IEnumerable<string> FindNewDrops(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope
         let spec = desired.Spec
@@ -137,7 +140,7 @@ internal static class UpgradeWarnings
         return null;
     }
 
-    /// <summary>Nodes by the version of their filter, if that is old and the plan leaves it so.</summary>
+    /// <summary>Groups the nodes whose filter is outdated and stays so after this plan, by filter version.</summary>
     private static IEnumerable<IGrouping<string, NodeSpec>> FindOldFilters(ClusterSpec spec, ObservedState observed) =>
         from node in spec.Nodes
         where AgentConfigJson.IsWanted(spec, node)

@@ -13,7 +13,7 @@ namespace Slipway.Core.Upgrades;
 /// </summary>
 internal static class WayBack
 {
-    /// <summary>The mark for an upgrade that would begin now.</summary>
+    /// <summary>Creates the mark for an upgrade that would begin now.</summary>
     public static UpgradeMark CreateMark(UpgradeStage stage, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
         var image = NodeImage.Select(spec, node);
@@ -34,7 +34,7 @@ internal static class WayBack
         };
     }
 
-    /// <summary>Whether the installer would write the same system as it did last.</summary>
+    /// <summary>True if the installer would write the same system as in the last upgrade.</summary>
     public static bool Repeats(this UpgradeMark next, LastUpgrade last) =>
         next.Image == last.Mark.Image && (next.Arguments is null || next.Arguments == last.Mark.Arguments);
 
@@ -84,7 +84,7 @@ internal static class WayBack
             : null;
     }
 
-    /// <summary>Null when the installer may run.</summary>
+    /// <summary>Refuses to reinstall an image that has already booted and failed on the node; null if the installer may run.</summary>
     public static ChangeRefusal? FindRefusal(string image, UpgradeMark next, LastUpgrade? last, LocalObservation local)
     {
         if (last is null || local.IsDayZero || !IsInVain(next, last))

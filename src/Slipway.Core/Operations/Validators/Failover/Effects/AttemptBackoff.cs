@@ -5,7 +5,7 @@ namespace Slipway.Core.Failover.Effects;
 /// <summary>Delays the next failover attempt, depending on how the last attempt ended.</summary>
 internal sealed class AttemptBackoff(TimeProvider time)
 {
-    /// <summary>The delay after a failed attempt, in the words of a notification.</summary>
+    /// <summary>The delay after a failed attempt, as text for notifications.</summary>
     public const string RetryIntervalText = "every minute";
 
     private const int RetryIntervalSeconds = 60;

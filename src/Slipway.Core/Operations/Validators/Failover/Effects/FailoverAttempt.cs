@@ -6,8 +6,10 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Examines a validator whose tally has reached its limit, and either plans a failover or says why there is none.</summary>
-/// <param name="notify">Receives the steps of the failover, but not the validator's state.</param>
+/// <summary>
+/// Examines a validator whose count of missed votes has reached its limit, and either plans a failover or explains why there is none.
+/// </summary>
+/// <param name="notify">Receives notifications about the failover's steps, but not about the validator's state.</param>
 internal sealed class FailoverAttempt(
     ValidatorSpec validator,
     OperationRunner runner,
@@ -80,12 +82,14 @@ internal sealed class FailoverAttempt(
 
     /// <summary>Closes an unsuccessful switch once the validator works again, so that it does not block the next failover.</summary>
     /// <param name="replaying">The nodes whose replay has advanced since the previous poll.</param>
-    /// <param name="isFirstMessage">True if this daemon has reported no state, so the last message may be another daemon's alert.</param>
+    /// <param name="isFirstMessage">
+    /// True if this daemon has not reported a state yet, so the last message may be another daemon's alert.
+    /// </param>
     public async Task CloseIfRecoveredAsync(IReadOnlyList<string> replaying, bool isFirstMessage, CancellationToken cancellationToken)
     {
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
 
-        // Votes alone prove no recovery, because a stalled holder votes too.
+        // Votes alone do not prove a recovery, because a holder whose replay has stalled still votes.
         var holderReplays = pair.Voter is { } voter && replaying.Contains(voter.Node);
         if (pair.IsSeenVacant || holderReplays)
         {
@@ -186,7 +190,7 @@ internal sealed class FailoverAttempt(
 /// <param name="Remark">Explains why the daemon does not restore the votes; null if the validator's state explains it.</param>
 internal sealed record AttemptResult(AttemptEnd End, string? Remark = null)
 {
-    /// <summary>Runs the failover, and returns how the attempt has ended. Null unless the failover is due.</summary>
+    /// <summary>Runs the failover and returns the attempt's result. Null unless a failover is due.</summary>
     public Func<CancellationToken, Task<AttemptResult>>? FailOverAsync { get; init; }
 }
 
@@ -195,7 +199,7 @@ internal enum AttemptEnd
     /// <summary>The spare does not confirm the outage yet.</summary>
     Unproven,
 
-    /// <summary>There is no outage, or the daemon leaves it alone for now.</summary>
+    /// <summary>There is no outage, or the daemon does not act on it for now.</summary>
     Declined,
 
     Reported,

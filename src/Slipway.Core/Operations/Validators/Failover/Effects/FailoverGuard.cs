@@ -5,7 +5,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Keeps a failover from terminating a working holder, and fences machines for it.</summary>
+/// <summary>Prevents a failover from terminating a working holder, and fences machines when the failover needs it.</summary>
 /// <param name="first">The observation in which the outage was found.</param>
 internal sealed class FailoverGuard(
     PairObservation first,
@@ -27,8 +27,8 @@ internal sealed class FailoverGuard(
     public string? From => outage.From;
 
     /// <summary>
-    /// The failing holder, which may hang at any moment. A short timeout is safe, because a missing response alone never gets a member
-    /// terminated.
+    /// The nodes to query with a short timeout: the failing holder, which may hang at any moment. That is safe, because a member is never
+    /// terminated only for a missing response.
     /// </summary>
     public IReadOnlyList<string> Suspects => outage.Kind is OutageKind.Stalled or OutageKind.NoVotes ? [outage.From!] : [];
 
@@ -69,7 +69,7 @@ internal sealed class FailoverGuard(
             return;
         }
 
-        // A target that has become the holder is no witness of the outage.
+        // A target that has already become the holder cannot confirm the outage.
         var witness = pair.Voter?.Node == outage.Target ? null : pair.On(outage.Target);
         ThrowUnlessOutageLasts(pair, witness?.Votes, holderSlot: pair.Voter?.Votes?.Slot);
         if (await records.FindAsync(cancellationToken) is { Pause: not null })
@@ -99,7 +99,7 @@ internal sealed class FailoverGuard(
         long? holderSlot = null;
         if (member.Votes is not null)
         {
-            // If the holder has hung since it was observed, a step in its pod would run into a long timeout.
+            // If the holder has hung since it was observed, a command in its pod would run into a long timeout.
             holderSlot = await clients.FindBriefly(member).AskSlotAsync(cancellationToken);
             if (holderSlot is null)
             {
@@ -160,15 +160,15 @@ internal sealed class FailoverGuard(
     }
 
     /// <summary>
-    /// Runs the fence, and kills it if the holder votes again. A network outage may cut off both the holder and its power control, and the
-    /// fence must not get through once the network is back.
+    /// Runs the fence command, and kills it if the holder votes again. A network outage may cut off both the holder and its power control,
+    /// and the command must not take effect once the network is back.
     /// </summary>
     private async Task RunFenceAsync(PairObservation pair, string node, bool isPodDeleted, CancellationToken cancellationToken)
     {
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var cutting = fence!.CutPowerAsync(spec.Nodes.First(known => known.Name == node), race.Token);
 
-        // New votes are no recovery if the pod is about to end, or if the holder has voted throughout its stall.
+        // New votes do not mean a recovery if the pod is being deleted, or if the holder kept voting while its replay stalled.
         var canRecover = !isPodDeleted && outage.Kind != OutageKind.Stalled;
         if (canRecover && await InterruptsAsync(AwaitVoteAsync(pair, race.Token), cutting, race))
         {
@@ -188,7 +188,7 @@ internal sealed class FailoverGuard(
     private static async Task<bool> InterruptsAsync(Task watch, Task work, CancellationTokenSource race)
     {
         var winner = await Task.WhenAny(work, watch);
-#pragma warning disable CA1849 // A fence must end now, and not when the thread pool gets to it.
+#pragma warning disable CA1849 // Stop the fence synchronously.
         race.Cancel();
 #pragma warning restore CA1849
         await Task.WhenAll(work, watch)

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Powers off an unresponsive machine. The operator configures the fence on the daemon; a spec can never name one.</summary>
+/// <summary>Powers off an unresponsive machine. The operator configures the fence command on the daemon; a spec can never set it.</summary>
 internal interface IPowerFence
 {
     /// <summary>Powers the machine off. The call has its own timeout, and a later response counts as a failure.</summary>

@@ -2,10 +2,10 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Decides when <see cref="VoteWatch"/> observes the whole pair, which costs more than polling its pulses.</summary>
+/// <summary>Decides when <see cref="VoteWatch"/> observes the whole validator pair, which costs more than its regular polls.</summary>
 internal sealed class ObservationSchedule(TimeProvider time)
 {
-    /// <summary>If no client can count slots, the pair is observed after this long without a vote, only to notify operators.</summary>
+    /// <summary>If no client reports slots, the pair is observed after this long without a vote, only to notify operators.</summary>
     private static readonly TimeSpan s_voteTimeout = TimeSpan.FromSeconds(12);
 
     private static readonly TimeSpan s_healthyInterval = TimeSpan.FromSeconds(30);

@@ -45,8 +45,8 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
     }
 
     /// <summary>
-    /// Waits for the first response or timeout of every client. The request to a dead holder runs into its timeout, so meanwhile a spare
-    /// is polled again and its pulses are added to the tally.
+    /// Waits until every client has responded or timed out. A request to a dead holder takes the full timeout, so in the meantime a spare
+    /// is polled repeatedly and its pulses are added to the tally.
     /// </summary>
     /// <param name="requests">The latest request to each client. Polling a spare again replaces its entry.</param>
     /// <returns>True if the wait ended early, because the spare's pulses show that the votes have stopped.</returns>
@@ -71,7 +71,7 @@ internal sealed class PulsePoll(ValidatorSpec validator, ICluster kubernetes, Po
                 return true;
             }
 
-            // The new request is only completed here. The next pass, or the caller, reads its result from the entry.
+            // Only wait for the new request here. The next iteration, or the caller, reads its result from the dictionary.
             requests[spare.Set] = ReadPulseAsync(spare.Set, requestToken);
             await requests[spare.Set];
         }

@@ -9,7 +9,9 @@ namespace Slipway.Core.Failover.Effects;
 /// <summary>Repairs a persistent <see cref="RecordFault"/> of one validator, as far as the spec allows.</summary>
 internal sealed class RecordWatch(Action<ValidatorNews> notify)
 {
-    /// <summary>A brief fault is normal, because a switch writes the new holder's record just before the term.</summary>
+    /// <summary>
+    /// Tracks how long a fault has lasted. A brief fault is normal, because a switch writes the new holder's record just before the term.
+    /// </summary>
     private readonly Streak _faultStreak = new(TimeSpan.FromSeconds(3));
 
     public async Task RepairAsync(
@@ -36,7 +38,7 @@ internal sealed class RecordWatch(Action<ValidatorNews> notify)
 
         if (fault.Kind == RecordFaultKind.LostTerm && pair.Term > 0)
         {
-            // An open failover raises the term when it is closed, which takes a vote of its holder or an operator.
+            // Leave an open failover alone: it raises the term when it is closed, by its holder's first vote or by an operator.
             var last = await new SwitchHistory(readOnly.Kubernetes).FindLastAsync(validator, cancellationToken);
             if (last is not null && last.IsOpenFailoverTo(pair.Voter?.Node))
             {

@@ -3,15 +3,15 @@ using Slipway.Core.Operating;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Runs the daemon's changes of an identity.</summary>
+/// <summary>Runs the changes that the daemon makes to a validator's identity without an operator.</summary>
 internal static class UnattendedRuns
 {
     /// <summary>A blocked switch gives up after this long, and the daemon evaluates the pair again.</summary>
     private static readonly TimeSpan s_maxWait = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Runs a change without a prompt, because the spec's setting is the approval. Neither another run nor a full journal disk may delay a
-    /// failover.
+    /// Runs a change without a prompt or the run lock. The spec's setting counts as approval, and neither another run nor a full journal
+    /// disk may delay a failover.
     /// </summary>
     public static Task<T> RunUnattendedAsync<T>(
         this OperationRunner runner,
@@ -30,7 +30,7 @@ internal static class UnattendedRuns
         }
     }
 
-    /// <summary>Runs a change that has no result, in the same way.</summary>
+    /// <summary>Runs a change that returns no result, without a prompt or the run lock.</summary>
     public static Task RunUnattendedAsync(this OperationRunner runner, Func<RunContext, Task> change, CancellationToken cancellationToken)
     {
         return runner.RunUnattendedAsync<bool>(ChangeAsync, cancellationToken);

@@ -9,28 +9,39 @@ namespace Slipway.Core.Failover.Effects;
 /// </summary>
 internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
 {
-    /// <summary>How often a fault is repeated. The outage that a message reports may also have kept it from arriving.</summary>
+    /// <summary>How often a fault is reported again. The outage may have prevented the first message from being delivered.</summary>
     private static readonly TimeSpan s_reminderInterval = TimeSpan.FromMinutes(30);
 
-    /// <summary>A single observation may happen during a switch, or just before a client has caught up.</summary>
+    /// <summary>
+    /// How long a state must last before it is reported. A single observation may fall during a switch, or just before a client has caught
+    /// up.
+    /// </summary>
     private static readonly TimeSpan s_debounce = TimeSpan.FromSeconds(10);
 
-    /// <summary>With the 12 seconds that the watch has already waited, operators are notified 30 seconds after the last vote.</summary>
+    /// <summary>
+    /// The delay for an outage that may not need an operator. Added to the watch's 12 seconds, it notifies operators 30 seconds after the
+    /// last vote.
+    /// </summary>
     private static readonly TimeSpan s_inDoubtDelay = TimeSpan.FromSeconds(18);
 
-    /// <summary>A holder that has just started lags for a while, which needs no operator.</summary>
+    /// <summary>
+    /// The delay for a holder that is catching up. A holder that has just started lags for a while and needs no operator.
+    /// </summary>
     private static readonly TimeSpan s_catchUpDelay = TimeSpan.FromMinutes(1);
 
-    /// <summary>A start gives the identity to a node only after it has watched for other voters. An interrupted start never does.</summary>
+    /// <summary>
+    /// The delay for a validator that is being started. A start watches for other voters before it assigns the identity, and an interrupted
+    /// start never assigns it.
+    /// </summary>
     private static readonly TimeSpan s_startDelay = TimeSpan.FromMinutes(2);
 
-    /// <summary>An action reports its steps while the watch reports the state.</summary>
+    /// <summary>Needed because a running action reports its steps concurrently with the watch's state reports.</summary>
     private readonly Lock _lock = new();
 
     /// <summary>The announcements of the current failover, so that its retries do not repeat them every minute.</summary>
     private readonly HashSet<ValidatorNews> _announced = [];
 
-    /// <summary>The state that was reported last; null if a later message has outdated it.</summary>
+    /// <summary>The last reported state; null if a later message has superseded it.</summary>
     private Summary? _reported = Summary.Healthy;
     private Moment? _reportedAt;
     private TimedSummary? _observed;
@@ -38,7 +49,7 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
     /// <summary>True if operators were notified that the votes stopped, but not yet that they resumed.</summary>
     private bool _hasReportedOutage;
 
-    /// <summary>True if the validator is healthy, and no message has said otherwise since.</summary>
+    /// <summary>True if the validator is healthy, and the last message also reported it as healthy.</summary>
     public bool IsCalm => _reported == Summary.Healthy && _observed?.Summary == Summary.Healthy;
 
     public bool HasReported => _reportedAt is not null;
@@ -110,7 +121,7 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
 
     private bool WasReported(Summary summary)
     {
-        // It is no news that the remark about the last attempt has expired.
+        // Do not send a message only because the remark about the last attempt has expired.
         if (_reported is { HasRemark: true } && !summary.HasRemark)
         {
             return summary.State == _reported.State && summary.Command == _reported.Command;
@@ -222,7 +233,7 @@ internal sealed class VoteNews(Action<ValidatorNews> notify, TimeProvider time)
 
     private sealed record TimedSummary(Summary Summary, Moment Since);
 
-    /// <summary>The part of a state whose change is worth a message. It omits the cause, which changes with every slot.</summary>
+    /// <summary>The parts of a state whose change triggers a message. It omits the cause, which changes with every slot.</summary>
     private sealed record Summary(NewsKind Kind, VotingState? State = null, AdvisedCommand? Command = null, bool HasRemark = false)
     {
         public static Summary Healthy { get; } = new(NewsKind.WellAgain);
@@ -243,6 +254,6 @@ internal sealed record NewsContext
     /// <summary>True if the pair has no holder yet, because an operator's command is starting the validator.</summary>
     public bool IsBeingStarted { get; init; }
 
-    /// <summary>True if no operator may be needed: a failover is about to begin, or the daemon merely cannot observe the pair.</summary>
+    /// <summary>True if an operator may not be needed: a failover is about to begin, or the daemon only cannot observe the pair.</summary>
     public bool IsInDoubt { get; init; }
 }

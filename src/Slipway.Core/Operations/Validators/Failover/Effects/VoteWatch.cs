@@ -15,7 +15,10 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
 
-    /// <summary>Each poll starts processes on the validator's CPUs, and a notification is less urgent than a failover.</summary>
+    /// <summary>
+    /// The longer polling interval when failover is off. Each poll starts processes on the validator's CPUs, and a notification is less
+    /// urgent than a failover.
+    /// </summary>
     private static readonly TimeSpan s_intervalWithoutFailover = TimeSpan.FromSeconds(5);
 
     private readonly VoteTally _tally = new();
@@ -23,16 +26,18 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     private readonly ObservationSchedule _schedule = new(time);
     private readonly AttemptBackoff _backoff = new(time);
 
-    /// <summary>False as long as every poll has found that the validator has no StatefulSets. No vote is expected until then.</summary>
+    /// <summary>False until a poll fails or finds the validator's StatefulSets. No vote is expected before that.</summary>
     private bool _expectsVotes;
 
-    /// <summary>True from the first suspicion until the validator works again.</summary>
+    /// <summary>True from the first suspected outage until the validator works again.</summary>
     private bool _isInOutage;
 
-    /// <summary>True once this leader has found no switch to close in the history since the last outage.</summary>
+    /// <summary>
+    /// True if this daemon, as the leader, has checked the switch history since the last outage and found no open switch.
+    /// </summary>
     private bool _isHistoryClosed;
 
-    /// <summary>A running failover writes this field, while the watch reads it.</summary>
+    /// <summary>Volatile, because a running failover writes this field while the watch reads it.</summary>
     private volatile FailoverStage _failover;
 
     /// <summary>Lists the latest reports of all nodes, because a node outside the pair may run with the same identity.</summary>
@@ -49,7 +54,10 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
     /// <summary>True if the last poll showed a new vote, and no stalled holder.</summary>
     private bool IsWorking => _tally.HasNewVote && !_tally.Pulses.Keys.Any(_tally.WasStalledHolder);
 
-    /// <summary>Polls and acts on the result. A standby counts and notifies too, so that it can act as soon as it leads.</summary>
+    /// <summary>
+    /// Polls once and acts on the result. A standby daemon also counts slots and notifies, so that it can act as soon as it becomes the
+    /// leader.
+    /// </summary>
     /// <param name="cancellationToken">Cancelled when the daemon loses its leadership.</param>
     /// <returns>The delay before the next call.</returns>
     /// <exception cref="SlipwayException">A Kubernetes request failed. The next call continues.</exception>
@@ -157,7 +165,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             return false;
         }
 
-        // After a switch, the observation goes first, because operators are waiting for its result.
+        // After a switch, observe the pair first, because operators are waiting for the result.
         if (_tally.IsCounting && !_schedule.IsRequested)
         {
             return true;
@@ -329,7 +337,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
             return;
         }
 
-        // The watch changes the tally as soon as this method waits.
+        // Copy the values first, because the watch modifies the tally as soon as this method awaits.
         List<string> replaying = [.. _tally.Pulses.Keys.Where(_tally.Replays)];
         var isFirstMessage = !_news.HasReported;
         if (await attempt.HasOpenSwitchAsync(cancellationToken))
@@ -372,7 +380,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> notify
         var hasReadySpare = reports.Any(report => report is { Role: ValidatorRoles.Spare, State: ValidatorState.CaughtUp });
         var mayFailOver = validator.Failover != FailoverMode.Off && condition.NeedsSwitch && hasReadySpare;
 
-        // Only the leader knows whether an operator has to switch, and only once its failover has ended.
+        // Do not advise a manual switch yet. Only the leader knows whether one is needed, and only after its failover has ended.
         if (mayFailOver && (!leads || _failover != FailoverStage.None))
         {
             condition = condition.WithoutSwitch();

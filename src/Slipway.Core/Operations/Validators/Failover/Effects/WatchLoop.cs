@@ -6,7 +6,10 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
 {
     private const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
 
-    /// <summary>Runs a failover. Its end cancels the current pass, whose result would be out of date.</summary>
+    /// <summary>
+    /// Runs a failover while polling continues. When the failover ends, the current pass is cancelled, because its result would be out of
+    /// date.
+    /// </summary>
     /// <param name="pause">The delay before the first pass.</param>
     public async Task<AttemptResult> RunFailoverAsync(
         Func<CancellationToken, Task<AttemptResult>> failOverAsync,
@@ -27,7 +30,7 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         }
     }
 
-    /// <summary>Runs a repair, and cancels it if a pass plans a failover. Like a switch, it may be cancelled at any step.</summary>
+    /// <summary>Runs a repair, and cancels it if a pass plans a failover. Like a switch, a repair is safe to cancel at any step.</summary>
     /// <param name="pause">The delay before the first pass.</param>
     /// <returns>The last pass.</returns>
     public async Task<WatchPass> RunRepairAsync(
@@ -52,7 +55,7 @@ internal sealed class WatchLoop(Func<CancellationToken, Task<WatchPass>> watchAs
         }
         finally
         {
-            // The repair holds the validator's lock until it has ended, so a failover must not start before.
+            // The repair holds the validator's lock, so wait for it to end before a failover starts.
             await interruption.CancelAsync();
             await repairing.ConfigureAwait(Quietly);
         }
@@ -130,6 +133,8 @@ internal sealed record WatchPass(TimeSpan Pause)
     /// <summary>Null if no failover is due.</summary>
     public Func<CancellationToken, Task<AttemptResult>>? FailOverAsync { get; init; }
 
-    /// <summary>Repairs the switch history and the holder records where needed. Null on a standby, and without an observation.</summary>
+    /// <summary>
+    /// Repairs the switch history and the holder records where needed. Null on a standby daemon, and if this pass did not observe the pair.
+    /// </summary>
     public Func<CancellationToken, Task>? RepairAsync { get; init; }
 }

@@ -76,7 +76,7 @@ internal sealed class DefaultTarget(
         return name == validator.Name && validator.Nodes.Contains(node) ? node : null;
     }
 
-    /// <summary>Checks whether a failover that is still open has made this node a holder that does not vote.</summary>
+    /// <summary>Checks whether an open failover made this node the holder, and the node does not vote.</summary>
     private async Task<bool> IsFailedFailoverTargetAsync(PairObservation pair, string node, CancellationToken cancellationToken)
     {
         if (pair.Voter?.Node != node)
@@ -103,7 +103,8 @@ internal sealed class DefaultTarget(
     }
 
     /// <summary>
-    /// Returns the holder if it hangs while the spare is not ready. The switch then restarts it, and the first node to catch up votes.
+    /// Returns the holder if it hangs while the spare is not ready. The switch then restarts the holder, and the first node to catch up
+    /// gets the identity.
     /// </summary>
     private async Task<string?> FindHungHolderAsync(PairObservation pair, string spare, CancellationToken cancellationToken)
     {

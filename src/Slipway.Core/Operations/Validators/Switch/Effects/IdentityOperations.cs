@@ -1,6 +1,6 @@
 namespace Slipway.Core.Operating;
 
-/// <summary>'slipway validator switch', and the phase in which an identity changes.</summary>
+/// <summary>Creates the 'slipway validator switch' operation, and the phase that runs any change of an identity.</summary>
 internal static class IdentityOperations
 {
     /// <inheritdoc cref="SwitchPlanner"/>

@@ -77,7 +77,10 @@ internal sealed class SwitchDescription(PairObservation pair, SwitchRequest requ
         return lines;
     }
 
-    /// <summary>Two holders terminate each other in turns, so the run may find more than the plan has seen.</summary>
+    /// <summary>
+    /// Lists the pods that the run may also have to delete. Two holders make each other exit in turns, so the run may find a holder that
+    /// the plan did not see.
+    /// </summary>
     private IEnumerable<string> DescribePossibleDeletions()
     {
         foreach (var member in pair.Members.Where(member => member.Node != Target && DescribeTermination(member) is null))

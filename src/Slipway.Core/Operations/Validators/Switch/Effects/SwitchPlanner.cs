@@ -83,7 +83,7 @@ internal sealed class SwitchPlanner(
 
     /// <summary>
     /// Checks whether the holder must release the identity and take it again: its Secret has a new identity, its replay has stalled, or it
-    /// keeps failing to start. A client responds as the holder throughout its replay, and only then finds that its vote history is damaged.
+    /// keeps failing to start. A client with a damaged vote history responds as the holder during its replay, and fails only afterwards.
     /// </summary>
     private async Task<bool> MustRetakeAsync(PairObservation pair, CancellationToken cancellationToken)
     {
@@ -95,11 +95,13 @@ internal sealed class SwitchPlanner(
 
         var status = await pairs.FindRpc(pair, holder.Node).AskStatusAsync(cancellationToken);
 
-        // With two holders, the failures are explained: a client exits when it sees its duplicate.
+        // Repeated failures are expected with two holders, because a client exits when it sees its duplicate.
         return status.IsStuck || (status.IsStarting && pair.Rival is null && PodTrouble.HasFailedRepeatedly(holder.Pod));
     }
 
-    /// <summary>Checks whether the target has a valid holder's record, and either has a rival or is starting normally.</summary>
+    /// <summary>
+    /// Checks whether the target has a valid holder record, and is either starting normally or competing with a second holder.
+    /// </summary>
     private async Task<bool> IsRestartingHolderAsync(PairObservation pair, string target, CancellationToken cancellationToken)
     {
         if (pair.Recorded is not { } holder || holder.Node != target)
@@ -112,7 +114,7 @@ internal sealed class SwitchPlanner(
             return true;
         }
 
-        // Without a term the pod waits, and starts no client.
+        // Without a stored term, the pod waits and starts no client.
         if (Handover.StateOf(pair, holder) != MemberState.Silent || pair.Term == 0 || PodTrouble.HasFailedRepeatedly(holder.Pod))
         {
             return false;

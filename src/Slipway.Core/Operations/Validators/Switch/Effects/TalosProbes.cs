@@ -3,7 +3,7 @@ namespace Slipway.Core.Operating;
 /// <summary>Checks whether the machines that an operator says are powered off respond on the Talos API. Each is queried once.</summary>
 internal sealed class TalosProbes(ClusterSpec spec, ITalosFleet fleet, TimeProvider time)
 {
-    /// <summary>The timeout is short, because the validator does not vote during it.</summary>
+    /// <summary>A short timeout, because the validator does not vote while the probe waits.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, Task<bool>> _probes = [];

@@ -6,7 +6,7 @@ namespace Slipway.Core.Operating;
 /// <summary>'slipway validator remove'.</summary>
 internal static class ValidatorRemoval
 {
-    /// <summary>Retires a validator that the spec does not have any more. No restore of etcd brings its identity back.</summary>
+    /// <summary>Retires a validator that is no longer in the spec. Restoring etcd does not bring its identity back.</summary>
     public static Operation Create(string validatorOrNode) =>
         (readOnly, cancellationToken) => ProposeAsync(readOnly, validatorOrNode, cancellationToken);
 
@@ -86,7 +86,7 @@ internal static class ValidatorRemoval
             await IdentitySwitch.For(run).RetireAsync(validator, cancellationToken);
         }
 
-        // The StatefulSets go last, since a repeated command finds the validator by them.
+        // Delete the StatefulSets last, because a repeated command needs them to find the validator.
         if (hasService)
         {
             var service = RpcService.IdOf(validator);

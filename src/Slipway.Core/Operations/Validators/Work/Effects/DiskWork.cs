@@ -3,7 +3,7 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>This class plans work on the disks of a stopped validator: an operator's program, or the script that empties them.</summary>
+/// <summary>Plans work on the disks of a stopped validator: running an operator's program, or the script that empties the disks.</summary>
 internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods pods, EffectRecorder effects, RunLog log)
 {
     private const string Supermajority = "--wait-for-supermajority";
@@ -14,7 +14,7 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
     {
         ThrowIfInUse(target, command);
 
-        // The plan goes into the journal, and a URL may hold a key.
+        // Mask URLs, because they may contain an API key and the plan is written to the journal.
         var line = string.Join(
             ' ',
             command.Select(word => word.Contains("://", StringComparison.Ordinal) ? Sensitive.Mask : ShellText.Quote(word))
@@ -77,21 +77,25 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
             await MarkAsync(target, StopMarks.Emptying, token);
             await pods.RunAsync(target, command, line => log.Remark($"{target.Name}: {PlainText.Escape(line)}"), token);
 
-            // A holder that keeps its role must not take its vote history to another Solana cluster.
+            // A holder that keeps its role is not marked as emptied. That mark would allow moving it, with its vote history, to another
+            // Solana cluster.
             await MarkAsync(target, keepsRole ? StopMarks.Stopped : StopMarks.Emptied, token);
         });
     }
 
-    /// <summary>Says where an emptied client gets its data. Some operators fetch that themselves, so no argument is refused.</summary>
+    /// <summary>
+    /// Describes where an emptied client gets its data. No combination of arguments is refused, because some operators fetch the data
+    /// themselves.
+    /// </summary>
     public static string DescribeNextStart(SetView set) =>
         EmptyDisks.FindObstacle(set.Template.Options) ?? "at its next start it downloads a snapshot";
 
     /// <summary>
-    /// Tells whether a holder stays one when it is emptied. A client that waits for its cluster's restart cannot take the identity later.
-    /// It lacks no block either: its snapshot is of the newest slot.
+    /// Returns true if an emptied holder keeps the staked identity, which is the case during a Solana cluster restart. A client that waits
+    /// for the supermajority cannot take the identity later, and it misses no blocks, because its snapshot is of the newest slot.
     /// </summary>
-    /// <param name="wanted">Its StatefulSet as the spec has it.</param>
-    /// <exception cref="SlipwayException">Only the spec knows of the restart.</exception>
+    /// <param name="wanted">The validator's StatefulSet as the spec defines it.</param>
+    /// <exception cref="SlipwayException">The spec has --wait-for-supermajority, but the deployed StatefulSet does not.</exception>
     public static bool KeepsRole(WorkTarget target, SetView wanted)
     {
         var changesCluster = (target.Set.Template.Genesis, wanted.Template.Genesis) is ({ } now, { } next) && now != next;

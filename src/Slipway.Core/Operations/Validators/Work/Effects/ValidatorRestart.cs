@@ -4,13 +4,15 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>'slipway validator restart': deletes validators' pods one at a time, behind the same gate as a reboot.</summary>
+/// <summary>
+/// Implements 'slipway validator restart': deletes validator pods one at a time, with the same safety checks as a reboot.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorRestart
 {
     public const string Phase = PhaseIds.ValidatorRestart;
 
-    /// <param name="mustHave">False to pass over nodes without a validator.</param>
+    /// <param name="mustHave">True to fail if a node has no validator; false to skip such nodes.</param>
     public static Operation Create(IReadOnlyList<NodeSpec> nodes, bool mustHave) =>
         async (readOnly, cancellationToken) =>
         {

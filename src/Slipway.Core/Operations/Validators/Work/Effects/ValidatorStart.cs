@@ -4,7 +4,10 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>Starts stopped validators. Each pod takes its role from its record; an emptied holder needs a switch too.</summary>
+/// <summary>
+/// Starts stopped validators. Each pod takes its role from its holder record. If the holder's disks were emptied, a switch assigns the
+/// identity again.
+/// </summary>
 internal sealed class ValidatorStart(
     ICluster kubernetes,
     PairAccess pairs,
@@ -48,7 +51,7 @@ internal sealed class ValidatorStart(
             );
         }
 
-        // This also concerns nodes that run, so that the same command finishes a start that was interrupted.
+        // Include nodes that are already running, so that repeating the command finishes an interrupted start.
         foreach (var own in targets.GroupBy(target => target.Set.Pair))
         {
             if (

@@ -3,7 +3,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>This class stops validators. Votes end only when the operator has named all nodes of a validator (invariant 6).</summary>
+/// <summary>Stops validators. Voting ends only if the operator has named all nodes of a validator (invariant 6).</summary>
 internal sealed class ValidatorStop(
     ICluster kubernetes,
     PairAccess pairs,
@@ -77,7 +77,7 @@ internal sealed class ValidatorStop(
         await MarkAsync(target, cancellationToken);
     }
 
-    /// <summary>A switch may run beside this run, so the role counts only as it is seen under the lock.</summary>
+    /// <summary>Stops a spare. Its role is checked again under the identity lock, because a switch may run concurrently.</summary>
     private async Task StopSpareAsync(WorkTarget target, ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);

@@ -17,7 +17,7 @@ internal static class WorkOperations
             ValidatorStart.For(run).PlanAsync(targets, token)
         );
 
-    /// <param name="print">Gets each line that the program writes.</param>
+    /// <param name="print">Called with each line of the program's output.</param>
     public static Operation Run(NodeSpec node, IReadOnlyList<string> command, Action<string> print) =>
         Create(PhaseIds.ValidatorRun, "Run the program", [node], (run, targets, _) =>
             Task.FromResult<IReadOnlyList<WorkStep>>([DiskWork.For(run).PlanRun(targets[0], command, print)])
@@ -100,7 +100,7 @@ internal static class WorkOperations
 
         public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
         {
-            // Only now does the run have the cluster's lease. A colleague may have started the validator while the plan was on the screen.
+            // Plan again under the cluster's lease. Another operator may have started the validator while the plan awaited approval.
             var steps = await plan(cancellationToken);
             var current = steps.Select(step => (step.Action.Target, step.Action.Summary));
             var approved = actions.Select(action => (action.Target, action.Summary));
@@ -125,7 +125,7 @@ internal static class WorkOperations
     }
 }
 
-/// <summary>A step is one line of a plan with the code that carries it out.</summary>
+/// <summary>One action of a plan, with the code that executes it.</summary>
 internal sealed record WorkStep(PlannedAction Action, Func<CancellationToken, Task> Act)
 {
     /// <summary>Runs after all steps, so that the nodes of a pair stop or start concurrently.</summary>
@@ -133,7 +133,7 @@ internal sealed record WorkStep(PlannedAction Action, Func<CancellationToken, Ta
 }
 
 /// <summary>The Kubernetes objects of a node's validator. A missing object is null.</summary>
-/// <param name="Work">Its <see cref="WorkPod"/>.</param>
+/// <param name="Work">The validator's <see cref="WorkPod"/>.</param>
 internal sealed record WorkTarget(NodeSpec Node, KubernetesNode? Seen, SetView Set, PodView? Pod, PodView? Work)
 {
     public string Name => Node.Name;

@@ -5,15 +5,17 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>This class runs a <see cref="WorkPod"/> to its end. An interrupted run leaves it alone: its work may take hours.</summary>
+/// <summary>
+/// Runs a <see cref="WorkPod"/> to completion. An interrupted run leaves the pod running, because its work may take hours.
+/// </summary>
 internal sealed class WorkPods(ICluster kubernetes, EffectRecorder effects, RunLog log, RunClock clock)
 {
-    /// <summary>Kubelet gets this long to end a pod after its grace period.</summary>
+    /// <summary>The extra time that the kubelet gets to terminate a pod after the grace period.</summary>
     private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(2);
 
     public static WorkPods For(RunContext run) => new(run.Kubernetes, run.Effects, run.Log, run.Clock);
 
-    /// <exception cref="SlipwayException">The program has failed, or was not seen to end.</exception>
+    /// <exception cref="SlipwayException">The program failed, or its completion could not be confirmed.</exception>
     public async Task RunAsync(WorkTarget target, IReadOnlyList<string> command, Action<string> print, CancellationToken cancellationToken)
     {
         if (!WorkPod.CanResume(target.Work, target.Set, command))
@@ -46,7 +48,7 @@ internal sealed class WorkPods(ICluster kubernetes, EffectRecorder effects, RunL
         }
     }
 
-    /// <summary>Waits until a pod on the target's node is gone. Only a kubelet that answers can confirm that.</summary>
+    /// <summary>Waits until a pod on the target's node is gone. Only a responsive kubelet can confirm that.</summary>
     public async Task AwaitEndAsync(WorkTarget target, ManifestId id, CancellationToken cancellationToken)
     {
         if (await kubernetes.FindPodAsync(id, cancellationToken) is not { } pod)

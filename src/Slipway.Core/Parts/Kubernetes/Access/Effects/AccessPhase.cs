@@ -3,7 +3,7 @@ using Slipway.Core.Journal;
 
 namespace Slipway.Core.Access.Effects;
 
-/// <summary>Puts a talosconfig and a kubeconfig into the state folder.</summary>
+/// <summary>Writes a talosconfig and a kubeconfig to the state directory.</summary>
 internal sealed class AccessPhase(LocalFacts local, DesiredState desired, StateFolder folder, EffectRecorder effects) : Phase
 {
     public static AccessPhase For(RunContext run) => new(LocalFacts.For(run), run.Wanted, run.Folder, run.Effects);

@@ -1,6 +1,6 @@
 namespace Slipway.Core.ControlPlane.Effects;
 
-/// <summary>The Kubernetes API answers at the cluster's endpoint.</summary>
+/// <summary>Waits until the Kubernetes API is ready at the cluster's endpoint or on a control plane.</summary>
 internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, DesiredState desired, IFacts latest, RunClock clock) : Phase
 {
     private readonly Dictionary<string, SideQuestion<string>> _pods = desired.ActiveControlPlanes.ToDictionary(
@@ -23,7 +23,7 @@ internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, 
             return Verdict.Met;
         }
 
-        // The other two pods fail for as long as the API server is away.
+        // Check only the API server's pod. The controller manager and the scheduler fail anyway while it is down.
         var failing = await Task.WhenAll(
             desired
                 .ActiveControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured })

@@ -11,7 +11,10 @@ internal sealed class CreatedManifests(ITalosFleet fleet, DesiredState desired, 
 {
     private const int MaxNames = 5;
 
-    /// <summary>Talos retries a failed controller with a growing delay, and a manifest may have waited for Cilium's CRDs.</summary>
+    /// <summary>
+    /// How long a manifest may stay unapplied. Talos retries a failed controller with a growing delay, and a manifest may have waited for
+    /// Cilium's CRDs.
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
 
     private static readonly string[] s_keys = ["inlineManifests:", "extraManifests:", "manifests:", "ManifestConfig"];
@@ -46,7 +49,10 @@ internal sealed class CreatedManifests(ITalosFleet fleet, DesiredState desired, 
         };
     }
 
-    /// <summary>A downloaded manifest is named by its URL, whose user and query may be secrets.</summary>
+    /// <summary>
+    /// Formats a manifest's name for display. A downloaded manifest is named by its URL, whose user info and query are removed because they
+    /// may be secrets.
+    /// </summary>
     private static string Describe(string name) =>
         Uri.TryCreate(name, UriKind.Absolute, out var url)
             ? url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)

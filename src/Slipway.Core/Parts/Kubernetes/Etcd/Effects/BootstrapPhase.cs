@@ -15,7 +15,9 @@ internal sealed class BootstrapPhase(
     RunClock clock
 ) : Phase
 {
-    /// <summary>Members may be on their way back from a reboot, or another operator's run is about to bootstrap.</summary>
+    /// <summary>
+    /// How long to wait for an etcd member. Members may be rebooting, or another operator's run may be about to bootstrap.
+    /// </summary>
     private static readonly TimeSpan s_memberTimeout = TimeSpan.FromMinutes(2);
 
     public static BootstrapPhase For(RunContext run) =>

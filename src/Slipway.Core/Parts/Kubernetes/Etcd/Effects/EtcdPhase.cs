@@ -66,7 +66,7 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         );
         if (away is null)
         {
-            // The step is shown only after the timeout: a healthy join can hide the members for a moment.
+            // The step is shown only after the timeout, because the member list can be briefly unavailable during a healthy join.
             var step = EtcdProblems.Find(desired.Spec, latest.Snapshot()).FirstOrDefault()?.Step;
             return Verdict.Waiting(found) with { Step = step ?? Leftovers.FindMemberStep(desired.Spec, latest.Cluster) };
         }
@@ -106,7 +106,8 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
             return "no member yet";
         }
 
-        // etcd may be healthy behind a network fault, and a restore would lose all that is newer than the snapshot.
+        // Do not suggest data loss: etcd may be healthy behind a network fault, and a restore would lose everything newer than the
+        // snapshot.
         if (desired.ActiveControlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable }))
         {
             return "the members are unknown, and etcd may still be running: check power and network of the unreachable control planes";

@@ -4,8 +4,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Bootstraps etcd on one node. The node is written down before the call, so that a run after a crash asks the same one;
-/// the answer is believed only when etcd lists a member, because Talos keeps the intent in memory and a reboot loses it.
+/// Bootstraps etcd on one node. The node is recorded before the call, so that a run after a crash uses the same node. The bootstrap counts
+/// as done only once etcd lists a member, because Talos keeps the request in memory and loses it on a reboot.
 /// </summary>
 internal sealed class EtcdStarter(
     ITalosFleet fleet,
@@ -22,7 +22,7 @@ internal sealed class EtcdStarter(
     public static EtcdStarter For(RunContext run) =>
         new(run.Ports.Fleet, new(run.Folder), run.Services, run.Wanted, run.Facts, run.Log, run.Clock);
 
-    /// <summary>Chooses the node, or the one that an earlier run chose, and writes it down.</summary>
+    /// <summary>Chooses the bootstrap node, or reuses an earlier run's choice, and records it.</summary>
     public NodeSpec Choose()
     {
         var node = Find(file.Read());
@@ -51,11 +51,11 @@ internal sealed class EtcdStarter(
     }
 
     public Task BootstrapAsync(NodeSpec node, CancellationToken cancellationToken) =>
-        // Not cancelled by Ctrl-C: whether it arrived must be known as well as it can be.
+        // Ctrl-C does not cancel this call, so that the run learns whether the request arrived whenever that is possible.
         StartAsync(node, () => fleet.Node(node).BootstrapEtcdAsync(CancellationToken.None), cancellationToken);
 
-    /// <summary>The same with the data of a snapshot.</summary>
-    /// <param name="path">Path of its file.</param>
+    /// <summary>Bootstraps etcd from a snapshot.</summary>
+    /// <param name="path">The path of the snapshot file.</param>
     public Task RecoverAsync(NodeSpec node, string path, CancellationToken cancellationToken) =>
         StartAsync(
             node,
@@ -71,7 +71,7 @@ internal sealed class EtcdStarter(
     {
         var started = clock.Now;
         SlipwayException? answer = null;
-        // Talos holds the first question about the members until etcd runs, which takes about 30 s.
+        // Talos blocks the first member list request until etcd runs, which takes about 30 s.
         log.ReportWait(node, "bootstrap: etcd is starting", clock.Options.BootstrapTimeout);
         await clock.RetryUntilAsync(
             clock.Options.BootstrapTimeout,
@@ -107,7 +107,9 @@ internal sealed class EtcdStarter(
             Hint = $"check 'talosctl -n {node.Address} service etcd', then run the same command again",
         };
 
-    /// <summary>Null when the node took the call, now or in an earlier run; else why it did not yet.</summary>
+    /// <summary>
+    /// Makes the call. Returns null if the node accepted it, now or in an earlier run, and otherwise the retryable error.
+    /// </summary>
     private static async Task<SlipwayException?> TryAsync(Func<Task> call)
     {
         try
@@ -124,7 +126,7 @@ internal sealed class EtcdStarter(
                 || error.Reason is FailureReason.NotSupported or FailureReason.PermissionDenied
             )
         {
-            // A node that is still in maintenance mode says "not supported" or "not allowed" (Talos up to 1.12, from 1.13).
+            // A node that is still in maintenance mode returns NotSupported up to Talos 1.12, and PermissionDenied from 1.13 on.
             return error;
         }
     }
@@ -143,8 +145,8 @@ internal sealed class EtcdStarter(
             catch (SlipwayException error)
                 when (TransientFailures.IsTransient(error.Reason) || error.Reason is FailureReason.NotSupported or FailureReason.Unknown)
             {
-                // A second member that goes away right after it joined takes the quorum with it, and no list comes: the node still knows
-                // its own id.
+                // If a second member fails right after joining, etcd loses its quorum and cannot list members. The node still knows its own
+                // member ID.
                 if ((await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken)).EtcdMemberId is not null)
                 {
                     return true;

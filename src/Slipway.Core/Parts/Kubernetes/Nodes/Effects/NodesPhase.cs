@@ -1,11 +1,11 @@
 namespace Slipway.Core.Running;
 
-/// <summary>Every node is Ready in Kubernetes, now that there is a CNI.</summary>
+/// <summary>Waits until every node is Ready in Kubernetes. Runs after the CNI is installed.</summary>
 internal sealed class NodesPhase(RegisteredNodes nodes, DesiredState desired, RunOptions options) : Phase
 {
     public static NodesPhase For(RunContext run) => new(RegisteredNodes.For(run), run.Wanted, run.Options);
 
-    /// <summary>One list of nodes serves all conditions of a round: 500 nodes must not ask 500 times.</summary>
+    /// <summary>Uses one condition for all nodes, so that each check lists the nodes only once, however large the cluster is.</summary>
     public override Verification Verify() =>
         new([new Condition($"all {desired.ActiveNodes.Count} nodes are Ready in Kubernetes", null, CheckReadyAsync)], options.ReadyTimeout);
 

@@ -1,6 +1,8 @@
 namespace Slipway.Core.Registration.Effects;
 
-/// <summary>Restarts kubelets whose Node was deleted. Before upgrades, which cannot drain a node that Kubernetes does not know.</summary>
+/// <summary>
+/// Restarts kubelets whose Node object was deleted. Runs before upgrades, which cannot drain a node that Kubernetes does not know.
+/// </summary>
 internal sealed class RegistrationPhase(
     ITalosFleet fleet,
     KubernetesFacts facts,
@@ -13,7 +15,7 @@ internal sealed class RegistrationPhase(
     public static RegistrationPhase For(RunContext run) =>
         new(run.Ports.Fleet, KubernetesFacts.For(run), run.Wanted, run.Facts, run.Effects, run.Clock);
 
-    /// <summary>Gives a kubelet that has just started, or whose API server has, the time to register by itself.</summary>
+    /// <summary>Gives kubelets time to register by themselves, in case they or their API server have just started.</summary>
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         if (AreAllRegistered())
@@ -43,7 +45,7 @@ internal sealed class RegistrationPhase(
 
         if (actions.Count > 0)
         {
-            // The phases that follow drain only nodes that Kubernetes knows.
+            // Wait for the registration, because the following phases drain only nodes that Kubernetes knows.
             await ObserveAsync(cancellationToken);
         }
     }

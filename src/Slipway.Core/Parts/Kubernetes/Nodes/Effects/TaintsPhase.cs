@@ -2,7 +2,9 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Registration.Effects;
 
-/// <summary>Sets the taints of workers as an administrator. Before Cilium, so that a new cluster has no pod on them yet.</summary>
+/// <summary>
+/// Sets the workers' taints with admin credentials. Runs before Cilium is installed, so that in a new cluster no pod is on these nodes yet.
+/// </summary>
 internal sealed class TaintsPhase(
     KubernetesFacts facts,
     ICluster kubernetes,
@@ -17,7 +19,7 @@ internal sealed class TaintsPhase(
     public static TaintsPhase For(RunContext run) =>
         new(KubernetesFacts.For(run), run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Clock);
 
-    /// <summary>Waits for the Nodes that are to have taints. From Talos 1.14 on, they register with them.</summary>
+    /// <summary>Waits until the workers that need taints are registered. From Talos 1.14 on, they register with their taints.</summary>
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         var tainted = desired
@@ -58,7 +60,10 @@ internal sealed class TaintsPhase(
         }
     }
 
-    /// <summary>Policies select validators by a label. Talos tries its refused request again about once a minute.</summary>
+    /// <summary>
+    /// Waits for the nodes' labels, because network policies select validators by a label. Talos retries its rejected label update about
+    /// once a minute.
+    /// </summary>
     public override Verification Verify() =>
         _changed.Count == 0
             ? Verification.None

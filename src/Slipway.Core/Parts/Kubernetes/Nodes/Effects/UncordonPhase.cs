@@ -1,7 +1,7 @@
 namespace Slipway.Core.Draining.Effects;
 
 /// <summary>
-/// Gives back nodes that an earlier run cordoned for a reboot and, cut off, left so. Before Cilium, which needs room for its pods.
+/// Uncordons nodes that an interrupted run left cordoned for a reboot. Runs before the Cilium phase, whose pods need schedulable nodes.
 /// </summary>
 internal sealed class UncordonPhase(KubernetesFacts facts, ICluster kubernetes, DesiredState desired, IFacts latest, EffectRecorder effects)
     : Phase

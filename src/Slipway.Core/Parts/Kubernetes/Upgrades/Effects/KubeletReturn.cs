@@ -3,7 +3,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.KubernetesUpgrades.Effects;
 
-/// <summary>Waits until Kubernetes itself says that a node's kubelet runs in its new version.</summary>
+/// <summary>Waits until Kubernetes reports that a node's kubelet runs the new version.</summary>
 internal sealed class KubeletReturn(
     KubernetesFacts facts,
     FailingServices services,

@@ -9,8 +9,8 @@ using Slipway.Core.Rollbacks.Effects;
 namespace Slipway.Core.KubernetesUpgrades.Effects;
 
 /// <summary>
-/// Brings Kubernetes to another version as 'talosctl upgrade-k8s' does: first every node gets the images, then one node after the other
-/// runs from them, and each must serve before the next is touched.
+/// Upgrades Kubernetes like 'talosctl upgrade-k8s': all nodes first pull the images, then the nodes are updated one at a time. Each must be
+/// healthy before the next is changed.
 /// </summary>
 /// <param name="isRepair">True for the phase that changes only failing API servers.</param>
 internal sealed class KubernetesPhase(
@@ -28,7 +28,10 @@ internal sealed class KubernetesPhase(
     RunClock clock
 ) : Phase
 {
-    /// <summary>Decided before the first change, because the last node's images no longer show that the minor version changes.</summary>
+    /// <summary>
+    /// True if this upgrade changes the minor version, so flags are corrected too. Decided before the first change, because the images no
+    /// longer show it by the last node.
+    /// </summary>
     private bool _correctsFlags;
 
     public static KubernetesPhase For(RunContext run) => Create(run, isRepair: false);
@@ -53,7 +56,7 @@ internal sealed class KubernetesPhase(
 
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
-        // Another run may have done some of it. Where nothing is to be done, nodes are not asked again.
+        // Observe the affected nodes again, because another run may have done part of the work. Skip that if nothing is pending.
         var observed = latest.Snapshot();
         var actions = isRepair ? KubernetesPlanner.PlanRepairs(desired, observed) : KubernetesPlanner.Plan(desired, observed);
         var targets = actions.Select(action => action.Target).ToHashSet();
@@ -112,8 +115,10 @@ internal sealed class KubernetesPhase(
         );
     }
 
-    /// <summary>Sends a node the config that it has, with other images of Kubernetes. The rest of its new config follows later.</summary>
-    /// <param name="settled">Returns when the node serves with the new images.</param>
+    /// <summary>
+    /// Sends a node its current config with new Kubernetes images. The rest of its new config is applied in a later phase.
+    /// </summary>
+    /// <param name="settled">Waits until the node is healthy with the new images.</param>
     private async Task ReplaceAsync(
         NodeSpec node,
         KubernetesStep step,
@@ -150,16 +155,16 @@ internal sealed class KubernetesPhase(
         });
         if (isRepair)
         {
-            // The later phases must not plan this change again.
+            // Observe the node again, so that later phases do not plan this change a second time.
             await connector.ReachAsync(node, cancellationToken);
         }
     }
 
     /// <summary>
-    /// Gets images onto all nodes before anything is replaced. An image that cannot be had then costs nothing, and no kubelet is away for
-    /// as long as a download takes.
+    /// Pulls the images on all nodes before anything is replaced. An unavailable image then causes no harm, and no kubelet is down during a
+    /// download.
     /// </summary>
-    /// <exception cref="SlipwayException">An image cannot be had on one of the nodes. Nothing was replaced.</exception>
+    /// <exception cref="SlipwayException">A node cannot pull an image. Nothing was replaced.</exception>
     private async Task PullAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         var images = actions.ToLookup(action => action.Target, action => action.Changes);
@@ -168,7 +173,7 @@ internal sealed class KubernetesPhase(
             clock.Parallel(cancellationToken),
             async (node, token) =>
             {
-                // Where kube-proxy runs at all, its pods are not replaced here.
+                // Skip kube-proxy: even where it runs, this phase does not replace its pods.
                 foreach (
                     var image in images[node.Name].SelectMany(changes => changes).Where(image => image.Path != KubernetesPart.Proxy.Name)
                 )

@@ -4,9 +4,9 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
-/// Asks every node that is to get a config whether it would take it, and tells all refusals at once. Nothing is changed.
-/// A node that will run another Talos by the time it gets its config cannot know, and is not asked. Nor is one whose config in force is
-/// not the saved one: if it is on trial, Talos would end the trial at the question, and never go back.
+/// Validates each pending config on its node with a dry run, and reports all rejections at once. It skips nodes that will be upgraded
+/// before they get their config. It also skips nodes whose active config differs from the saved one, because a dry run would end a running
+/// trial and Talos would never roll it back.
 /// </summary>
 internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock) : IPreflightCheck
 {
@@ -20,8 +20,8 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
     }
 
     /// <summary>
-    /// The question carries the cluster's keys, which a blank machine gets only after the approval.
-    /// A node whose network changes is left out too: a plan takes no lock, and another run may be about to begin that trial.
+    /// Runs the dry runs for a plan that is not approved yet. It skips blank machines, because the config contains the cluster's keys. It
+    /// also skips nodes with a network change, because a plan takes no lock and another run may be about to start that trial.
     /// </summary>
     public Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
     {
@@ -33,10 +33,14 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
             && !plan.Actions.Any(action => action.Target == node.Name && action.Trial is not null);
     }
 
-    /// <summary>Known before the first change, so that no node is changed beside one that is refused.</summary>
+    /// <summary>
+    /// Refuses untestable network changes before the first change, so that a run does not change some nodes and then refuse another.
+    /// </summary>
     public void ThrowIfRefused() => ThrowIfUntested(ConfigPlanner.Untried(desired, latest.Snapshot()), clock.Options);
 
-    /// <exception cref="SlipwayException">Unsafe: a node's network would change untried, and nobody allowed it.</exception>
+    /// <exception cref="SlipwayException">
+    /// Unsafe: a network change cannot be tested first, and the operator has not allowed that.
+    /// </exception>
     public static void ThrowIfUntested(IEnumerable<PlannedAction> actions, RunOptions options)
     {
         if (FindUntested(actions, options) is { } untested)
@@ -45,13 +49,13 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
         }
     }
 
-    /// <returns>The refusal of <see cref="ThrowIfUntested"/>.</returns>
+    /// <returns>The error that <see cref="ThrowIfUntested"/> would throw; null if there is none.</returns>
     public static SlipwayException? FindUntested(IEnumerable<PlannedAction> actions, RunOptions options) =>
         !options.MayLoseNodes && actions.FirstOrDefault(action => action.Trial is { Refusal: not null }) is { } untested
             ? Untested(untested)
             : null;
 
-    /// <summary>Asks some nodes, whatever way the config will take to them.</summary>
+    /// <summary>Runs the dry run on the given nodes, without checking whether their network changes can be tested.</summary>
     /// <inheritdoc cref="RunAsync(CancellationToken)"/>
     public async Task RunAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
@@ -68,7 +72,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
             }
             catch (SlipwayException error) when (error.Reason != FailureReason.Unsafe)
             {
-                // The phase that sends the config waits for the node, and knows what to do when it stays away.
+                // Only warn. The phase that sends the config waits for the node, and handles a node that stays unreachable.
                 log.Notice($"{node.Name}: could not test the config on the node: {error.Message}", warning: true);
             }
         });
@@ -80,7 +84,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
         }
     }
 
-    /// <summary>Selects the nodes that are to get a config, and that can test it now.</summary>
+    /// <summary>Selects the nodes that will get a config and can run a dry run now.</summary>
     private IEnumerable<NodeSpec> SelectTestable(IReadOnlyList<NodeSpec> nodes)
     {
         var observed = latest.Snapshot();
@@ -96,10 +100,13 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
         );
     }
 
-    /// <summary>Any other active config may be on trial. A dry run would end that trial, and Talos would never roll it back.</summary>
+    /// <summary>
+    /// True if the active config is the saved one. Any other may be on trial: a dry run would end that trial, and Talos would never roll it
+    /// back.
+    /// </summary>
     private static bool RunsSavedConfig(NodeObservation seen) => seen is { ActiveConfig: null };
 
-    /// <summary>A node that is upgraded first cannot tell whether its next Talos version accepts the config.</summary>
+    /// <summary>False for a node that is upgraded first, because it cannot check the config for its next Talos version.</summary>
     private bool RunsTargetVersionOrIsBlank(NodeSpec node, NodeObservation seen) =>
         seen.Mode == NodeMode.Maintenance || seen.Talos == desired.Spec.TalosOf(node);
 

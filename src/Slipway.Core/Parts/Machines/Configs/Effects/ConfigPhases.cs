@@ -7,7 +7,9 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Configs.Effects;
 
-/// <summary>Sends control planes their machine configs, one by one: one that runs must be back before the next is touched.</summary>
+/// <summary>
+/// Sends the control planes their machine configs one at a time. A running control plane must be healthy again before the next is changed.
+/// </summary>
 internal sealed class ControlPlanesPhase(
     NodeConnector connector,
     Rollout rollout,
@@ -41,7 +43,10 @@ internal sealed class ControlPlanesPhase(
         await rollout.RunAsync(await pods.BrokenFirstAsync(actions, cancellationToken), configurer, cancellationToken);
     }
 
-    /// <summary>Once the first of them has a config, nothing else tells a new cluster from one that lost its etcd.</summary>
+    /// <summary>
+    /// Records that all machines were blank. Once the first has a config, only this record distinguishes a new cluster from one that lost
+    /// its etcd data.
+    /// </summary>
     private void NoteBlank()
     {
         if (latest.Local.Bootstrap is null && desired.ActiveNodes.All(node => latest.Blank.Contains(node.Name)))

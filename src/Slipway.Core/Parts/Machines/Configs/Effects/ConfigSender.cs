@@ -4,15 +4,15 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
-/// Sends one machine config. When the connection is lost around the call nobody knows whether it arrived: the node is asked,
-/// and gets the config again only if it still needs it. A config sent twice to a blank node would be two installs.
+/// Sends one machine config. If the connection is lost during the call, it checks the node and resends only if the config has not arrived.
+/// Sending a config twice to a blank node would cause two installs.
 /// </summary>
 internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, IFacts latest, RunLog log, RunClock clock)
 {
     public static ConfigSender For(RunContext run) => new(run.Ports.Fleet, NodeConnector.For(run), run.Facts, run.Log, run.Clock);
 
     /// <param name="nodeMode">The mode of the node before the first attempt.</param>
-    /// <param name="applyMode">Is used in every attempt, unless the node is in maintenance mode.</param>
+    /// <param name="applyMode">The apply mode for every attempt, unless the node is in maintenance mode.</param>
     /// <returns>The node's response; null if the response was lost but the node has the config.</returns>
     public async Task<ApplyOutcome?> SendAsync(
         NodeSpec node,
@@ -52,7 +52,9 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, I
         }
     }
 
-    /// <summary>A staged config is only saved; any other is in force as well.</summary>
+    /// <summary>
+    /// True if the node does not have the config yet. A staged config only has to be saved; any other must also be active.
+    /// </summary>
     private static bool Needs(NodeObservation seen, Sensitive config, ApplyMode applyMode) =>
         seen.Mode == NodeMode.Maintenance
         || Differs(seen.Config, config)

@@ -7,22 +7,22 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.ControlPlane.Effects;
 
 /// <summary>
-/// Keeps API servers from being changed together. The next control plane is touched only when API server, controller manager and
-/// scheduler of every other one run with the settings that Talos has for them: what they refuse then costs one of them, and not all.
+/// Prevents API servers from being changed at the same time. A control plane is changed only while the API server, controller manager and
+/// scheduler of all others run with their current settings, so a bad setting breaks only one control plane.
 /// </summary>
 internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
     private const int MaxLogLength = 400;
 
-    /// <summary>Settings that are older than this have long reached kubelet, whatever the clocks say.</summary>
+    /// <summary>Pod definitions older than this are assumed to have reached the kubelet, even with clock skew.</summary>
     private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(5);
 
-    /// <summary>The time that an API server may need until it serves.</summary>
+    /// <summary>The time that an API server may need to start serving.</summary>
     private static readonly TimeSpan s_serverStartup = TimeSpan.FromMinutes(1);
 
     public static ControlPlanePods For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
 
-    /// <summary>Those that need the change most come first: a control plane that does not work can only gain by it.</summary>
+    /// <summary>Orders the actions so that broken control planes come first, because a change cannot make them worse.</summary>
     public async Task<IReadOnlyList<PlannedAction>> BrokenFirstAsync(
         IReadOnlyList<PlannedAction> actions,
         CancellationToken cancellationToken
@@ -42,7 +42,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         return [.. actions.OrderByDescending(action => broken.Contains(action.Target))];
     }
 
-    /// <summary>Finds a component that keeps exiting, and why, with the end of its log; null if none is known to.</summary>
+    /// <summary>Finds a component that keeps exiting, with the reason and the end of its log; null if none is known.</summary>
     public async Task<(string Pod, string Reason)?> FindFailureAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
@@ -59,9 +59,9 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         }
     }
 
-    /// <summary>Waits until every other control plane serves, unless this one does not serve itself.</summary>
-    /// <returns>This one's pods, for <see cref="AwaitNewSettingsAsync"/>.</returns>
-    /// <exception cref="SlipwayException">Unsafe: another one stays away.</exception>
+    /// <summary>Waits until every other control plane is healthy. Skips the wait if this control plane is itself unhealthy.</summary>
+    /// <returns>This control plane's pods, for <see cref="AwaitNewSettingsAsync"/>.</returns>
+    /// <exception cref="SlipwayException">Unsafe: another control plane stays unhealthy.</exception>
     public async Task<IReadOnlyList<ControlPlanePod>> BeginAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         var own = await fleet.Node(node).ControlPlanePodsAsync(cancellationToken);
@@ -92,9 +92,11 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         return own;
     }
 
-    /// <summary>Waits until the changed node serves with what it was sent.</summary>
-    /// <param name="changed">Names of the pods that must be new; empty where that is not known.</param>
-    /// <exception cref="SlipwayException">TimedOut: it does not; the others were left as they are.</exception>
+    /// <summary>Waits until the node's control plane pods run with their new settings.</summary>
+    /// <param name="changed">The names of the pods that must be replaced; empty if unknown.</param>
+    /// <exception cref="SlipwayException">
+    /// TimedOut: the pods do not run with the new settings. No other control plane was changed.
+    /// </exception>
     public async Task AwaitNewSettingsAsync(
         NodeSpec node,
         IReadOnlyList<ControlPlanePod> before,
@@ -109,7 +111,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
 
         if (changed.Count == 0)
         {
-            // Talos takes a config at once and renders the pods of it a moment later.
+            // Talos accepts a config immediately, but renders the static pods from it a moment later.
             await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
         }
 
@@ -168,7 +170,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                     log.ReportWait(node, "waiting for Kubernetes' control plane", clock.Options.ControlPlaneTimeout, last = reason);
                 }
 
-                // Between two attempts a container runs for a moment: that alone does not clear it.
+                // A crash-looping container runs briefly between restarts, so that does not reset the streak.
                 if (problem.FailingPod is { } pod && failing.HasHeld(asked))
                 {
                     throw giveUp(await QuoteLogAsync(node, pod, reason, token));
@@ -197,7 +199,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
     {
         try
         {
-            // The clock is asked first, or a late answer would count as time that the pods have run.
+            // Read the node's clock first. Otherwise a slow response would count as time that the pods have been running.
             var nodeTime = await fleet.Node(node).ClockAsync(cancellationToken);
             var (pods, asked) = await clock.AskAsync(() => fleet.Node(node).ControlPlanePodsAsync(cancellationToken));
             if (judge(pods) is { } problem)
@@ -218,7 +220,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
             ? new("etcd is not running, so Talos does not start the API server")
             : FindProblem(pods, pod => clock.Time.GetUtcNow() - pod.Defined < s_recent);
 
-    /// <summary>The first pod that does not serve; one that fails before one that is only late.</summary>
+    /// <summary>Finds the first unhealthy pod, preferring a failing pod over one that is only slow to start.</summary>
     private static PodProblem? FindProblem(IReadOnlyList<ControlPlanePod> pods, Func<ControlPlanePod, bool> isRedefined)
     {
         var problems =
@@ -232,8 +234,8 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
     }
 
     /// <summary>
-    /// The controller manager and the scheduler exit while the API server is away, and kubelet delays their restart by up to five minutes.
-    /// Only an exit after the API server's startup says something about their settings.
+    /// True if the pod fails for a reason of its own. The controller manager and the scheduler exit while the API server is down, and the
+    /// kubelet delays their restart by up to five minutes, so only an exit after the API server's startup counts.
     /// </summary>
     private static bool FailsByItself(ControlPlanePod pod, IReadOnlyList<ControlPlanePod> pods)
     {
@@ -251,25 +253,28 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
 
     private bool IsConfigured(NodeSpec node) => latest.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured };
 
-    /// <param name="FailingPod">The pod that keeps exiting; null if the control plane may only be late.</param>
+    /// <param name="FailingPod">The pod that keeps exiting; null if the control plane may only be slow to start.</param>
     private sealed record PodProblem(string Reason, string? FailingPod = null);
 }
 
 /// <summary>
-/// Tells containers that stay up from those that crash again and again. Both look the same for a moment: up to Talos 1.13 kube-apiserver
-/// has no readiness probe, so "Ready" only means that it was started.
+/// Distinguishes stable containers from crash-looping ones, which briefly look the same. Up to Talos 1.13, kube-apiserver has no readiness
+/// probe, so "Ready" only means that it has started.
 /// </summary>
 internal sealed class CrashLoopDetector
 {
-    /// <summary>Talos asks kubelet every 15 seconds (KubeletStaticPodController), so this is three different answers.</summary>
+    /// <summary>
+    /// How long a pod must stay up. Talos polls the kubelet every 15 seconds (KubeletStaticPodController), so this covers three polls.
+    /// </summary>
     private static readonly TimeSpan s_needed = TimeSpan.FromSeconds(45);
 
     private readonly Streak _running = new(s_needed);
 
     /// <summary>
-    /// Why the pods, which all run, are not believed yet; null when they have run long enough, by the node's clock or since we look.
+    /// Returns why the running pods do not count as stable yet. Returns null once they have run long enough, by the node's clock or by this
+    /// detector's own observation.
     /// </summary>
-    /// <param name="now">Lower bound of the node's clock; null when it does not tell.</param>
+    /// <param name="now">A lower bound for the node's current time; null if the node does not report it.</param>
     public string? Problem(IReadOnlyList<ControlPlanePod> pods, Asked asked, DateTimeOffset? now)
     {
         var young = pods.Where(pod => now is null || now - pod.Started < s_needed).ToList();

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
-/// Lets the nodes of a run in through the firewalls of the others, before they need it: a new control plane could not join etcd otherwise.
+/// Opens the other nodes' firewalls to the nodes of this run before they need access. Otherwise a new control plane could not join etcd.
 /// </summary>
 internal sealed class FirewallsPhase(
     NodeFacts facts,
@@ -17,12 +17,15 @@ internal sealed class FirewallsPhase(
 
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
-        // Each node gets its own config back with more rules, so that config must be current.
+        // Each node is sent its current config with added rules, so the observed config must be up to date.
         var planned = FirewallPlanner.FindOpenings(desired, latest.Snapshot()).Select(opening => opening.Node);
         return facts.ObserveAsync(FirewallPlanner.Others(desired).Union(planned), ObservationDepth.Full, cancellationToken);
     }
 
-    /// <summary>The former config is not kept: to go back to it would cut off nodes that have joined.</summary>
+    /// <summary>
+    /// Sends the opened configs. The previous config is not saved for a rollback, because restoring it would cut off nodes that have
+    /// joined.
+    /// </summary>
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         var openings = FirewallPlanner.FindOpenings(desired, latest.Snapshot()).ToDictionary(opening => opening.Node.Name);

@@ -51,7 +51,9 @@ internal sealed class KeptNetworkPhase(
             request.StepAsync(node, before, "reboot", () => fleet.Node(node).RebootAsync(CancellationToken.None), token);
     }
 
-    /// <summary>The answer may be lost while Talos sets its links anew, so the node's key tells.</summary>
+    /// <summary>
+    /// Deletes the META key and confirms that by reading it, because the response may be lost while Talos reconfigures the links.
+    /// </summary>
     private async Task DeleteAsync(NodeSpec node, CancellationToken cancellationToken) =>
         await Resend.UntilArrivedAsync(
             async () =>

@@ -4,18 +4,20 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
-/// Whether the user volumes of the nodes are mounted. Talos calls a node ready without them, and pods that need one wait without an end.
+/// Checks that the nodes' user volumes are mounted. Talos reports a node as ready without them, and pods that need one would wait forever.
 /// </summary>
 internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IFacts latest, RunClock clock)
 {
-    /// <summary>Talos tries a failed volume again every 30 seconds (Talos: controllers/block/volume_manager.go).</summary>
+    /// <summary>
+    /// How long a volume may stay failed. Talos retries a failed volume every 30 seconds (Talos: controllers/block/volume_manager.go).
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
 
     public static MountedVolumes For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Clock);
 
     /// <summary>
-    /// One condition for each node whose config has user volumes. A run of chosen steps, such as the replacement of a node, answers only
-    /// for the machines that it installs.
+    /// Creates one condition for each node whose config has user volumes. A run that is limited to selected steps, such as a node
+    /// replacement, checks only the machines that it installs.
     /// </summary>
     public IReadOnlyList<Condition> Create() =>
         [

@@ -7,15 +7,17 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
-/// Tries a node's new network: the config is in force for a while, and whoever kills this run loses nothing, for Talos goes back by
-/// itself. Returns once the node shows over a new connection that the config is active; then it can be sent for good.
+/// Tests a node's new network settings in Talos' try mode, which reverts them automatically, even if this run is killed. Returns once a new
+/// connection shows that the config is active; it can then be applied permanently.
 /// </summary>
 internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, DesiredState desired, RunLog log, RunClock clock)
 {
     public static NetworkTrialRunner For(RunContext run) => new(run.Ports.Fleet, NodeWaiter.For(run), run.Wanted, run.Log, run.Clock);
 
-    /// <exception cref="SlipwayException">Unsafe: it did not answer and went back; TimedOut: it did not even come back.</exception>
-    /// <param name="config">The one whose network is tried.</param>
+    /// <exception cref="SlipwayException">
+    /// Unsafe: the node was unreachable and reverted the settings. TimedOut: the node stayed unreachable after the trial.
+    /// </exception>
+    /// <param name="config">The config whose network settings are tested.</param>
     public async Task RunAsync(NodeSpec node, Sensitive config, NetworkTrial trial, CancellationToken cancellationToken)
     {
         log.Report(
@@ -26,15 +28,15 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
 
         for (var attempt = 1; ; attempt++)
         {
-            // Counted from before it is sent: the node does not revert within this time.
+            // Start the timer before sending, so that the node cannot revert before the timer expires.
             var started = clock.Now;
             var lost = await SendAsync(node, config, trial);
 
-            // Links take their settings a moment after the call; an answer before that proves nothing.
+            // Links apply their settings a moment after the call, so an earlier response proves nothing.
             await Task.Delay(Shorter(clock.Options.SettleTime, trial.Length / 4), clock.Time, cancellationToken);
             var seen = await LookAsync(node, cancellationToken);
 
-            // Only a trial that is surely not active is sent again: a second one would revert to the first.
+            // Resend only if the trial is known to be inactive, because a second trial would revert to the first trial's config.
             if (lost is not null && seen.Mode == NodeMode.Configured && !IsActive(seen, config))
             {
                 NodeConnector.Identify(node, seen);
@@ -57,7 +59,10 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
         }
     }
 
-    /// <returns>Null when the node answered. A lost answer is no failure: the new network may have taken it.</returns>
+    /// <returns>
+    /// Null if the node responded; otherwise the connection error. That is not a failure, because the network change may have dropped the
+    /// response.
+    /// </returns>
     private async Task<SlipwayException?> SendAsync(NodeSpec node, Sensitive config, NetworkTrial trial)
     {
         try
@@ -81,8 +86,8 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
         }
     }
 
-    /// <param name="seen">The first look at the node.</param>
-    /// <returns>Null once it answered with the config active; else what it did instead.</returns>
+    /// <param name="seen">The first observation of the node.</param>
+    /// <returns>Null once the node responds with the config active; otherwise a description of the problem.</returns>
     private async Task<string?> AnswerAsync(
         NodeSpec node,
         Sensitive config,
@@ -118,7 +123,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             await backoff.WaitAsync(cancellationToken);
             if (!started.IsWithin(trial.Length))
             {
-                // A node that was silent and answers only at the very end has already reverted.
+                // A node that was unreachable and responds only at the very end has already reverted.
                 return silence ?? answer ?? "a response, but too late to know whether the new settings are active";
             }
 
@@ -132,11 +137,14 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
         return fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
     }
 
-    /// <summary>A node also answers when the call never arrived, or when it has rebooted or reverted since.</summary>
+    /// <summary>
+    /// True if the config is active. A response alone is not enough: the request may never have arrived, or the node may have rebooted or
+    /// reverted.
+    /// </summary>
     private static bool IsActive(NodeObservation seen, Sensitive config) =>
         (seen.ActiveConfig ?? seen.Config) is { } active && ConfigDiff.Between(active.Reveal(), config.Reveal()).Count == 0;
 
-    /// <summary>New settings that a reachable node still lacks; null when it has them all.</summary>
+    /// <summary>Describes a new setting that a reachable node has not applied yet; null if it has applied all.</summary>
     private string? Shortfall(NodeSpec node, NodeObservation seen)
     {
         var wanted = NodeIntentReader.Read(desired.Configs[node.Name].Reveal()).Links;
@@ -149,7 +157,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
     private async Task ReturnAsync(NodeSpec node, NetworkTrial trial, CancellationToken cancellationToken)
     {
         log.Report(node, "no response with the new network settings; waiting until the node reverts them");
-        // Until the trial is surely over: what answers before may still be the network that was tried.
+        // Wait until the trial has certainly ended, because an earlier response may still come from the tested settings.
         await Task.Delay(Shorter(clock.Options.SettleTime, trial.Length), clock.Time, cancellationToken);
         fleet.Node(node).Disconnect();
         await waiter.WaitAsync(

@@ -52,7 +52,7 @@ internal sealed class NodeConfigurer(
             run.Options
         );
 
-    /// <summary>A network change is applied to one node first, so that a mistake cuts off only that node.</summary>
+    /// <summary>True for a network change, which is applied to one node first so that a mistake cuts off only that node.</summary>
     public bool GoesAhead(NodeSpec node, PlannedAction action) => action.Trial is not null;
 
     public async Task<NodeChange?> BeginAsync(
@@ -66,7 +66,7 @@ internal sealed class NodeConfigurer(
         Record(node, before, wanted);
         if (action.Kind == ActionKind.Execute)
         {
-            // The node has its config already, and only the filter's agent lacks it.
+            // The node already has its config, and only the filter's agent has yet to apply it.
             return new NodeChange { Act = token => filter.AwaitAsync(node, before, wanted, token), Expected = Running };
         }
 
@@ -169,8 +169,9 @@ internal sealed class NodeConfigurer(
         CancellationToken cancellationToken
     )
     {
-        // No node becomes ready before the etcd bootstrap, although a node reports ready while it installs. If there are control plane
-        // pods, they are checked instead: settings that they reject would keep the node from ever becoming ready.
+        // Require readiness only if the node was ready in a bootstrapped cluster: before the bootstrap it reports ready only while it
+        // installs. If there are control plane pods, check those instead, because settings that they reject would keep the node from ever
+        // becoming ready.
         var wasReady =
             podsBefore.Count == 0
             && before is { Ready: true, Stage: NodeStage.Running or NodeStage.Booting }
@@ -194,7 +195,7 @@ internal sealed class NodeConfigurer(
         CancellationToken cancellationToken
     )
     {
-        // The node may have been upgraded since the plan was made, but not since it was observed.
+        // Use the observed Talos version, because the node may have been upgraded since the plan was made.
         var first =
             trial.AheadOfReboot && ConfigPlanner.Start(before, wanted) is { } live
                 ? NetworkFirst.Select(live, wanted.Reveal(), before.Talos)
@@ -248,6 +249,8 @@ internal sealed class NodeConfigurer(
         }
     }
 
-    /// <summary>What the steps of one node's config change share. The trial is null unless new network settings are tested first.</summary>
+    /// <summary>
+    /// The state shared by the steps of one node's config change. The trial is null unless new network settings are tested first.
+    /// </summary>
     private sealed record ConfigUpdate(NodeSpec Node, PlannedAction Action, NodeObservation Before, Sensitive Wanted, NetworkTrial? Trial);
 }

@@ -28,7 +28,7 @@ internal static class AccelerationRules
                 continue;
             }
 
-            // A cluster that was made by hand runs already, so its spec must open.
+            // Only warn for a manually built cluster: it is already running, so its spec must still load.
             var problem = $"native acceleration cannot attach to {link.Name}, {obstacle}";
             if ((isNamed || IsAlwaysDetected(link)) && request.Spec.Cilium.Defaults != CiliumDefaults.Chart)
             {
@@ -41,7 +41,10 @@ internal static class AccelerationRules
         }
     }
 
-    /// <summary>Cilium takes the links that have a route, but no bridges and few veths (pkg/datapath/linux, isSelectedDevice).</summary>
+    /// <summary>
+    /// True if Cilium always detects the link as a device. Cilium selects links that have a route, but no bridges and few veths
+    /// (pkg/datapath/linux, isSelectedDevice).
+    /// </summary>
     private static bool IsAlwaysDetected(NetworkLink link) =>
         link.Kind is not (LinkKind.Bridge or LinkKind.Inner) && (link.UsesDhcp || link.Addresses.Any(own => own.IsGlobal));
 
@@ -53,14 +56,14 @@ internal static class AccelerationRules
             LinkKind.WireGuard => "a WireGuard link",
             LinkKind.Inner => "a virtual link",
             LinkKind.Bond when FindBondSettingWithoutXdp(link) is { } setting => $"a bond with {setting}",
-            // The rules about Cilium's values report network.mtu itself.
+            // The checks of Cilium's values already report an oversized network.mtu.
             _ when xdp.Program == XdpProgram.WithoutFragments
                     && link.Mtu > Math.Max(NicDriver.LargestMtuWithoutFragments, spec.Network.Mtu) =>
                 $"whose MTU {link.Mtu} needs Cilium 1.19",
             _ => null,
         };
 
-    /// <summary>Linux: bond_main.c, bond_xdp_check.</summary>
+    /// <summary>Returns the bond mode or hash policy that does not support XDP, if any (Linux: bond_main.c, bond_xdp_check).</summary>
     private static string? FindBondSettingWithoutXdp(NetworkLink bond)
     {
         var mode = (bond.Place.FindPath("bondMode") ?? bond.Place.FindPath("bond.mode")).Text();

@@ -8,13 +8,15 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Rules about the addresses that a node gets, and those that its services choose.</summary>
+/// <summary>Checks the addresses that a node gets, and those that its services choose.</summary>
 internal static class AddressRules
 {
-    /// <summary>RFC 6598.</summary>
+    /// <summary>The shared address space of RFC 6598.</summary>
     private static readonly Cidr s_sharedSpace = new(IPAddress.Parse("100.64.0.0"), 10);
 
-    /// <summary>Extensions that give the node another address, and its range; null where the operator chooses it.</summary>
+    /// <summary>
+    /// The VPN extensions that give the node an additional address, each with its range; null if the operator chooses the range.
+    /// </summary>
     private static readonly (string Name, Cidr? Range)[] s_overlays =
     [
         ("tailscale", s_sharedSpace),
@@ -24,10 +26,10 @@ internal static class AddressRules
     ];
 
     /// <summary>
-    /// Since Talos 1.12 a single link or DHCP document ends the default DHCP on all links (Talos:
-    /// pkg/machinery/config/container/container.go, RunDefaultDHCPOperators). In every version an item of machine.network.interfaces ends
-    /// it on the links that it selects (Talos: controllers/network/operator_config.go). A blank node takes the config and never answers
-    /// again.
+    /// Checks that the node keeps an address, because a blank node would accept the config and never respond again. Since Talos 1.12, any
+    /// link or DHCP document disables the default DHCP on all links (Talos: pkg/machinery/config/container/container.go,
+    /// RunDefaultDHCPOperators). In every version, an item of machine.network.interfaces disables it on the links that it selects (Talos:
+    /// controllers/network/operator_config.go).
     /// </summary>
     public static void CheckNodeAddress(ValidationContext config, RenderRequest request)
     {
@@ -36,7 +38,7 @@ internal static class AddressRules
         var lease = request.Node.MaintenanceAddress ?? request.Node.Address;
         if (LostAddress.Find(request.Node, network) is { Link.Place: { } place } lost)
         {
-            // The spec's own rule warns of the addresses under 'interface'.
+            // The spec's validation already warns about addresses under 'interface'.
             if (request.Node.Interface is not ({ Addresses.Count: > 0 } or { Vlan.Addresses.Count: > 0 }))
             {
                 config.Warning(place, lost.Link.Name, lost.Problem, hint: lost.Fix);
@@ -53,7 +55,7 @@ internal static class AddressRules
         }
 
         var addresses = network.Links.Where(link => link.HasCable).SelectMany(link => link.Addresses).ToList();
-        // A name, or an address on this machine as a rehearsal gives them, is on no link of the config.
+        // A DNS name, or the loopback address of a simulated node, never appears on a link of the config.
         if (addresses.Exists(other => own is null || IPAddress.IsLoopback(own) || other.Address.Equals(own)))
         {
             return;
@@ -72,7 +74,7 @@ internal static class AddressRules
         }
         else
         {
-            // Behind a NAT the node has another address than the one that it is reached at. Or another link still has DHCP.
+            // Only warn: the node may be behind a NAT, or another link may still use DHCP.
             config.Warning(
                 cause.At,
                 cause.Path,
@@ -113,13 +115,13 @@ internal static class AddressRules
         item.Find("deviceSelector") is YamlMappingNode { Children.Count: 1 } selector && Scalars.IsTrue(selector.Find("physical"));
 
     /// <summary>
-    /// Kubelet and etcd take those of the node's addresses that pass a filter. Where none does, Talos waits for one for ever, and what runs
-    /// goes on until the next boot (Talos: internal/app/machined/pkg/controllers/k8s/nodeip.go and etcd/spec.go).
+    /// Checks that a node address passes the subnet filters of the kubelet and etcd. If none does, Talos waits forever for one, and running
+    /// services continue only until the next boot (Talos: internal/app/machined/pkg/controllers/k8s/nodeip.go and etcd/spec.go).
     /// </summary>
     public static void CheckAddressFilters(ValidationContext config, RenderRequest request)
     {
         var network = NodeNetworkReader.Read(config.Documents, request.Node.Address);
-        // A node that the spec has by its name may have any address.
+        // A node that the spec addresses by DNS name may have any IP address.
         if (network.HasUnknownLease || (network.UsesDhcp && !IpText.TryParse(request.Node.Address, out _)))
         {
             return;
@@ -146,7 +148,7 @@ internal static class AddressRules
             const string expected = "a subnet with the node's address";
             if (request.Node.Interface is null)
             {
-                // DHCP or the platform gives the addresses then, and the spec knows one of them.
+                // Only warn: DHCP or the platform assigns the addresses, and the spec knows only one of them.
                 config.Warning(
                     setting.Value,
                     setting.Path,
@@ -165,7 +167,10 @@ internal static class AddressRules
         }
     }
 
-    /// <summary>Without subnets, kubelet and etcd take the node's lowest address, also a VPN's (siderolabs/extensions#337).</summary>
+    /// <summary>
+    /// Warns if cluster traffic may move into a VPN. Without subnets, the kubelet and etcd use the node's lowest address, even a VPN
+    /// address (siderolabs/extensions#337).
+    /// </summary>
     public static void CheckOverlayNetworks(ValidationContext config, RenderRequest request)
     {
         var extensions = NodeImage.Select(request.Spec, request.Node).Extensions;
@@ -174,7 +179,7 @@ internal static class AddressRules
         {
             var network = NodeNetworkReader.Read(config.Documents, request.Node.Address);
             var isBound = network.Settings.KubeletSubnets.Count > 0 && (!config.IsControlPlane || network.Settings.EtcdSubnets.Count > 0);
-            // An address inside the range is the VPN's own: the operator has chosen it.
+            // If the lowest address is inside the VPN's range, the operator has chosen the VPN on purpose.
             var comesFirst =
                 range is not null
                 && network.Filter(["0.0.0.0/0"]) is [var lowest, ..]
@@ -195,6 +200,6 @@ internal static class AddressRules
         }
     }
 
-    /// <summary>The part of a config that ends the default DHCP.</summary>
+    /// <summary>The part of a config that disables the default DHCP.</summary>
     private sealed record Cause(YamlNode At, string Path, string Message, string Fix, bool HitsAllLinks);
 }

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Rules about the links of a node that a list of Cilium's devices leaves out.</summary>
+/// <summary>Checks the node's links that an explicit list of Cilium devices omits.</summary>
 internal static class CiliumDeviceRules
 {
     private const string Key = "cilium.devices";
@@ -30,7 +30,8 @@ internal static class CiliumDeviceRules
             {
                 var cut = $"{lack}, a VLAN on {link.Lower[0]}: Cilium would drop all its frames as soon as the agent starts";
                 const string expected = "the VLAN among the devices, or its id in bpf.vlanBypass";
-                // A cluster that was made by hand may be running with a dead VLAN, though not with the one that it needs itself.
+                // Only warn for a manually built cluster, which may already run with a broken VLAN, unless the cluster's own traffic uses
+                // that VLAN.
                 if (request.Spec.Cilium.Defaults == CiliumDefaults.Chart && !CarriesCluster(network, link, request.Node))
                 {
                     config.Warning(link.Place, Key, cut, expected, hint);
@@ -40,7 +41,7 @@ internal static class CiliumDeviceRules
                     config.Error(link.Place, Key, cut, expected, hint);
                 }
             }
-            // Cilium routes to other nodes over the one of its devices that has the node's address in Kubernetes.
+            // Cilium routes to other nodes over the device that has the node's Kubernetes address.
             else if (network.KubeletAddresses is [var address, ..] && network.LinkWith(address) == link)
             {
                 config.Warning(
@@ -65,8 +66,8 @@ internal static class CiliumDeviceRules
     }
 
     /// <summary>
-    /// On a device Cilium passes the tags of VLANs that are devices too, and those of bpf.vlanBypass, where 0 is all (Cilium:
-    /// pkg/datapath/linux/config, vlanFilterMacros).
+    /// True if Cilium would drop the VLAN's frames. On a device, Cilium passes only the tags of VLANs that are devices too, and those in
+    /// bpf.vlanBypass, where 0 means all (Cilium: pkg/datapath/linux/config, vlanFilterMacros).
     /// </summary>
     private static bool IsCutVlan(NetworkLink link, IReadOnlyList<string> devices, ValueReader values) =>
         link is { Kind: LinkKind.Vlan, Lower: [var parent] }

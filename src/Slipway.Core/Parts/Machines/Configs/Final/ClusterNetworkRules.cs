@@ -7,14 +7,17 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Rules about the cluster's network: its ranges, the ways to its API, and nothing beside Cilium.</summary>
+/// <summary>
+/// Checks the cluster's network in a config: its ranges, the access to the Kubernetes API, and that no other CNI or kube-proxy runs
+/// alongside Cilium.
+/// </summary>
 internal static class ClusterNetworkRules
 {
     private const string DefaultDomain = "cluster.local";
     private const string PortKey = "k8sServicePort";
     private const string Forever = "Talos installs it during bootstrap and never removes it";
 
-    /// <summary>Flags that override the ranges for one component, and where each component's flags are.</summary>
+    /// <summary>The flags that override the ranges for one component, each with the component's document kind and legacy path.</summary>
     private static readonly (string Kind, string Old, string Flag)[] s_flags =
     [
         ("KubeAPIServerConfig", "cluster.apiServer", "service-cluster-ip-range"),
@@ -23,8 +26,8 @@ internal static class ClusterNetworkRules
     ];
 
     /// <summary>
-    /// Pod ranges, service ranges and the DNS domain are the spec's: Cilium's routing, the policies and the nodes' firewall are computed
-    /// from it.
+    /// Checks that the pod ranges, service ranges and DNS domain match the spec, from which Cilium's routing, the policies and the nodes'
+    /// firewall are computed.
     /// </summary>
     public static void CheckClusterNetwork(ValidationContext config, RenderRequest request)
     {
@@ -78,7 +81,10 @@ internal static class ClusterNetworkRules
         }
     }
 
-    /// <summary>A DNS cache on the node has a link-local address; anything else outside the service ranges is another cluster's.</summary>
+    /// <summary>
+    /// Warns about clusterDNS addresses outside the service ranges, which probably belong to another cluster. Link-local addresses are
+    /// allowed for a node-local DNS cache.
+    /// </summary>
     private static void CheckClusterDns(ValidationContext config, NetworkSpec network)
     {
         var (node, path) = config.Setting("KubeletConfig", "clusterDNS", "machine.kubelet.clusterDNS");
@@ -103,15 +109,15 @@ internal static class ClusterNetworkRules
         }
     }
 
-    /// <summary>The order counts: the first range decides the cluster's IP family.</summary>
+    /// <summary>Compares ranges in order, because the first range determines the cluster's primary IP family.</summary>
     private static bool Same(IEnumerable<string> found, IEnumerable<string> expected) =>
         found.Select(Cidrs.Canonical).SequenceEqual(expected.Select(Cidrs.Canonical));
 
     private static List<string> Texts(YamlNode? node) => node.Text() is { Length: > 0 } text ? [text] : node.Texts();
 
     /// <summary>
-    /// Warns when a patch gives a node another endpoint than the spec's. It is no error: a second address may lead to the same API, and an
-    /// imported cluster may use one.
+    /// Warns if a patch gives a node a different endpoint than the spec. This is not an error, because a second address may lead to the
+    /// same API, and an imported cluster may use one.
     /// </summary>
     public static void CheckEndpoint(ValidationContext config, RenderRequest request)
     {
@@ -130,8 +136,8 @@ internal static class ClusterNetworkRules
     }
 
     /// <summary>
-    /// Cilium's agents reach the API server through KubePrism on their own node. Where it is off or on another port, every agent ends in a
-    /// crash loop and no node becomes Ready.
+    /// Checks that KubePrism listens where Cilium's agents expect the API server. If it is off or on another port, every agent crash-loops
+    /// and no node becomes Ready.
     /// </summary>
     public static void CheckKubePrism(ValidationContext config, RenderRequest request)
     {
@@ -159,7 +165,7 @@ internal static class ClusterNetworkRules
             && UserValues.Read(request.Spec.Cilium, request.SpecFile, []).Places.TryGetValue(PortKey, out var place)
         )
         {
-            // No patch chose the port, so the mistake is in the values.
+            // No patch set the port, so the mistake is in the Cilium values.
             var hint = $"remove {PortKey}, or move KubePrism to port {expected} with a patch";
             config.Add(
                 Diagnostic.AtLine(request.SpecFile, place.Line, place.Column, message, $"{port}", hint) with
@@ -179,7 +185,7 @@ internal static class ClusterNetworkRules
         );
     }
 
-    /// <summary>Port on the node itself at which agents look for the API; null when their values name another host.</summary>
+    /// <summary>Returns the localhost port on which Cilium's agents expect the API; null if the Cilium values name another host.</summary>
     private static string? LocalPort(RenderRequest request) =>
         request.CiliumValues?["k8sServiceHost"]?.ToString() is "localhost" or "127.0.0.1" or "::1"
             ? request.CiliumValues[PortKey]?.ToString()

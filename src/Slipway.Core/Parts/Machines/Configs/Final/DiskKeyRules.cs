@@ -6,12 +6,15 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>These rules find disk keys that Talos cannot create on a machine (Talos: internal/pkg/encryption/keys).</summary>
+/// <summary>Finds disk encryption keys that Talos cannot create on a machine (Talos: internal/pkg/encryption/keys).</summary>
 internal static class DiskKeyRules
 {
     private const string Setting = "checkSecurebootStatusOnEnroll";
 
-    /// <summary>Talos seals every TPM key to a public key that only a signed image carries (secureboot/tpm2/seal.go).</summary>
+    /// <summary>
+    /// Warns about a TPM key without Secure Boot. Talos seals every TPM key to a public key that only a signed image contains
+    /// (secureboot/tpm2/seal.go).
+    /// </summary>
     public static void CheckTpm(ValidationContext config, RenderRequest request)
     {
         if (FindKey(config, "tpm") is { } key && !NodeImage.Select(request.Spec, request.Node).HasSignedReference)

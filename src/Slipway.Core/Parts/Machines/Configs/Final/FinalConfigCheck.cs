@@ -5,12 +5,12 @@ using Slipway.MachineConfig.Validation;
 namespace Slipway.Core.Configs.Final;
 
 /// <summary>
-/// Compares what a node would be sent, all patches applied, with the spec. A config can be right by itself and still break the
-/// cluster: Talos takes it, and the node is lost or Cilium never starts.
+/// Checks a node's fully patched config against the spec. A config that Talos accepts can still make the node unreachable or keep Cilium
+/// from starting.
 /// </summary>
 internal static class FinalConfigCheck
 {
-    /// <summary>Each is one way in which a patch or a base config can contradict the spec.</summary>
+    /// <summary>Each rule detects one way in which a patch or a base config can contradict the spec.</summary>
     private static readonly Action<ValidationContext, RenderRequest>[] s_rules =
     [
         MachineRules.CheckInstall,
@@ -45,9 +45,9 @@ internal static class FinalConfigCheck
     ];
 
     /// <summary>Validates the config against Talos' rules and the spec. All rules run; none stops at the first finding.</summary>
-    /// <param name="file">The config's name in findings that no user file caused.</param>
-    /// <param name="sources">Where the values come from.</param>
-    /// <param name="shared">The base config, whose unchanged documents were judged for other nodes already.</param>
+    /// <param name="file">The file name to use in findings that no user file caused.</param>
+    /// <param name="sources">Maps each value to the file that it came from.</param>
+    /// <param name="shared">The base config, whose unchanged documents were already checked for other nodes.</param>
     public static IReadOnlyList<Diagnostic> Check(
         string file,
         IReadOnlyList<ConfigDocument> documents,
@@ -61,7 +61,7 @@ internal static class FinalConfigCheck
         MachineRules.CheckRole(context, request);
         if (findings.Count > 0)
         {
-            // A config of the other role breaks most rules of its own: they would hide the one mistake.
+            // A config for the wrong role breaks most other rules, and their findings would hide the real mistake.
             return findings;
         }
 
@@ -77,7 +77,10 @@ internal static class FinalConfigCheck
         return [.. findings, .. others.Where(finding => !mistakes.Exists(mistake => IsBehind(finding, mistake)))];
     }
 
-    /// <summary>The contract decides the format of a generated base config only.</summary>
+    /// <summary>
+    /// Adds a hint about configs.contract to a finding about the old format, but only for a generated base config, the only kind that the
+    /// contract affects.
+    /// </summary>
     private static Diagnostic SuggestContract(Diagnostic finding, RenderRequest request)
     {
         var hasNewFormat = request is { BaseConfig: null, Spec.Configs.Contract: null } && request.Spec.Talos.IsAtLeast(1, 14);
@@ -90,8 +93,8 @@ internal static class FinalConfigCheck
     }
 
     /// <summary>
-    /// Talos' rules would say how to write in another form what the spec does not allow in any, or blame a value of ours that a patch
-    /// contradicts.
+    /// True if a finding of Talos' validation only follows from a reported mistake. It would suggest another syntax for a setting that the
+    /// spec forbids anyway, or blame a generated value that a patch contradicts.
     /// </summary>
     private static bool IsBehind(Diagnostic finding, Diagnostic mistake)
     {

@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Rules about links and routes that Talos accepts, and that the kernel or Cilium cannot use.</summary>
+/// <summary>Checks for links and routes that Talos accepts but the kernel or Cilium cannot use.</summary>
 internal static class FinalLinkRules
 {
     public static void Check(ValidationContext config, RenderRequest request)
@@ -20,7 +20,10 @@ internal static class FinalLinkRules
         AccelerationRules.Check(config, network, request);
     }
 
-    /// <summary>Talos hands a document's name to the kernel unchanged. A NIC may have a longer name, as an alternative one.</summary>
+    /// <summary>
+    /// Checks the link's name, which Talos passes to the kernel unchanged. A NIC is exempt from the length limit, because its name may be
+    /// an altname.
+    /// </summary>
     private static void CheckName(ValidationContext config, NodeNetwork network, NetworkLink link)
     {
         if (link.IsSelected)
@@ -56,7 +59,10 @@ internal static class FinalLinkRules
         }
     }
 
-    /// <summary>Only a warning: the platform or the kernel's command line may give the link further addresses.</summary>
+    /// <summary>
+    /// Warns about a gateway outside the link's networks. This is not an error, because the platform or the kernel command line may add
+    /// addresses to the link.
+    /// </summary>
     private static void CheckGateways(ValidationContext config, NetworkLink link)
     {
         foreach (var gateway in link.Routes.Select(route => route.Gateway).Distinct())
@@ -74,7 +80,10 @@ internal static class FinalLinkRules
         }
     }
 
-    /// <summary>A /32 or /31 reaches no other machine without a gateway. In IPv6, routers announce themselves.</summary>
+    /// <summary>
+    /// Warns about a missing IPv4 default route, without which a /32 or /31 address reaches no other machine. IPv6 is not checked, because
+    /// it has router advertisements.
+    /// </summary>
     private static void CheckWayOut(ValidationContext config, NodeNetwork network, NodeSpec node)
     {
         if (network.Links.Any(link => link.Dhcp4 || link.Routes.Any(route => route is { IsDefault: true, Destination.IsIpv6: false })))

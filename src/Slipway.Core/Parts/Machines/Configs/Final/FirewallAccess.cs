@@ -12,14 +12,14 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
 
     private static readonly string[] s_everybody = ["0.0.0.0/0", "::/0"];
 
-    /// <summary>By the config that the node is to have; null when new connections are not dropped.</summary>
+    /// <summary>Reads the firewall from the node's desired config; null if it does not block new connections by default.</summary>
     public static FirewallAccess? Read(DesiredState desired, NodeSpec node) =>
         desired.Configs.TryGetValue(node.Name, out var config) ? Read(desired.Spec, config.Reveal()) : null;
 
-    /// <summary>Null when new connections are not dropped.</summary>
+    /// <summary>Reads the firewall from a config; null if it does not block new connections by default.</summary>
     public static FirewallAccess? Read(ClusterSpec spec, string config)
     {
-        // Most configs have no firewall, and there may be 500 of them.
+        // Avoid parsing: most configs have no firewall, and a cluster may have 500 configs.
         if (!config.Contains("NetworkDefaultActionConfig", StringComparison.Ordinal))
         {
             return null;
@@ -34,11 +34,11 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
 
     public static bool IsChangedBy(ConfigChange change) => change.DocumentKind is "NetworkDefaultActionConfig" or "NetworkRuleConfig";
 
-    /// <param name="change">A change to a config that has no firewall in the end.</param>
+    /// <param name="change">A change whose resulting config has no firewall.</param>
     public static bool IsEndedBy(ConfigChange change) => change.DocumentKind == "NetworkDefaultActionConfig";
 
-    /// <summary>Whether all of a network may connect to all of the ports.</summary>
-    /// <param name="protocol"><c>tcp</c> or <c>udp</c>, in any case.</param>
+    /// <summary>True if every address in the range may connect to all of the ports.</summary>
+    /// <param name="protocol"><c>tcp</c> or <c>udp</c>, case-insensitive.</param>
     public bool Admits(string range, string protocol, PortRange ports)
     {
         var open = openings
@@ -54,9 +54,7 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
         return next > ports.Last;
     }
 
-    /// <returns>
-    /// A row for each group of senders, such as <c>  everybody: 8000-10000/udp, 8000-8002/tcp</c>, after one that says what they are.
-    /// </returns>
+    /// <returns>A heading, then one line for each group of sources, such as <c>  everybody: 8000-10000/udp, 8000-8002/tcp</c>.</returns>
     public IReadOnlyList<string> Describe(ClusterSpec spec) =>
         [
             "Talos' firewall, which is active as soon as the node boots, accepts new connections only from:",
@@ -68,7 +66,9 @@ internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
     private static IEnumerable<string> Ports(FirewallOpening opening) =>
         opening.Ports.Select(range => $"{new PortRange(range.From, range.To).Text}/{opening.Protocol}");
 
-    /// <summary>Such as <c>operators, nodes</c>. Addresses that the spec does not know are shown as they are.</summary>
+    /// <summary>
+    /// Names the sources of a rule, such as <c>operators, nodes</c>. Addresses that are not in the spec are shown literally.
+    /// </summary>
     private static string Name(ClusterSpec spec, FirewallOpening opening)
     {
         if (s_everybody.Any(opening.Subnets.Contains))

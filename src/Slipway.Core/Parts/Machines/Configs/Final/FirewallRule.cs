@@ -144,7 +144,9 @@ internal static class FirewallRule
     private static ConfigValue? DefaultAction(ValidationContext config) =>
         config.Values("NetworkDefaultActionConfig").LastOrDefault()?["ingress"];
 
-    /// <summary>Warns when the endpoint's address is shut out. It is no error: a load balancer may connect from other addresses.</summary>
+    /// <summary>
+    /// Warns if the firewall blocks the endpoint's address. This is not an error, because a load balancer may connect from other addresses.
+    /// </summary>
     private static void CheckLoadBalancer(ValidationContext config, RenderRequest request, FirewallChain chain)
     {
         if (
@@ -200,7 +202,7 @@ internal static class FirewallRule
     }
 }
 
-/// <summary>A port of a node, and who has to reach it.</summary>
+/// <summary>A port of a node, and the sources that must be able to reach it.</summary>
 /// <param name="Service">The service on that port.</param>
 internal sealed record FirewallNeed(PortRange Ports, string Protocol, string Service, IReadOnlyList<FirewallSource> Sources)
 {
@@ -214,7 +216,7 @@ internal sealed record FirewallNeed(PortRange Ports, string Protocol, string Ser
 /// </param>
 internal sealed record FirewallSource(string Name, IReadOnlyList<IReadOnlyList<string>> Peers)
 {
-    /// <summary>True for nodes of the cluster, whose packets KubeSpan takes past the firewall.</summary>
+    /// <summary>True if the source is the cluster's nodes, whose packets bypass the firewall when KubeSpan is on.</summary>
     public bool IsNodes { get; init; }
 }
 
@@ -226,7 +228,9 @@ internal static class FirewallNeeds
     private const string Tcp = "tcp";
     public const string Udp = "udp";
 
-    /// <summary>The same needs for every node of a role: a mistake in a patch for all nodes is reported once.</summary>
+    /// <summary>
+    /// Lists the ports that a node needs. They are the same for every node of a role, so a mistake in a shared patch is reported only once.
+    /// </summary>
     public static IEnumerable<FirewallNeed> For(RenderRequest request)
     {
         var spec = request.Spec;
@@ -237,7 +241,7 @@ internal static class FirewallNeeds
         var pods = Networks("pods", PodRanges.For(spec, new ValueReader(request.CiliumValues ?? [])));
         yield return Need(50000, "the Talos API", operators, controlPlanes);
         yield return Need(10250, "kubelet", Nodes("control planes", spec.ControlPlanes, network => network.KubeletAddresses));
-        // A cluster that was made by hand may never have opened them.
+        // A manually built cluster may never have opened the next two ports.
         var isByHand = spec.Cilium.Defaults == CiliumDefaults.Chart;
         yield return Need(4240, "Cilium's health checks", kubelets) with
         {
@@ -280,8 +284,8 @@ internal static class FirewallNeeds
             yield return new FirewallNeed(spec.Policies.Rpc, Tcp, "the validator's RPC", Known(pods));
         }
 
-        // A connection to a service comes from the peer's address on that service's network. Where that is unknown, any address may do.
-        // Nodes that the spec has by name alone are left out.
+        // A peer connects from its address on the service's network. If that address is unknown, any of the peer's addresses is accepted.
+        // Nodes that the spec lists only by DNS name are omitted.
         FirewallSource Nodes(string name, IEnumerable<NodeSpec> peers, Func<NodeNetwork, IReadOnlyList<IPAddress>> used)
         {
             var addresses = peers

@@ -7,13 +7,13 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Rules about kubelet, the control plane's components and the Node.</summary>
+/// <summary>Checks the settings of the kubelet, the control plane components and the Node object.</summary>
 internal static partial class KubernetesRules
 {
-    /// <summary>It has no document of its own, so the kind matches none.</summary>
+    /// <summary>etcd has no config document of its own, so its empty kind matches no document.</summary>
     private static readonly KubernetesPart s_etcd = new("etcd", "", "cluster.etcd");
 
-    /// <summary>Denied in every known version.</summary>
+    /// <summary>The flags that every known Talos version denies.</summary>
     private static readonly (KubernetesPart Part, string Flags)[] s_denied =
     [
         (KubernetesPart.Kubelet, "bootstrap-kubeconfig cert-dir config container-runtime container-runtime-endpoint kubeconfig"),
@@ -41,7 +41,9 @@ internal static partial class KubernetesRules
         (s_etcd, "experimental-compact-hash-check-enabled experimental-initial-corrupt-check experimental-watch-progress-notify-interval"),
     ];
 
-    /// <summary>Denied in 1.14.0-rc.1 and allowed in 1.13. Only a warning, since the release itself was not checked.</summary>
+    /// <summary>
+    /// The flags that Talos 1.14.0-rc.1 denies and 1.13 allows. They cause only a warning, because the final release was not checked.
+    /// </summary>
     private static readonly (KubernetesPart Part, string Flags)[] s_deniedSince114 =
     [
         (KubernetesPart.ApiServer, "tls-min-version"),
@@ -93,9 +95,8 @@ internal static partial class KubernetesRules
     }
 
     /// <summary>
-    /// Warns when a patch makes the kubelet's minor version newer than the API server's (kubernetes.io/releases/version-skew-policy). It is
-    /// no error: such a cluster may be running and must be importable, and a worker's config does not show the patches of the control
-    /// planes.
+    /// Warns if a patch makes the kubelet's minor version newer than the API server's (kubernetes.io/releases/version-skew-policy). This is
+    /// not an error: such a cluster may be running and must be importable, and a worker's config does not show the control planes' patches.
     /// </summary>
     /// <returns>The image that was reported, or null.</returns>
     private static YamlNode? CheckKubeletSkew(ValidationContext config, RenderRequest request)
@@ -126,8 +127,8 @@ internal static partial class KubernetesRules
     }
 
     /// <summary>
-    /// Flags that Talos reserves for itself. Its validator accepts them in extraArgs, but the node then fails to build the command line,
-    /// and the component never starts (Talos: MergeDenied in controllers/k8s, the deny list in system/services/etcd.go).
+    /// Reports flags that Talos reserves for itself. Its config validation accepts them in extraArgs, but the node then fails to build the
+    /// command line, and the component never starts (Talos: MergeDenied in controllers/k8s, the deny list in system/services/etcd.go).
     /// </summary>
     public static void CheckDeniedFlags(ValidationContext config, RenderRequest request)
     {
@@ -162,15 +163,15 @@ internal static partial class KubernetesRules
         }
     }
 
-    /// <summary>Talos does not read the flags of a component that the node does not run.</summary>
+    /// <summary>True if the node runs the component. Talos ignores the flags of any other component.</summary>
     private static bool Runs(ValidationContext config, KubernetesPart part) =>
         (config.IsControlPlane || part == KubernetesPart.Kubelet)
         && !Scalars.IsTrue(config.Find($"machine.controlPlane.{part.Field.Split('.')[1]}.disabled"))
         && (config.Find(part.Kind, "enabled") is not { } enabled || Scalars.IsTrue(enabled));
 
     /// <summary>
-    /// Checks the final kubelet config, all patches applied: a static CPU manager reserves something, and no patch gives pods a CPU that
-    /// the node's profile keeps for the kernel or the NIC.
+    /// Checks the fully patched kubelet config: the static CPU manager must have reserved CPUs, and no patch may give pods a CPU that the
+    /// node's profile reserves for the kernel or the NIC.
     /// </summary>
     public static void CheckKubeletCpus(ValidationContext config, RenderRequest request)
     {
@@ -208,8 +209,9 @@ internal static partial class KubernetesRules
     }
 
     /// <summary>
-    /// Kubernetes approves no request for a kubelet's serving certificate, and a kubelet that waits for one fails every TLS handshake
-    /// (siderolabs/talos#8523). No error: an approver may be deployed in another way.
+    /// Warns if the kubelet requests a serving certificate but no approver is configured. Kubernetes does not approve such requests, and
+    /// the waiting kubelet fails every TLS handshake (siderolabs/talos#8523). This is not an error, because an approver may be deployed in
+    /// another way.
     /// </summary>
     public static void CheckKubeletCertificate(ValidationContext config, RenderRequest request)
     {
@@ -240,8 +242,8 @@ internal static partial class KubernetesRules
         config.Setting("KubeletConfig", $"config.{field}", $"machine.kubelet.extraConfig.{field}").Value;
 
     /// <summary>
-    /// Talos sends a worker's labels in one request, as the node. One label that Kubernetes forbids it takes all others with it, among them
-    /// the one by which the policies find validators.
+    /// Rejects labels that a worker may not set on itself. Talos sends all labels in one request with the node's credentials, so one
+    /// forbidden label blocks all, including the label by which network policies select validators.
     /// </summary>
     public static void CheckLabels(ValidationContext config, RenderRequest request)
     {

@@ -6,18 +6,21 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Rules about the machine itself: its role, name, installation and files.</summary>
+/// <summary>Checks the machine's own settings: its role, name, installation and files.</summary>
 internal static class MachineRules
 {
     private const string Kind = "UnattendedInstallConfig";
     private const string MadeUp = "a generated name";
 
-    /// <summary>The same words for every node: a patch for 500 nodes is one mistake.</summary>
+    /// <summary>Uses the same text for every node, so that a mistake in a shared patch is reported only once.</summary>
     private const string DiskOfSpec = "the node's disk in the spec";
 
     private static readonly string[] s_fileOperations = ["create", "append", "overwrite"];
 
-    /// <summary>A control plane that a patch turned into a worker never joins etcd, and the run waits for it until its timeout.</summary>
+    /// <summary>
+    /// Checks that the machine type matches the node's role. A control plane that a patch turns into a worker never joins etcd, and the run
+    /// would wait for it until the timeout.
+    /// </summary>
     public static void CheckRole(ValidationContext config, RenderRequest request)
     {
         var expected = NodeIdentityCheck.TalosName(request.Node.Role);
@@ -38,8 +41,8 @@ internal static class MachineRules
     }
 
     /// <summary>
-    /// The plan names the disk that is overwritten, and upgrades go by the installer, both as the spec says them. A patch that says
-    /// something else wipes a disk that nobody approved, or installs what the next upgrade takes away again.
+    /// Checks that the install disk and the installer match the spec, which the plan and later upgrades use. A patch that changes them
+    /// would wipe a disk without approval, or install an image that the next upgrade replaces.
     /// </summary>
     public static void CheckInstall(ValidationContext config, RenderRequest request)
     {
@@ -47,7 +50,7 @@ internal static class MachineRules
         var disk = config.Find("machine.install.disk") is { } there && !there.IsNil() ? there : null;
         if (selector is null && disk is null)
         {
-            // A patch of the document loses the disk unless it repeats it.
+            // A patch of this document removes the disk selector unless the patch repeats it.
             YamlNode?[] places =
             [
                 .. config.Documents.Where(document => document.Kind == Kind).SelectMany(document => document.Root.AllNodes),
@@ -87,7 +90,7 @@ internal static class MachineRules
         };
         if (!isSame)
         {
-            // Fields that a patch adds stand in a map of ours.
+            // Include the selector's fields, because a patch may have added them to a mapping that Slipway generated.
             YamlNode?[] places = [disk, .. (selector as YamlMappingNode)?.Children.Values ?? [], selector];
             config.Error(
                 config.Written(places),
@@ -130,14 +133,14 @@ internal static class MachineRules
             : selector.Text();
 
     /// <summary>
-    /// A node has one name: in the spec, as a machine, in etcd and in Kubernetes. A machine that registers by another name is waited for in
-    /// vain, and can only be renamed by a reset.
+    /// Checks that the hostname is the node's name in the spec, which etcd and Kubernetes must use too. A run would time out waiting for a
+    /// machine that registers under another name, and only a reset can rename it.
     /// </summary>
     public static void CheckHostname(ValidationContext config, RenderRequest request)
     {
         var name = request.Node.Name;
         var (hostname, path) = config.Setting("HostnameConfig", "hostname", "machine.network.hostname");
-        // Beside a name Talos takes no other "auto" than off.
+        // With an explicit hostname, Talos accepts only "auto: off".
         if (
             config.Find("HostnameConfig", "auto") is { } auto
             && !config.IsGenerated(auto)
@@ -148,7 +151,7 @@ internal static class MachineRules
         }
         else if (name != Hostnames.NodeName(hostname.Text() ?? ""))
         {
-            // Of a domain name Talos registers what is before the first dot.
+            // For a domain name, Talos registers only the part before the first dot.
             Refuse(hostname, path, hostname.Text() ?? MadeUp);
         }
 
@@ -173,8 +176,8 @@ internal static class MachineRules
     }
 
     /// <summary>
-    /// Talos takes every entry of machine.files, and writes them when it boots. One that it cannot write ends the boot, and the machine
-    /// tries again for ever (Talos: internal/app/machined/pkg/runtime/v1alpha1/v1alpha1_sequencer_tasks.go, WriteUserFiles).
+    /// Checks machine.files. Talos accepts every entry and writes the files at boot. A file that it cannot write aborts the boot and causes
+    /// a reboot loop (Talos: internal/app/machined/pkg/runtime/v1alpha1/v1alpha1_sequencer_tasks.go, WriteUserFiles).
     /// </summary>
     public static void CheckFiles(ValidationContext config, RenderRequest request)
     {

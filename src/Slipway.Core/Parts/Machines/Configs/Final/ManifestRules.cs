@@ -7,13 +7,13 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Finds Cilium and other network plugins among the manifests that Talos applies.</summary>
+/// <summary>Finds Cilium and other CNIs among the manifests that Talos applies.</summary>
 internal static partial class ManifestRules
 {
     private const string Expected = "no CNI among Talos' manifests";
     private const string Beside = "in addition to Cilium's release; Talos applies it at the bootstrap, and again at 'talosctl upgrade-k8s'";
 
-    /// <summary>A rendered chart of Cilium repeats keys.</summary>
+    /// <summary>Allows duplicate keys, because Cilium's rendered chart has them.</summary>
     private static readonly YamlLimits s_limits = new()
     {
         Depth = 50,
@@ -34,7 +34,7 @@ internal static partial class ManifestRules
             .Concat(config.Values("KubeInlineManifestConfig").Select(manifest => manifest["manifest"]));
         foreach (var text in texts)
         {
-            // Only a text that can have a workload is parsed: CRDs fill megabytes.
+            // Parse only manifests that may contain a workload, because CRDs can be megabytes long.
             var objects = Workload().IsMatch(text.Text) ? YamlValues.ReadAll("manifest", text.Text, new List<Diagnostic>(), s_limits) : [];
             if (objects.Select(FindPlugin).FirstOrDefault(name => name is not null) is { } plugin)
             {
@@ -61,7 +61,10 @@ internal static partial class ManifestRules
         }
     }
 
-    /// <summary>Only a warning where Cilium was not Slipway's from the start: the spec of an imported cluster must open.</summary>
+    /// <summary>
+    /// Reports a manifest that installs a CNI. It is only a warning if Slipway did not originally install Cilium, because the spec of an
+    /// imported cluster must still load.
+    /// </summary>
     private static void Report(ConfigValue at, string finding, CiliumSpec cilium)
     {
         var message = $"{finding} {Beside}";
@@ -116,7 +119,7 @@ internal static partial class ManifestRules
     )]
     private static partial Regex PluginFile();
 
-    /// <summary>Objects that are for Cilium and are not Cilium.</summary>
+    /// <summary>Matches the names of manifests that relate to Cilium but do not install it.</summary>
     [GeneratedRegex("crd|polic|pool|bgp|l2|announce|dashboard|monitor|gateway|tetragon", RegexOptions.IgnoreCase)]
     private static partial Regex Accessory();
 }

@@ -5,8 +5,9 @@ using Slipway.MachineConfig.Validation;
 namespace Slipway.Core.Configs.Final;
 
 /// <summary>
-/// Warns when a link from a config patch, such as a storage NIC, can take over the cluster's traffic. Without subnets, kubelet and etcd
-/// use the node's lowest address (siderolabs/talos#9030). Setting the subnets unasked would move a running cluster to another network.
+/// Warns if a link from a config patch, such as a storage NIC, can take over the cluster's traffic. Without subnets, the kubelet and etcd
+/// use the node's lowest address (siderolabs/talos#9030). Slipway does not set the subnets automatically, because that would move a running
+/// cluster to another network.
 /// </summary>
 internal static class NodeIpRule
 {
@@ -40,7 +41,10 @@ internal static class NodeIpRule
         config.Add(warning with { IsAdvice = true });
     }
 
-    /// <summary>A subnet cannot choose between two addresses of one network, so the lower one wins with or without privateCIDRs.</summary>
+    /// <summary>
+    /// Warns about a lower address in the node's own network. A subnet filter cannot choose between two addresses of one network, so the
+    /// lower one wins even with privateCIDRs.
+    /// </summary>
     private static void CheckSecondAddress(ValidationContext config, RenderRequest request, NodeNetwork network)
     {
         if (!IpText.TryParse(request.Node.Address, out var own))

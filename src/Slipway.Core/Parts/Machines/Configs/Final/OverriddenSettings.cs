@@ -5,15 +5,16 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs.Final;
 
 /// <summary>
-/// Names a user's settings in the old form that Talos accepts, and then overrides by a document of Slipway's. Most such pairs it refuses
-/// (old-forms.txt), and kernel settings are <see cref="PatchedKernelSettings"/>'. These are not moved: that could cut a node off.
+/// Warns about user settings in the legacy format that Talos accepts, but then overrides with a document that Slipway generates. Talos
+/// rejects most such conflicts (old-forms.txt), and <see cref="PatchedKernelSettings"/> handles kernel settings. The remaining settings are
+/// not migrated automatically, because that could cut a node off.
 /// </summary>
 internal static class OverriddenSettings
 {
     private const string Links = "machine.network.interfaces";
 
     /// <summary>
-    /// A link's field in the old form, and the documents that come after it (Talos: controllers/network, link_config.go and
+    /// Maps each legacy link field to the documents and the field that override it (Talos: controllers/network, link_config.go and
     /// operator_config.go).
     /// </summary>
     private static readonly (string Old, string[] Kinds, string Field)[] s_ofLinks =
@@ -40,7 +41,7 @@ internal static class OverriddenSettings
             }
         }
 
-        // Both values are the user's here.
+        // Here both the legacy setting and the overriding document come from the user.
         foreach (var (kind, old) in PatchedKernelSettings.Forms)
         {
             if (config.Find(old) is YamlMappingNode settings && config.Documents.FirstOrDefault(one => one.Kind == kind) is { } document)
@@ -49,7 +50,7 @@ internal static class OverriddenSettings
             }
         }
 
-        // Only cluster.ca conflicts with this document, which then is all that Talos reads (container.go, K8sAPIServerCAConfig).
+        // Talos rejects only cluster.ca next to this document, and ignores cluster.acceptedCAs (container.go, K8sAPIServerCAConfig).
         if (
             config.Find("cluster.acceptedCAs") is YamlSequenceNode { Children.Count: > 0 } accepted
             && config.Documents.FirstOrDefault(document => document.Kind == "KubeAPIServerCAConfig") is { } ca
@@ -81,7 +82,7 @@ internal static class OverriddenSettings
             foreach (var (old, _, field) in s_ofLinks.Where(setting => setting.Kinds.Contains(document.Kind)))
             {
                 var ours = document.Root.Find(field);
-                // A document without an MTU leaves it alone. One of a bond or of DHCP replaces all of their settings.
+                // A document without an MTU keeps the legacy MTU. A bond or DHCP document replaces all legacy bond or DHCP settings.
                 var overrides = ours is null ? old != "mtu" : config.IsGenerated(ours);
                 if (overrides && link.FindPath(old) is { } value && value.Text() != ours.Text())
                 {

@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Rules about choices in the spec that work only with something from the user's patches.</summary>
+/// <summary>Checks settings in the spec that work only if the user's patches add something.</summary>
 internal static class PrerequisiteRules
 {
     private static readonly string[] s_monitored =
@@ -48,7 +48,10 @@ internal static class PrerequisiteRules
         new("Cilium", ["operator/skipCRDCreation"], ["ciliumnodes"], "no agent starts"),
     ];
 
-    /// <summary>No error, because a spec must open for a cluster that runs so. The preflight keeps more nodes from getting there.</summary>
+    /// <summary>
+    /// Warns about extension services that lack their config document. This is not an error, because the spec of a cluster that already
+    /// runs this way must still load. The preflight keeps further nodes from getting into that state.
+    /// </summary>
     public static void CheckServiceDocuments(ValidationContext config, RenderRequest request)
     {
         var documents = config.Documents.Where(document => document.Kind == ServiceDocuments.Kind).Select(document => document.Name);
@@ -58,7 +61,10 @@ internal static class PrerequisiteRules
         }
     }
 
-    /// <summary>Only advice, because a running cluster may have got the CRDs in another way.</summary>
+    /// <summary>
+    /// Warns about Cilium values that need CRDs which no patch installs. This is only advice, because a running cluster may have got the
+    /// CRDs in another way.
+    /// </summary>
     public static void CheckCrds(ValidationContext config, RenderRequest request)
     {
         var values = new ValueReader(request.CiliumValues ?? []);
@@ -81,8 +87,8 @@ internal static class PrerequisiteRules
         }
     }
 
-    /// <summary>CRDs that some values of Cilium's chart need, and that the chart does not bring.</summary>
-    /// <param name="Marks">Words in the URL or the text of a manifest that has them.</param>
+    /// <summary>CRDs that certain values of Cilium's chart need, but that the chart does not install.</summary>
+    /// <param name="Marks">Words that identify a manifest with these CRDs, in its URL or its text.</param>
     private sealed record Crds(string Owner, string[] Keys, string[] Marks, string Otherwise)
     {
         public Func<ValueReader, string, bool> IsAsked { get; init; } = (values, key) => values.Flag(key);

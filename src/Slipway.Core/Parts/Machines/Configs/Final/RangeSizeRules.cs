@@ -8,17 +8,23 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>The sizes of the spec's pod and service ranges. What fits depends on flags that patches may give the control plane.</summary>
+/// <summary>Checks the sizes of the spec's pod and service ranges. The limits depend on control plane flags that patches may set.</summary>
 internal static class RangeSizeRules
 {
     private const int MaxServiceBits = 20;
 
     private const int MaxIpv6NodeBits = 16;
 
-    /// <summary>Together they end the bitmap of service addresses. Each is on by default from its minor version on.</summary>
+    /// <summary>
+    /// The feature gates that together disable the bitmap allocator for service addresses, each with the minor version from which it is on
+    /// by default.
+    /// </summary>
     private static readonly (string Name, int Since)[] s_gates = [("MultiCIDRServiceAllocator", 33), ("DisableAllocatorDualWrite", 34)];
 
-    /// <summary>kube-controller-manager gives each node a part of each pod range (Kubernetes: pkg/controller/nodeipam).</summary>
+    /// <summary>
+    /// Checks the size of the pod ranges. kube-controller-manager gives each node a subnet of each range (Kubernetes:
+    /// pkg/controller/nodeipam).
+    /// </summary>
     public static void CheckPodRanges(ValidationContext config, RenderRequest request)
     {
         // Talos checks a KubeNetworkConfig on workers too.
@@ -28,7 +34,7 @@ internal static class RangeSizeRules
             return;
         }
 
-        // Talos 1.14 always gives the flag of each family, and kube-controller-manager refuses the plain one beside those.
+        // Talos 1.14 always sets the per-family flags, and kube-controller-manager rejects node-cidr-mask-size next to them.
         if (
             Flag(config, KubernetesPart.ControllerManager, "node-cidr-mask-size") is not null
             && (config.Talos.IsAtLeast(1, 14) || request.Spec.Network.PodCidrs.Count > 1)
@@ -42,12 +48,12 @@ internal static class RangeSizeRules
         }
 
         var nodes = request.Spec.Nodes.Count;
-        // With another IPAM, a node without a part of the range still has pods.
+        // With another IPAM mode, a node can run pods without its own subnet of the range.
         var needsPart = config.IsControlPlane && new ValueReader(request.CiliumValues ?? []).Text("ipam/mode") is null or "kubernetes";
         foreach (var range in Parse(request.Spec.Network.PodCidrs))
         {
             var mask = NodeMask(config, range);
-            // 2^24 parts are more than there can be nodes.
+            // Cap the count at 2^24 subnets, which exceeds any possible number of nodes.
             var room = range.Prefix > mask ? 0 : 1 << Math.Min(mask - range.Prefix, 24);
             var hint = $"each node uses a /{mask}; for another size, set {MaskSetting(config, range)}";
             if (room == 0 || (room < nodes && needsPart))
@@ -66,7 +72,10 @@ internal static class RangeSizeRules
         }
     }
 
-    /// <summary>Kubernetes: cmd/kube-apiserver/app/options/validation.go. Talos has a rule of its own for KubeNetworkConfig.</summary>
+    /// <summary>
+    /// Checks the size limit of the service ranges (Kubernetes: cmd/kube-apiserver/app/options/validation.go). Talos has its own rule for
+    /// KubeNetworkConfig.
+    /// </summary>
     public static void CheckServiceRanges(ValidationContext config, RenderRequest request)
     {
         var kubernetes = KubernetesRules.FindImage(config, KubernetesPart.ApiServer).Version ?? request.Spec.Kubernetes;

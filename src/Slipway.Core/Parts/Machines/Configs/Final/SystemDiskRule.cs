@@ -4,7 +4,10 @@ using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Talos creates EPHEMERAL first. Without a maxSize it takes the rest of its disk (siderolabs/talos#8367).</summary>
+/// <summary>
+/// Warns about volumes that find no space on the system disk. Talos creates EPHEMERAL first, which fills the disk unless it has a maxSize
+/// (siderolabs/talos#8367).
+/// </summary>
 internal static class SystemDiskRule
 {
     private static readonly string[] s_kinds = ["UserVolumeConfig", "RawVolumeConfig", "SwapVolumeConfig"];

@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Generation;
 
-/// <summary>Talos 1.10 to 1.13: one v1alpha1 document says nearly everything.</summary>
+/// <summary>Generates configs for Talos 1.10 to 1.13, which keep almost all settings in one v1alpha1 document.</summary>
 internal static class ClassicDialect
 {
     public static YamlMappingNode Main(GenerateRequest request, VersionContract contract) =>

@@ -5,13 +5,13 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs.Generation;
 
 /// <summary>
-/// The config that <c>talosctl gen config</c> would write for a role and a Talos version, without an install disk: which
-/// disk that is belongs to the node (Talos pkg/machinery/config/generate).
+/// Generates the config that <c>talosctl gen config</c> would write for a role and a Talos version (Talos: pkg/machinery/config/generate).
+/// It omits the install disk, which is specific to each node.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigGenerator
 {
-    /// <summary>Several documents of YAML that hold secrets.</summary>
+    /// <summary>Returns the config as multi-document YAML, which contains secrets.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Talos is older than 1.10.</exception>
     public static string Generate(GenerateRequest request)
     {
@@ -38,7 +38,9 @@ public static class ConfigGenerator
         return string.Join("---\n", documents.Select(ConfigWriter.Write));
     }
 
-    /// <summary>A hostname made from the machine's own identity; a node's name takes its place.</summary>
+    /// <summary>
+    /// Creates the document that derives a hostname from the machine's identity. Rendering replaces it with the node's name.
+    /// </summary>
     internal static YamlMappingNode StableHostname() => Tree.Document("HostnameConfig", ("auto", "stable"));
 }
 
@@ -46,7 +48,7 @@ public static class ConfigGenerator
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GenerateRequest
 {
-    /// <summary>The Talos version of the node, which decides the dialect.</summary>
+    /// <summary>The node's Talos version, which determines the config format.</summary>
     public required ReleaseVersion Talos { get; init; }
 
     public required NodeRole Role { get; init; }

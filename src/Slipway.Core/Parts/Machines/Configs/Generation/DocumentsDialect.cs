@@ -3,7 +3,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Generation;
 
-/// <summary>Talos 1.14: v1alpha1 keeps identity and trust, and a document each says the rest.</summary>
+/// <summary>
+/// Generates configs for Talos 1.14, where v1alpha1 keeps only the machine's role and credentials, and separate documents hold all other
+/// settings.
+/// </summary>
 internal static class DocumentsDialect
 {
     public static YamlMappingNode Main(GenerateRequest request)
@@ -80,7 +83,7 @@ internal static class DocumentsDialect
             ("podSubnets", Tree.Texts(request.Network.PodCidrs)),
             ("serviceSubnets", Tree.Texts(request.Network.ServiceCidrs))
         );
-        // The one Kube*CA document that workers have too, and then without a key.
+        // This is the only Kube*CA document that workers also get, but without the key.
         yield return Tree.Document(
             "KubeAPIServerCAConfig",
             controlPlane
@@ -140,7 +143,10 @@ internal static class DocumentsDialect
         yield return Tree.Document("KubeCoreDNSConfig", ("enabled", Tree.True));
     }
 
-    /// <summary>Names and order of the keys are those of older versions, or their values could not be decrypted any more.</summary>
+    /// <summary>
+    /// Creates the etcd encryption config. The keys keep the names and order of older Talos versions, or existing Secrets could not be
+    /// decrypted.
+    /// </summary>
     private static YamlMappingNode Encryption(GenerateRequest request)
     {
         var secrets = request.Secrets;

@@ -3,21 +3,23 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Generation;
 
-/// <summary>Parts that look the same in every dialect.</summary>
+/// <summary>The config sections that are the same in every config format.</summary>
 internal static class GeneratedParts
 {
-    /// <summary>Base64 of PEM. Workers get the certificate and an empty key.</summary>
+    /// <summary>Writes a certificate and its key as base64-encoded PEM. Workers get an empty key.</summary>
     public static YamlMappingNode Certificate(PemPair pair, bool withKey) =>
         Tree.Map(
             ("crt", Tree.Text(SecretsYaml.Encode(pair.Certificate))),
             ("key", Tree.Text(withKey ? SecretsYaml.Encode(pair.Key?.Reveal() ?? "") : ""))
         );
 
-    /// <summary>PEM as it is, which the documents of 1.14 take.</summary>
+    /// <summary>Writes a certificate and its key as plain PEM, as the documents of Talos 1.14 expect.</summary>
     public static YamlMappingNode PlainCertificate(PemPair pair) =>
         Tree.Map(("cert", Tree.Block(pair.Certificate)), ("key", Tree.Block(pair.Key?.Reveal() ?? "")));
 
-    /// <summary>Everything is held to "baseline" except kube-system, and told about "restricted".</summary>
+    /// <summary>
+    /// Creates the Pod Security config, which enforces "baseline" and warns about "restricted" in all namespaces except kube-system.
+    /// </summary>
     public static YamlMappingNode PodSecurity() =>
         Tree.Map(
             ("apiVersion", "pod-security.admission.config.k8s.io/v1alpha1"),

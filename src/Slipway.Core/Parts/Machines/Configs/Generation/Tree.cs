@@ -5,14 +5,14 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Generation;
 
-/// <summary>Builds YAML nodes in the order and the shape in which they will stand in a file.</summary>
+/// <summary>Builds YAML nodes with the order and style that they will have in the file.</summary>
 internal static class Tree
 {
     public static YamlScalarNode True => new("true") { Style = ScalarStyle.Plain };
 
     public static YamlScalarNode False => new("false") { Style = ScalarStyle.Plain };
 
-    /// <summary>Pairs without a value are left out, so that a condition can stand where the value does.</summary>
+    /// <summary>Creates a mapping. Pairs with a null value are omitted, so callers can make an entry conditional inline.</summary>
     public static YamlMappingNode Map(params IEnumerable<(string Key, YamlNode? Value)> pairs)
     {
         var map = new YamlMappingNode();
@@ -27,11 +27,11 @@ internal static class Tree
         return map;
     }
 
-    /// <summary>A map that is left out when nothing is in it.</summary>
+    /// <summary>Creates a mapping, or returns null if it would be empty.</summary>
     public static YamlMappingNode? Section(params IEnumerable<(string Key, YamlNode? Value)> pairs) =>
         Map(pairs) is { Children.Count: > 0 } map ? map : null;
 
-    /// <summary>A document of its own kind.</summary>
+    /// <summary>Creates a config document of the given kind.</summary>
     public static YamlMappingNode Document(string kind, params IEnumerable<(string Key, YamlNode? Value)> pairs) =>
         Map([("apiVersion", "v1alpha1"), ("kind", kind), .. pairs]);
 
@@ -40,7 +40,7 @@ internal static class Tree
     public static YamlScalarNode Number(int value) =>
         new(value.ToString(System.Globalization.CultureInfo.InvariantCulture)) { Style = ScalarStyle.Plain };
 
-    /// <summary>Several lines, as they are.</summary>
+    /// <summary>Creates a literal block scalar, which preserves line breaks.</summary>
     public static YamlScalarNode Block(string value) => new(value) { Style = ScalarStyle.Literal };
 
     public static YamlSequenceNode List(IEnumerable<YamlNode> items) => new(items);

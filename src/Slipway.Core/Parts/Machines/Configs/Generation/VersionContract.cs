@@ -1,30 +1,34 @@
 namespace Slipway.Core.Configs.Generation;
 
 /// <summary>
-/// Differences between the configs that Talos generates for its versions (Talos pkg/machinery/config/contract.go and the
-/// stability samples beside types/v1alpha1).
+/// The differences between the configs that Talos versions generate (Talos: pkg/machinery/config/contract.go, and the stability samples
+/// next to types/v1alpha1).
 /// </summary>
 internal sealed class VersionContract(ReleaseVersion talos)
 {
-    /// <summary>The first line that is known.</summary>
+    /// <summary>The oldest supported Talos minor version.</summary>
     public static ReleaseVersion First { get; } = new(1, 10, 0);
 
-    /// <summary>rbac, stableHostname and apidCheckExtKeyUsage are written out; later they cannot be switched off.</summary>
+    /// <summary>
+    /// True if the config sets rbac, stableHostname and apidCheckExtKeyUsage explicitly. Later versions cannot disable them.
+    /// </summary>
     public bool FeatureFlags => !talos.IsAtLeast(1, 12);
 
-    /// <summary>The API server's certSANs and disablePodSecurityPolicy are written out.</summary>
+    /// <summary>True if the config sets the API server's certSANs and disablePodSecurityPolicy explicitly.</summary>
     public bool ApiServerExtras => !talos.IsAtLeast(1, 12);
 
-    /// <summary>GRUB takes the kernel arguments of the UKI.</summary>
+    /// <summary>True if GRUB uses the kernel arguments of the UKI.</summary>
     public bool UkiCmdline => talos.IsAtLeast(1, 12);
 
-    /// <summary>HostnameConfig instead of a feature flag.</summary>
+    /// <summary>True if the config has a HostnameConfig document instead of the stableHostname feature flag.</summary>
     public bool HostnameDocument => talos.IsAtLeast(1, 12);
 
-    /// <summary>Kube*Config, ResolverConfig, Discovery*Config and the rest instead of fields of v1alpha1.</summary>
+    /// <summary>True if Kube*Config, ResolverConfig, Discovery*Config and other documents replace fields of v1alpha1.</summary>
     public bool KubernetesDocuments => talos.IsAtLeast(1, 14);
 
-    /// <exception cref="ArgumentOutOfRangeException">Older than any contract here; the spec's rules have told before.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The version is older than <see cref="First"/>. The spec's validation reports that earlier.
+    /// </exception>
     public static VersionContract For(ReleaseVersion talos) =>
         talos.IsAtLeast(First.Major, First.Minor)
             ? new(talos)

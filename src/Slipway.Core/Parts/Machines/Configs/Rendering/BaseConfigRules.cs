@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>Requirements for a user's base config: of the right role, and of this cluster and no other.</summary>
+/// <summary>Checks that a user's base config has the right role and belongs to this cluster.</summary>
 internal static class BaseConfigRules
 {
     public static IEnumerable<Diagnostic> Check(string file, BaseConfig config, RenderRequest request)
@@ -68,7 +68,9 @@ internal static class BaseConfigRules
         }
     }
 
-    /// <summary>Warns about network settings that are replaced by the default of a key that the spec does not set.</summary>
+    /// <summary>
+    /// Warns if a network setting of the base config is replaced by Slipway's default, because the spec does not set that key.
+    /// </summary>
     private static IEnumerable<Diagnostic> FindReplacedNetwork(string file, BaseConfig config, ClusterSpec spec)
     {
         var network = spec.Network;

@@ -5,15 +5,17 @@ using Slipway.Core.Configs.Rendering;
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// Keeps the installer of a user's base config where the spec asks for nothing but plain Talos. A plain installer in its place would
-/// take the node's extensions, firmware and, with SecureBoot, its way to start.
+/// Keeps the installer of a user's base config if the spec asks only for plain Talos. Replacing it with a plain installer would remove the
+/// node's extensions and firmware, and with Secure Boot the node would not boot.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class BaseInstallers
 {
-    /// <summary>The spec in which each such node names the base config's image, with the node's own Talos version as tag.</summary>
-    /// <param name="baseConfigs">The user's config by role; null where one is generated.</param>
-    /// <param name="findings">Gets a warning for an image that the spec replaces.</param>
+    /// <summary>
+    /// Returns a spec in which each affected node uses the base config's installer, tagged with the node's Talos version.
+    /// </summary>
+    /// <param name="baseConfigs">The user's base config for each role; null if Slipway generates the config.</param>
+    /// <param name="findings">Receives a warning for each image that the spec replaces.</param>
     public static ClusterSpec Keep(
         ClusterSpec spec,
         IReadOnlyDictionary<NodeRole, PatchSource?> baseConfigs,
@@ -34,7 +36,7 @@ public static class BaseInstallers
             if (wanted is { Archive: null } and ({ IsStock: true } or { Schematic.IsEmpty: true }))
             {
                 var talos = spec.TalosOf(node);
-                // A digest pins one version: it stays only while that version is the wanted one.
+                // A digest pins one version, so keep it only while that is the wanted version.
                 return node with
                 {
                     InstallerImage = image.Split('@')[0].EndsWith($":{talos}", StringComparison.Ordinal)
@@ -71,7 +73,7 @@ public static class BaseInstallers
         return string.IsNullOrEmpty(image) || IsPlain(image) ? null : image;
     }
 
-    /// <summary>Talos with nothing added, as Siderolabs or its image factory makes it.</summary>
+    /// <summary>True for an uncustomized Talos installer from Sidero Labs or its Image Factory.</summary>
     private static bool IsPlain(string image) =>
         Images.Repository(image) == Images.PlainInstaller
         || (NodeImage.IdIn(image) == Schematic.Empty.Id && !image.Contains("-secureboot/", StringComparison.Ordinal));

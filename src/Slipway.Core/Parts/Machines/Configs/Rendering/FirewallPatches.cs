@@ -9,19 +9,22 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs.Rendering;
 
 /// <summary>
-/// The patches of Talos' firewall, made once for all nodes of a spec. They list every node: 500 nodes would each read 500 addresses for
-/// every rule.
+/// Caches the patches for Talos' firewall, which all nodes of a spec share. The rules list every node, so without the cache each of 500
+/// nodes would parse 500 addresses per rule.
 /// </summary>
 internal sealed class FirewallPatches
 {
     private readonly Dictionary<TalosPatchVariant, PatchSource> _patches = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>By document. Most nodes share theirs; those that a node's own patch changed go when its config goes.</summary>
+    /// <summary>
+    /// The parsed rules, by document. Most nodes share their documents; a document that a node's own patch changed is released with that
+    /// node's config.
+    /// </summary>
     private readonly ConditionalWeakTable<YamlNode, FirewallOpening> _openings = [];
 
     private Dictionary<string, YamlNode>? _values;
 
-    /// <param name="write">Puts values into a variant.</param>
+    /// <param name="write">Renders the variant with the given values.</param>
     public PatchSource Get(TalosPatchVariant variant, ClusterSpec spec, Func<IReadOnlyDictionary<string, YamlNode>, PatchSource> write)
     {
         if (!_patches.TryGetValue(variant, out var patch))
@@ -35,8 +38,8 @@ internal sealed class FirewallPatches
         return patch;
     }
 
-    /// <param name="document">A document of a config with all its patches: nobody changes it any more.</param>
-    /// <param name="rule">The same as a value of that config, which findings are about.</param>
+    /// <param name="document">A document of a fully patched config, which no longer changes.</param>
+    /// <param name="rule">The same document as a value of that config, at which findings are reported.</param>
     public FirewallOpening Read(ConfigDocument document, ConfigValue rule) =>
         _openings.GetValue(document.Root, _ => FirewallOpening.Read(rule)) with
         {
@@ -47,7 +50,7 @@ internal sealed class FirewallPatches
 /// <summary>Address groups for Talos' own firewall.</summary>
 internal static class FirewallFacts
 {
-    /// <summary>Agave's own --dynamic-port-range (net-utils, VALIDATOR_PORT_RANGE), which holds Firedancer's ports as well.</summary>
+    /// <summary>Agave's default --dynamic-port-range (net-utils, VALIDATOR_PORT_RANGE), which also contains Firedancer's ports.</summary>
     private static readonly PortRange s_dynamic = new(8000, 10000);
 
     private static readonly PortRange s_unsaid = new PolicySpec().Gossip;
@@ -75,7 +78,10 @@ internal static class FirewallFacts
         yield return ("rpc-ports", Ports(spec.Policies.Rpc));
     }
 
-    /// <summary>Talos itself opens its DNS cache, which CoreDNS asks, only to the pod ranges of the machine config.</summary>
+    /// <summary>
+    /// Opens Talos' DNS cache, which CoreDNS queries, to additional pod ranges. Talos itself opens it only to the pod ranges in the machine
+    /// config.
+    /// </summary>
     public static IEnumerable<YamlMappingNode> DnsForPool(ClusterSpec spec, NodeSpec node) =>
         TalosFirewall.IsOn(spec, node) && PodRanges.OutsideSpec(spec, PodRanges.For(spec)) is { Count: > 0 } pool
             ? ((string[])["udp", "tcp"]).Select(protocol =>
@@ -88,7 +94,10 @@ internal static class FirewallFacts
             )
             : [];
 
-    /// <summary>Talos knows no pod from another. The API still asks for a certificate of the cluster.</summary>
+    /// <summary>
+    /// Opens the Talos API to the in-cluster daemon. The rule must allow all pods, because Talos cannot distinguish them, but the API still
+    /// requires a client certificate.
+    /// </summary>
     public static IEnumerable<YamlMappingNode> TalosApiForDaemon(ClusterSpec spec, NodeSpec node) =>
         spec.Daemon.InCluster && TalosFirewall.IsOn(spec, node)
             ?
@@ -127,7 +136,7 @@ internal static class FirewallFacts
         }
     }
 
-    /// <summary>The rules for <c>policies.open</c>. Talos has none for GRE.</summary>
+    /// <summary>Creates the rules for <c>policies.open</c>. Talos' firewall has no rules for GRE.</summary>
     public static IEnumerable<YamlMappingNode> Openings(ClusterSpec spec, NodeSpec node) =>
         spec.Policies.Open.Count == 0 || !TalosFirewall.IsOn(spec, node) || !ValidatorNodes.Contains(node)
             ? []
@@ -147,7 +156,7 @@ internal static class FirewallFacts
                 ("ingress", Sources(spec, rule.First().From))
             );
 
-    /// <summary>Talos refuses a rule that has a port twice.</summary>
+    /// <summary>Merges overlapping ranges, because Talos rejects a rule that lists a port twice.</summary>
     private static List<PortRange> Merge(IEnumerable<PortRange> ranges)
     {
         var merged = new List<PortRange>();
@@ -181,7 +190,10 @@ internal static class FirewallFacts
                 )
             );
 
-    /// <summary>All but those whom Cilium's policies deny. A source has one exception, and it holds for the whole rule.</summary>
+    /// <summary>
+    /// Lists all sources except those that Cilium's policies deny. Each source entry can have one exception, which applies to the whole
+    /// rule.
+    /// </summary>
     private static YamlSequenceNode Everybody(ClusterSpec spec)
     {
         var kept = DenyPolicies.Protected(spec).ToList();

@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>Where Talos is installed and by which image.</summary>
+/// <summary>Creates the patches that set the install disk and the installer image.</summary>
 internal static class InstallPatch
 {
     public static IEnumerable<YamlMappingNode> For(BaseConfig config, RenderRequest request)
@@ -15,7 +15,7 @@ internal static class InstallPatch
         var image = NodeImage.Select(request.Spec, request.Node).Reference;
         if (config.UsesDocuments(NodePatches.Documents, "machine.install"))
         {
-            // "wipe" is written out in any case: here its default is true.
+            // Always set "wipe", because it defaults to true in this document.
             yield return Tree.Document(
                 "UnattendedInstallConfig",
                 ("reboot", Tree.True),
@@ -45,8 +45,8 @@ internal static class InstallPatch
     }
 
     /// <summary>
-    /// A base config's own choice of disk. It would stand beside ours, and which of the two wins is Talos' business; or within, where only
-    /// a disk is taken that matches both.
+    /// Lists the base config's disk settings that must be deleted. Otherwise Talos would decide which of two settings wins, or would
+    /// require a disk that matches both merged selectors.
     /// </summary>
     private static IEnumerable<string> Others(BaseConfig config, InstallSpec install)
     {
@@ -64,7 +64,10 @@ internal static class InstallPatch
         }
     }
 
-    /// <summary>Only where GRUB looks for them; everywhere else they are in the image, and here they would be ignored or refused.</summary>
+    /// <summary>
+    /// Returns the kernel arguments only if GRUB reads them from the config. Otherwise they are in the image, and Talos would ignore or
+    /// reject them here.
+    /// </summary>
     private static YamlSequenceNode? KernelArguments(RenderRequest request) =>
         ArgumentPlaces.Find(request.Spec, request.Node) == ArgumentPlace.MachineConfig
         && NodeLayout.Create(request.Node).KernelArguments is { Count: > 0 } arguments
@@ -80,7 +83,9 @@ internal static class InstallPatch
             ("wwid", install.Wwid is { } wwid ? Tree.Text(wwid) : null)
         );
 
-    /// <summary>CEL over the fields of Talos' disk resource (api/resource/definitions/block/block.proto, DiskSpec).</summary>
+    /// <summary>
+    /// Builds a CEL expression over the fields of Talos' disk resource (api/resource/definitions/block/block.proto, DiskSpec).
+    /// </summary>
     internal static string Expression(DiskMark mark) =>
         mark switch
         {

@@ -8,14 +8,14 @@ namespace Slipway.Core.Configs.Rendering;
 /// <summary>The conditions and variables of talos-patches that belong to one interface of a node.</summary>
 internal static class LinkVariables
 {
-    /// <param name="link">Null when the spec names no interface.</param>
+    /// <param name="link">Null if the spec sets no interface.</param>
     public static IEnumerable<(string Name, string Value)> Conditions(NodeSpec node, InterfaceSpec? link) =>
         [
             ("link", ClassifyLink(node, link)),
             ("members", ClassifyBondMembers(link)),
             ("lacp", link?.Bond?.LacpRate is null ? "unset" : "set"),
             ("hash", link?.Bond?.XmitHashPolicy is null ? "unset" : "set"),
-            // A link beneath a VLAN has no addresses unless it is given some; every other link has some or DHCP.
+            // A VLAN's parent link has only the addresses that the spec gives it. Every other link has static addresses or DHCP.
             ("addressing", link is null or { Vlan: not null, Addresses.Count: 0 } ? "none" : Addressing(link)),
             ("interface", link is null || ReferenceEquals(link, node.Interface) ? "main" : "private"),
             ("vlan", link?.Vlan is { } vlan ? Addressing(vlan) : "none"),
@@ -75,7 +75,7 @@ internal static class LinkVariables
         yield return ("bond-mode", Tree.Text(bond.Mode));
         yield return ("bond-miimon", Tree.Number(bond.Miimon));
         yield return ("bond-links", Tree.Texts(bond.Members.Select((member, index) => MemberName(link.Name, member, index))));
-        // Names or selectors: Talos takes one of the two.
+        // Talos accepts either names or selectors, but not both.
         yield return ("bond-interfaces", Tree.Texts(link.Nics));
         yield return ("bond-selectors", Tree.List(bond.Members.Where(member => member.Name is null).Select(Selector)));
         if (bond.LacpRate is { } rate)
@@ -101,7 +101,7 @@ internal static class LinkVariables
     private static YamlSequenceNode Addresses(ILinkAddressing link, bool classic) =>
         classic ? Tree.Texts(link.Addresses) : Tree.List(link.Addresses.Select(address => Tree.Map(("address", Tree.Text(address)))));
 
-    /// <summary>Documents refuse 0.0.0.0/0 as a destination: their default route has none.</summary>
+    /// <summary>Writes the link's routes. In documents a default route has no destination, because they reject 0.0.0.0/0.</summary>
     private static YamlSequenceNode Routes(ILinkAddressing link, bool classic) =>
         Tree.List(
             DeclaredNetwork
@@ -120,7 +120,7 @@ internal static class LinkVariables
     private static string Match(BondMember member) =>
         member.Mac is { } mac ? $"mac(link.permanent_addr) == \"{mac}\"" : $"link.bus_path == \"{member.Pci}\"";
 
-    /// <summary>A NIC that is not named gets an alias, and goes by that.</summary>
+    /// <summary>Returns the member's name, or a generated alias for a NIC that the spec selects by MAC or PCI address.</summary>
     private static string MemberName(string bond, BondMember member, int index) =>
         member.Name ?? string.Create(CultureInfo.InvariantCulture, $"{bond}-{index}");
 

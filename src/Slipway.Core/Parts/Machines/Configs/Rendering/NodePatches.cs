@@ -23,7 +23,7 @@ internal static class NodePatches
             .. FirewallFacts.Openings(request.Spec, request.Node),
             .. FirewallFacts.TalosApiForDaemon(request.Spec, request.Node),
         ];
-        // One source each: a patch may not hold the same document twice.
+        // Create one source per patch, because a patch may not contain the same document twice.
         return patches.Select(patch => new PatchSource($"cluster.yaml, node {request.Node.Name}", ConfigWriter.Write(patch))
         {
             IsGenerated = true,
@@ -38,7 +38,7 @@ internal static class NodePatches
             yield break;
         }
 
-        // "auto: stable" excludes a name and cannot be merged away, so the document goes first.
+        // "auto: stable" conflicts with a hostname, and a merge cannot remove it, so delete the document first.
         if (config.Find("HostnameConfig", "auto") is not null)
         {
             yield return Tree.Document("HostnameConfig", ("$patch", Tree.Text("delete")));
@@ -95,7 +95,7 @@ internal static class NodePatches
 
         IEnumerable<(string, YamlNode?)> Names(string? key) => key is null ? [] : [(key, names.Copy())];
 
-        // A mirror that the base config names stays; only its tag follows the spec.
+        // Keep a registry mirror that the base config uses, and change only the tag.
         YamlScalarNode Image(string kind, string path, string repository) =>
             Tree.Text(config.Text(kind, path) is { } there ? Images.Retag(there, spec.Kubernetes) : Images.At(repository, spec.Kubernetes));
     }

@@ -12,7 +12,7 @@ internal static class PatchVariables
     public const string EachMember = "member";
     public const string EachDisk = "disk";
 
-    /// <param name="link">The interface that conditions about links are for.</param>
+    /// <param name="link">The interface to which the link conditions refer.</param>
     public static IReadOnlyDictionary<string, string> Conditions(RenderRequest request, InterfaceSpec? link)
     {
         var profile = request.Node.Layout;
@@ -26,7 +26,7 @@ internal static class PatchVariables
             ["masquerade"] = request.Spec.Cilium.Masquerade == MasqueradeProfile.Ebpf ? "ebpf" : "none",
             ["vip"] = LinkVariables.VirtualIp(request, link),
             ["private"] = Set(DeclaredNetwork.PrivateSubnets(request.Node, request.Spec.Network).Count > 0),
-            // The policies on validators find their nodes by a label, so a validator has to carry it.
+            // Network policies select validator nodes by a label, so a validator node must have that label.
             ["labels"] = ValidatorNodes.LabelsOf(request.Node).Count > 0 ? "some" : "none",
             ["taints"] = request.Node.Taints.Count > 0 ? "some" : "none",
             ["scheduling"] = request.Spec.AllowsSchedulingOnControlPlanes ? "anywhere" : "workers",
@@ -43,7 +43,7 @@ internal static class PatchVariables
         };
     }
 
-    /// <summary>All values but those of an interface (<see cref="LinkVariables"/>) and of the firewall.</summary>
+    /// <summary>Returns all variables except those of an interface (<see cref="LinkVariables"/>) and of the firewall.</summary>
     public static IReadOnlyDictionary<string, YamlNode> Values(RenderRequest request)
     {
         var values = new Dictionary<string, YamlNode>(StringComparer.Ordinal)
@@ -67,7 +67,7 @@ internal static class PatchVariables
             _ => link.Nics.Select(nic => (IEnumerable<(string, YamlNode)>)[("nic", Tree.Text(nic))]),
         };
 
-    /// <summary>The system disk never holds data, whatever the spec says.</summary>
+    /// <summary>Returns the variables for a data volume. Its selector always excludes the system disk, regardless of the spec.</summary>
     private static IEnumerable<(string Name, YamlNode Value)> DiskFacts(string volume, DataDiskSpec disk) =>
         [
             ("volume", Tree.Text(volume)),

@@ -4,20 +4,23 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs.Rendering;
 
 /// <summary>
-/// Lets a user's patch win where Talos would not. From 1.14 on a document overrides machine.sysctls and machine.sysfs
-/// (pkg/machinery/config/container/container.go), and of two spellings of one key either may win.
+/// Makes kernel settings from a user's patch take effect where Talos would override them. From Talos 1.14 on, a document overrides
+/// machine.sysctls and machine.sysfs (pkg/machinery/config/container/container.go), and if a key has two spellings, either may win.
 /// </summary>
 internal static class PatchedKernelSettings
 {
     public static IReadOnlyList<(string Kind, string Old)> Forms { get; } =
     [("SysctlConfig", "machine.sysctls"), ("SysfsConfig", "machine.sysfs")];
 
-    /// <summary>Gives the patch's value to each setting of the same file that could override it, unless a patch wrote that too.</summary>
+    /// <summary>
+    /// Copies each patched value to every other setting for the same kernel file that could override it, unless a patch also wrote that
+    /// setting.
+    /// </summary>
     public static void Enforce(List<ConfigDocument> config, SourceMap sources)
     {
         foreach (var (kind, old) in Forms)
         {
-            // In the order in which Talos merges them.
+            // These are in the order in which Talos merges them.
             (string Kind, string Path)[] places = [(ConfigDocument.LegacyKind, old), (kind, "params")];
             var patched = new Dictionary<string, YamlNode>(StringComparer.Ordinal);
             foreach (var (placeKind, path) in places)

@@ -4,7 +4,7 @@ using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>Everything that the config of one node follows from. The same request gives the same text, always.</summary>
+/// <summary>All inputs for rendering one node's config. The same request always gives the same text.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RenderRequest
 {
@@ -18,31 +18,35 @@ public sealed record RenderRequest
 
     public required SecretsBundle Secrets { get; init; }
 
-    /// <summary>Values of the Cilium release, the same for every node; null when they cannot be read: their own check says so.</summary>
+    /// <summary>
+    /// The values of the Cilium release, the same for every node. Null if they cannot be read, which a separate check reports.
+    /// </summary>
     public required JsonObject? CiliumValues { get; init; }
 
-    /// <summary>True when the secrets only stand in for those that are not at hand, so that a base config need not match them.</summary>
+    /// <summary>True if the secrets are placeholders, so a base config need not match them.</summary>
     public bool HasStandInSecrets { get; init; }
 
-    /// <summary>The file of <c>xdp.stake.file</c> as the agents get it; null when there is none.</summary>
+    /// <summary>The content of <c>xdp.stake.file</c> as it is sent to the agents; null if there is none.</summary>
     public string? StakeList { get; init; }
 
     /// <summary>The user's own config for the node's role, or null to generate one.</summary>
     public PatchSource? BaseConfig { get; init; }
 
-    /// <summary><see cref="BaseConfig"/>, when it was read already for another node.</summary>
+    /// <summary>The parsed <see cref="BaseConfig"/>, if it was already parsed for another node.</summary>
     public ReadConfig? ReadBase { get; init; }
 
     /// <summary>Patches already built for other nodes of the same spec; null when there are none.</summary>
     internal FirewallPatches? Firewall { get; init; }
 
-    /// <summary>The user's patches: for every node, then by role, then the node's own. They come last and so they win.</summary>
+    /// <summary>
+    /// The user's patches: those for all nodes, then for the role, then for the node. They are applied last, so they take precedence.
+    /// </summary>
     public IReadOnlyList<PatchSource> Patches { get; init; } = [];
 
-    /// <summary>The user's base config and patches of all control planes: their manifests serve workers too.</summary>
+    /// <summary>The user's base config and patches of all control planes, whose manifests also affect workers.</summary>
     internal IReadOnlyList<PatchSource> ControlPlaneFiles { get; init; } = [];
 
-    /// <summary>A finding whose cause is a key of the spec; it stands at the key's section when the key is not written.</summary>
+    /// <summary>Creates a finding at a key of the spec, or at the key's section if the spec omits the key.</summary>
     internal Diagnostic AtSpecKey(Severity severity, string key, string message, string? expected, string hint)
     {
         var (line, column) = Spec.Places.GetValueOrDefault(key, Spec.Places.GetValueOrDefault(key.Split('.')[0]));

@@ -10,7 +10,9 @@ namespace Slipway.Core.Configs.Rendering;
 /// </summary>
 internal sealed partial class Substitution(IReadOnlyDictionary<string, YamlNode> values)
 {
-    /// <summary>An alias leads to the same node again, and a value that was inserted must not be searched for references.</summary>
+    /// <summary>
+    /// The nodes already processed. A YAML alias leads to the same node again, and an inserted value must not be searched for references.
+    /// </summary>
     private readonly HashSet<YamlNode> _visited = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Lists the names that a text refers to without an escape.</summary>
@@ -52,7 +54,7 @@ internal sealed partial class Substitution(IReadOnlyDictionary<string, YamlNode>
             map.Children[key] = Apply(value);
         }
 
-        // A changed key no longer finds its entry, so keys come last.
+        // Change the keys last, because the mapping can no longer look up an entry whose key has changed.
         foreach (var (key, _) in map.Children)
         {
             if (key is YamlScalarNode name && _visited.Add(name))

@@ -3,7 +3,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>Reads talos-patches. They are part of the program: what is wrong with one is a defect, and a test reads them all.</summary>
+/// <summary>Reads the embedded talos-patches. An invalid file is a bug in Slipway, and a test reads them all.</summary>
 internal static class TalosPatchReader
 {
     private const string Folder = "talos-patches/";
@@ -56,7 +56,7 @@ internal static class TalosPatchReader
         ];
     }
 
-    /// <exception cref="InvalidOperationException">The file is not in the form that talos-patches/README.md tells.</exception>
+    /// <exception cref="InvalidOperationException">The file does not have the format that talos-patches/README.md describes.</exception>
     public static TalosPatchFile Read(string file, string text)
     {
         var findings = new List<Diagnostic>();
@@ -83,7 +83,7 @@ internal static class TalosPatchReader
         };
     }
 
-    /// <summary><c>1.14</c></summary>
+    /// <summary>Parses a minor version such as <c>1.14</c>.</summary>
     public static ReleaseVersion Line(string text) => ReleaseVersion.Parse(text + ".0");
 
     private static TalosPatchVariant Variant(string file, YamlMappingNode root)
@@ -118,10 +118,9 @@ internal static class TalosPatchReader
 
 /// <summary>One file of talos-patches.</summary>
 /// <param name="File">Such as <c>talos-patches/10-cni-none.yaml</c>.</param>
-/// <param name="DocumentsSince">From which Talos version on the setting has a document of its own; null when extensions: none to this
-/// day.</param>
-/// <param name="Minimums">Kernel parameters in it never lower what the base config has.</param>
-/// <param name="Unless">Old fields of v1alpha1 with which that document must not stand together.</param>
+/// <param name="DocumentsSince">The Talos version from which the setting has its own document; null if it has none in any version.</param>
+/// <param name="Minimums">True if the file's kernel parameters are minimums, which never lower a value of the base config.</param>
+/// <param name="Unless">The legacy v1alpha1 fields that conflict with the setting's document.</param>
 internal sealed record TalosPatchFile(
     string File,
     string Name,
@@ -131,13 +130,13 @@ internal sealed record TalosPatchFile(
     IReadOnlyList<TalosPatchVariant> Variants
 )
 {
-    /// <summary>True when the file applies to the node's interface, and again to its private one.</summary>
+    /// <summary>True if the file is applied once for the node's main interface and once for its private interface.</summary>
     public bool IsPerInterface { get; init; }
 }
 
 /// <param name="When">Each condition and the values that satisfy it; all must hold.</param>
-/// <param name="Each">The variant applies once for each NIC of the node, or each member of its bond; null for once.</param>
-/// <param name="Patch">Documents, with <c>${…}</c> still in them.</param>
+/// <param name="Each">The list to iterate over: the node's NICs, bond members or disks. Null to apply the variant once.</param>
+/// <param name="Patch">The documents, with their <c>${…}</c> references not yet replaced.</param>
 internal sealed record TalosPatchVariant(
     IReadOnlyDictionary<string, IReadOnlyList<string>> When,
     string? Each,

@@ -9,7 +9,7 @@ internal static class TalosPatches
 {
     private static readonly Lazy<IReadOnlyList<TalosPatchFile>> s_loaded = new(TalosPatchReader.ReadAll);
 
-    /// <summary>In the order of their numbers.</summary>
+    /// <summary>All files, in the order of their numeric prefixes.</summary>
     public static IReadOnlyList<TalosPatchFile> All => s_loaded.Value;
 
     /// <summary>Renders the patches that apply to a node, with the node's values filled in.</summary>
@@ -114,7 +114,7 @@ internal static class TalosPatches
         return all;
     }
 
-    /// <summary><c>&gt;=1.12</c> or <c>&lt;1.14</c>, by release line.</summary>
+    /// <summary>Checks the Talos minor version against a range such as <c>&gt;=1.12</c> or <c>&lt;1.14</c>.</summary>
     private static bool InRange(ReleaseVersion talos, string range)
     {
         var least = range.StartsWith(">=", StringComparison.Ordinal);
@@ -131,12 +131,12 @@ internal static class TalosPatches
     );
 }
 
-/// <summary>Kernel parameters of which a program documents the least that it needs.</summary>
+/// <summary>Handles kernel parameters for which a program documents a minimum value.</summary>
 internal static class KernelMinimums
 {
     /// <summary>
-    /// Writes the base config's number into the patch wherever it is the larger one. A key is written as the base config writes it
-    /// (<c>net/core/rmem_max</c> is <c>net.core.rmem_max</c>): two spellings would be two settings of one file, and either may win.
+    /// Raises each value in the patch to the base config's value if that is larger. It also adopts the base config's spelling of the key
+    /// (<c>net/core/rmem_max</c> or <c>net.core.rmem_max</c>), because with two spellings either value may win.
     /// </summary>
     public static void Raise(YamlMappingNode patch, BaseConfig config)
     {
@@ -147,7 +147,7 @@ internal static class KernelMinimums
 
         foreach (var (key, value) in parameters.Children.ToList())
         {
-            // Talos merges the two, and the document wins.
+            // Talos merges both places, and the document takes precedence.
             var existing = Find(config.Find("SysctlConfig", "params"), key)
                 ?? Find(config.Find(ConfigDocument.LegacyKind, "machine.sysctls"), key);
             if (existing is null)

@@ -4,8 +4,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs.Rendering;
 
 /// <summary>Fills the spec's variables into the user's config patches.</summary>
-/// <param name="shared">The variables of all nodes.</param>
-/// <param name="known">The names that any node has.</param>
+/// <param name="shared">The variables that all nodes share.</param>
+/// <param name="known">The names of all variables that any node has.</param>
 internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared, IReadOnlySet<string> known)
 {
     /// <summary>The spec's own variables override those of its files, and a later file overrides an earlier one.</summary>
@@ -72,7 +72,9 @@ internal sealed class UserVariables(IReadOnlyDictionary<string, Variable> shared
         return patch with { Text = PlacedYaml.Write(filled) };
     }
 
-    /// <param name="findings">Gets an error for a name that only other nodes have, and a warning for one that looks misspelled.</param>
+    /// <param name="findings">
+    /// Receives an error for a variable that only other nodes have, and a warning for a name that looks misspelled.
+    /// </param>
     public List<PatchSource> FillForNode(IEnumerable<PatchSource> patches, NodeSpec node, ICollection<Diagnostic> findings)
     {
         if (known.Count == 0)

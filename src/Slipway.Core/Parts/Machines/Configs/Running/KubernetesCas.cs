@@ -6,7 +6,10 @@ internal static class KubernetesCas
     public static IReadOnlyList<string> Read(DesiredState desired, NodeSpec node, Sensitive config) =>
         RunningTrust.Read(config, desired.Spec.TalosOf(node)).KubernetesCas;
 
-    /// <summary>The CAs that the control planes issue with: two during a rotation. Workers tell where no control plane is left.</summary>
+    /// <summary>
+    /// Lists the issuing CAs of the control planes, which differ during a rotation. If no control plane is left, reads them from the
+    /// workers.
+    /// </summary>
     public static List<string> ReadIssuing(DesiredState desired, ObservedState observed)
     {
         return ReadFrom(desired.ActiveControlPlanes) is [_, ..] issuing ? issuing : ReadFrom(desired.ActiveNodes);
@@ -19,7 +22,7 @@ internal static class KubernetesCas
             ];
     }
 
-    /// <summary>True when the API cannot be asked, and the cluster issues with another CA than that of the secrets file.</summary>
+    /// <summary>True if the Kubernetes API is unavailable and the cluster's issuing CA differs from the CA in the secrets file.</summary>
     public static bool ExplainSilentApi(DesiredState desired, ObservedState observed) =>
         !observed.Cluster.ApiReady && ReadIssuing(desired, observed).Exists(ca => ca != PemIdentity.Compute(desired.Kubernetes.Ca));
 }

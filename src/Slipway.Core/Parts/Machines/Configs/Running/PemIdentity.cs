@@ -5,10 +5,10 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Tells whether two PEM texts are the same certificate or key, however they are wrapped.</summary>
+/// <summary>Computes a comparable identity for a PEM certificate or key, regardless of its encoding and line wrapping.</summary>
 internal static class PemIdentity
 {
-    /// <param name="text">PEM, or base64 of it, as v1alpha1 has it.</param>
+    /// <param name="text">PEM, or base64-encoded PEM as in v1alpha1.</param>
     /// <returns>A text that is equal for equal certificates, and for a private key and its public key.</returns>
     public static string Compute(string text)
     {
@@ -52,7 +52,7 @@ internal static class PemIdentity
         }
     }
 
-    /// <summary>Talos signs tokens with RSA or with an elliptic curve.</summary>
+    /// <summary>Extracts the public key of an RSA or elliptic-curve key. Talos signs tokens with either.</summary>
     private static string? PublicKey(string pem)
     {
         foreach (var make in new Func<AsymmetricAlgorithm>[] { RSA.Create, ECDsa.Create })
@@ -65,7 +65,7 @@ internal static class PemIdentity
             }
             catch (Exception error) when (error is CryptographicException or ArgumentException)
             {
-                // Of the other kind, or of none.
+                // The key has another algorithm, or is invalid.
             }
         }
 

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Settings of a machine config that a cluster keeps for life, or changes step by step only.</summary>
+/// <summary>The settings of a machine config that must never change in a running cluster, or may change only in steps.</summary>
 internal sealed record RunningSettings
 {
     private const string Old = ConfigDocument.LegacyKind;
@@ -29,15 +29,15 @@ internal sealed record RunningSettings
 
     public required string DnsDomain { get; init; }
 
-    /// <summary>Null where Talos makes one up.</summary>
+    /// <summary>Null if Talos generates the hostname.</summary>
     public string? Hostname { get; init; }
 
-    /// <summary>Null where the config names none.</summary>
+    /// <summary>Null if the config sets no cluster name.</summary>
     public string? ClusterName { get; init; }
 
     public required RunningTrust Trust { get; init; }
 
-    /// <summary>Keys of each volume; none where it is not encrypted.</summary>
+    /// <summary>The encryption keys of each volume; empty for an unencrypted volume.</summary>
     public required IReadOnlyDictionary<string, IReadOnlyList<string>> Volumes { get; init; }
 
     public static RunningSettings Read(string text, ReleaseVersion talos)
@@ -66,13 +66,13 @@ internal sealed record RunningSettings
             ? [.. list.Select(item => Cidrs.Canonical(item.Text() ?? ""))]
             : [byDefault];
 
-    /// <summary>The volumes that a machine config describes, and the keys that open each. Keys are compared and never shown.</summary>
+    /// <summary>Reads the volumes of a machine config and their encryption keys. The keys are only compared, never shown.</summary>
     /// <returns>Keys by the volume's name; an empty list for a volume that is not encrypted.</returns>
     private static Dictionary<string, IReadOnlyList<string>> ReadVolumes(IReadOnlyList<ConfigDocument> documents)
     {
         var old = documents.FirstOrDefault(document => document.IsLegacy)?.Root.Find("machine") as YamlMappingNode;
         var disks = old?.Find("systemDiskEncryption") as YamlMappingNode;
-        // Every installed node has these two, whether or not its config says a word about them.
+        // Every installed node has these two volumes, even if its config does not mention them.
         var volumes = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
         {
             ["STATE"] = VolumeKeys(disks?.Find("state")),

@@ -13,20 +13,21 @@ internal sealed record RunningTrust
     private const string ServiceAccounts = "KubeServiceAccountConfig";
 
     /// <summary>
-    /// Provider, name and key of everything that reads Secrets in etcd: Kubernetes writes the first two before each value.
+    /// The provider, name and value of each key that decrypts Secrets in etcd. Kubernetes prefixes each stored value with the provider and
+    /// the name.
     /// </summary>
     public required IReadOnlyList<string> EncryptionKeys { get; init; }
 
-    /// <summary>Public keys that tokens are verified with; the first is that of the key which signs.</summary>
+    /// <summary>The public keys that verify tokens. The first belongs to the signing key.</summary>
     public required IReadOnlyList<string> TokenKeys { get; init; }
 
-    /// <summary>Issuers that tokens may name; new tokens name the first.</summary>
+    /// <summary>The accepted token issuers. New tokens use the first.</summary>
     public required IReadOnlyList<string> Issuers { get; init; }
 
-    /// <summary>Certificates of Kubernetes' CAs; the first one issues.</summary>
+    /// <summary>The Kubernetes CA certificates. The first is the issuing CA.</summary>
     public required IReadOnlyList<string> KubernetesCas { get; init; }
 
-    /// <summary>Certificates of the Talos API's CAs; the first one issues.</summary>
+    /// <summary>The Talos API's CA certificates. The first is the issuing CA.</summary>
     public required IReadOnlyList<string> TalosCas { get; init; }
 
     /// <summary>Values shared by all nodes of a cluster, by v1alpha1 path. Absent where the config has none.</summary>
@@ -37,7 +38,7 @@ internal sealed record RunningTrust
     /// <summary><c>https://host:port</c>; null when the config has none.</summary>
     public string? Endpoint { get; init; }
 
-    /// <summary>Names and addresses that the API server's certificate has beside the endpoint's and the node's own.</summary>
+    /// <summary>The names and addresses in the API server's certificate, in addition to those of the endpoint and the node.</summary>
     public required IReadOnlyList<string> CertificateNames { get; init; }
 
     public static RunningTrust Read(Sensitive config, ReleaseVersion talos) =>
@@ -107,7 +108,7 @@ internal sealed record RunningTrust
         return fields.Where(field => !string.IsNullOrEmpty(field.Value)).ToDictionary(field => field.Path, field => field.Value!);
     }
 
-    /// <summary>v1alpha1 names its keys as Talos does (k8stemplates/apiserver.go).</summary>
+    /// <summary>Lists the etcd encryption keys. Keys in v1alpha1 get the names that Talos gives them (k8stemplates/apiserver.go).</summary>
     private static IEnumerable<string> Keys(BaseConfig config)
     {
         foreach (

@@ -4,12 +4,9 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Installers.Effects;
 
-/// <summary>
-/// Reads an installer's archive once, from its beginning to its end; tells how far it is, and afterwards whether it was the one that the
-/// plan had seen.
-/// </summary>
+/// <summary>Streams an installer archive once, reports progress, and afterwards verifies that its digest matches the plan.</summary>
 /// <param name="planned">The archive as observed for the plan.</param>
-/// <param name="progress">Is told about every tenth part.</param>
+/// <param name="progress">Called after each tenth of the file.</param>
 internal sealed class ArchiveReader(string path, ArchiveObservation planned, Action<string> progress) : ForwardStream
 {
     private const int Parts = 10;
@@ -20,7 +17,9 @@ internal sealed class ArchiveReader(string path, ArchiveObservation planned, Act
 
     public override long Length => _file.Length;
 
-    /// <exception cref="SlipwayException">LocalState: it was written to since, so nobody knows what the node has got.</exception>
+    /// <exception cref="SlipwayException">
+    /// LocalState: the file has changed since the plan, so it is unknown what the node received.
+    /// </exception>
     public void RequireAll(NodeSpec node)
     {
         var digest = $"sha256:{Convert.ToHexStringLower(_hash.GetCurrentHash())}";

@@ -15,7 +15,7 @@ internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState
     /// <exception cref="SlipwayException">Preflight: the factory refuses a schematic.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // Rehearsed machines have a factory of their own.
+        // Simulated machines have their own image factory.
         var isRehearsal = desired.Spec.Endpoint.IsLoopback && latest.Nodes.Values.Any(seen => seen.IsRehearsed);
         if (factory is null || (isRehearsal && desired.Spec.ImageFactory == PublicFactory))
         {

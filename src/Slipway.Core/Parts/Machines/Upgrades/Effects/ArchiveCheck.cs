@@ -3,11 +3,11 @@ using Slipway.Core.Installers;
 namespace Slipway.Core.Upgrades.Effects;
 
 /// <summary>
-/// Refuses installers that are outdated, unusable or cannot be built here: nodes get them half-way through the run. A pod or a colleague's
-/// checkout has no archives, so only the archives of nodes that the plan installs or upgrades are required.
+/// Refuses installers that are outdated, unusable or cannot be built here, before the run needs them halfway through. A pod or a
+/// colleague's checkout has no archives, so only those of nodes that the plan installs or upgrades are required.
 /// </summary>
-/// <param name="approved">Null if the run may do whatever it finds to do.</param>
-/// <param name="wipes">True before an operator's wipe: the installation that follows may have a plan of its own.</param>
+/// <param name="approved">The approved plan; null if the run is not limited to one.</param>
+/// <param name="wipes">True before an operator's wipe, because the install that follows may be planned separately.</param>
 internal sealed class ArchiveCheck(DesiredState desired, IFacts latest, IInstallerBuilder? builder, Plan? approved, bool wipes)
     : IPreflightCheck
 {

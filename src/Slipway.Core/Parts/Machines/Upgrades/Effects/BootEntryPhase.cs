@@ -63,7 +63,9 @@ internal sealed class BootEntryPhase(
         };
     }
 
-    /// <summary>The default entry is read again after the drain, because a second rollback would switch it back.</summary>
+    /// <summary>
+    /// Switches the default boot entry. It first reads the entry again after the drain, because a second rollback would switch it back.
+    /// </summary>
     private async Task SwitchAsync(NodeSpec node, NodeObservation before, CancellationToken cancellationToken)
     {
         var talos = fleet.Node(node);
@@ -83,7 +85,7 @@ internal sealed class BootEntryPhase(
         await request.StepAsync(node, before, Step, () => talos.RollbackAsync(CancellationToken.None), cancellationToken);
     }
 
-    /// <summary>An image that the node has never tried to boot must not count as one that failed.</summary>
+    /// <summary>Updates the upgrade mark, so that an image that the node never tried to boot does not count as failed.</summary>
     private Task RecordAsync(NodeSpec node, LastUpgrade? last, NodeObservation seen, CancellationToken cancellationToken) =>
         last is { Progress: UpgradeProgress.AwaitsReboot }
             ? marks.UpdateAsync(node, last.Mark with { IsLeft = true, IsWritten = false }, seen, cancellationToken)

@@ -1,17 +1,20 @@
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <content>Finds out what became of an installer's call whose answer was lost, or whose run was killed.</content>
+/// <content>Determines the result of an installer call whose response was lost, or whose run was killed.</content>
 internal sealed partial class NodeUpgrader
 {
-    /// <summary>Brings a node whose installer was called in this boot through a reboot, unless it is known to have the image.</summary>
-    /// <returns>False when the image is written, or runs.</returns>
+    /// <summary>
+    /// Decides whether the installer must run. If it was already called in this boot and the image is not known to be written, first
+    /// reboots the node to find out.
+    /// </summary>
+    /// <returns>False if the image is already written or running.</returns>
     private async Task<bool> NeedsInstallerAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
         var node = upgrade.Node;
         var mark = upgrade.Mark;
         if (await marks.ReadAsync(upgrade.Running, cancellationToken) is not { Progress: UpgradeProgress.AwaitsReboot } last)
         {
-            // An older release wrote no mark.
+            // An older Slipway release wrote no upgrade mark, so fall back to the upgrade record.
             return mark.BootId is null || latest.Local.Upgraded.GetValueOrDefault(node.Name) != new UpgradeRecord(mark.Image, mark.BootId);
         }
 
@@ -26,7 +29,7 @@ internal sealed partial class NodeUpgrader
             case UpgradeProgress.RunsFormer:
                 await marks.UpdateAsync(node, last.Mark with { IsLeft = true, IsWritten = false }, upgrade.Running, cancellationToken);
 
-                // The pulled image may not have outlasted the reboot.
+                // The pulled image may not have survived the reboot.
                 await PullAsync(upgrade, cancellationToken);
                 return !upgrade.IsUnderWay;
             case UpgradeProgress.RunsNew when mark.Repeats(last):
@@ -81,7 +84,7 @@ internal sealed partial class NodeUpgrader
             await quorum.AwaitAsync(node, cancellationToken);
         }
 
-        // An image that is written and no longer wanted need not boot at all.
+        // If the written image is no longer wanted, roll back so that it never boots.
         var (step, ask) = last.Mark.IsWritten
             ? ("boot the running system again, in the place of an image that is no longer wanted", talos.RollbackAsync)
             : ("reboot to see whether the image was written", (Func<CancellationToken, Task>)talos.RebootAsync);

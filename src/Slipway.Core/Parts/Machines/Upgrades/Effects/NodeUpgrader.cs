@@ -9,7 +9,7 @@ using Slipway.Core.Rollouts;
 
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <summary>Gets an image onto a node and reboots the node into it, by the rules of <see cref="WayBack"/>.</summary>
+/// <summary>Installs an image on a node and reboots the node into it, following the rules of <see cref="WayBack"/>.</summary>
 internal sealed partial class NodeUpgrader(
     UpgradeStage stage,
     ITalosFleet fleet,
@@ -41,7 +41,7 @@ internal sealed partial class NodeUpgrader(
             run.Clock
         );
 
-    /// <summary>A node on which this upgrade has failed before.</summary>
+    /// <summary>True if this upgrade has failed on the node before, so the node is upgraded ahead of the others.</summary>
     public bool GoesAhead(NodeSpec node, PlannedAction action) =>
         latest.Nodes.GetValueOrDefault(node.Name) is { } seen
         && latest.Local.FindUpgrade(node.Name, seen) is { WrittenIn: null } last
@@ -98,7 +98,10 @@ internal sealed partial class NodeUpgrader(
             cancellationToken
         );
 
-    /// <summary>The rest of the config follows the upgrade, but a service of the new image may hold up the boot for its document.</summary>
+    /// <summary>
+    /// Sends new extension service documents before the upgrade, because a service of the new image may block the boot without its
+    /// document. The rest of the config follows the upgrade.
+    /// </summary>
     private async Task SendServiceDocumentsAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
         var node = upgrade.Node;
@@ -113,7 +116,10 @@ internal sealed partial class NodeUpgrader(
         }
     }
 
-    /// <summary>From Talos 1.13 on. A call without a good answer may have written the image: only a reboot tells.</summary>
+    /// <summary>
+    /// Writes the image without rebooting, from Talos 1.13 on. A call with a lost or failed response may still have written the image,
+    /// which only a reboot reveals.
+    /// </summary>
     private async Task WriteAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
         var node = upgrade.Node;
@@ -143,14 +149,18 @@ internal sealed partial class NodeUpgrader(
         }
     }
 
-    /// <summary>Up to Talos 1.12 the node reboots as a part of the call, so it shows whether a lost call has arrived.</summary>
+    /// <summary>
+    /// Upgrades a node up to Talos 1.12, where the call includes the reboot. The reboot shows whether a lost call has arrived.
+    /// </summary>
     private async Task WriteAndBootAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
         await marks.ReadAsync(upgrade.Running, cancellationToken);
         await RequestAsync(upgrade, () => CallInstallerAsync(upgrade, cancellationToken), cancellationToken);
     }
 
-    /// <summary>The only call of an installer: the rules are asked, and the Node is marked before it.</summary>
+    /// <summary>
+    /// The only place that calls the installer. It first checks the rollback rules and writes the upgrade mark to the Node.
+    /// </summary>
     private async Task CallInstallerAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
         var node = upgrade.Node;
@@ -201,7 +211,7 @@ internal sealed partial class NodeUpgrader(
         await RequestAsync(upgrade, () => RebootAsync(upgrade.Node), cancellationToken);
         if (upgrade.Running.BootId != upgrade.Before.BootId)
         {
-            // The rollout would take the boot before this one for the new system.
+            // Wait for the new boot here, or the rollout would mistake the earlier reboot for the boot of the new system.
             await AwaitBootAsync(upgrade.Node, upgrade.Running, cancellationToken);
         }
     }
@@ -229,7 +239,7 @@ internal sealed partial class NodeUpgrader(
                     LacksArguments = UpgradeResult.LacksArguments(stage, desired.Spec, node, seen, latest.Local),
                 };
 
-        // The verdict needs the mark: nothing else names a custom image.
+        // Record the mark before the check, because only the mark identifies a custom image.
         marks.Note(mark, seen);
         try
         {
@@ -243,7 +253,7 @@ internal sealed partial class NodeUpgrader(
         }
     }
 
-    /// <summary>The image comes onto the node, from wherever it is.</summary>
+    /// <summary>Transfers the image to the node, from a registry or a local archive.</summary>
     private async Task<PulledImage> GetAsync(NodeSpec node, NodeImage image, CancellationToken cancellationToken)
     {
         if (image.Archive is not { } path)
@@ -300,13 +310,13 @@ internal sealed partial class NodeUpgrader(
     {
         log.Report(node, "rebooting into the new image");
 
-        // Not cancelled by Ctrl-C: whether the call arrived must be known as well as it can be.
+        // Ctrl-C does not cancel this call, so that the run learns whether the request arrived whenever that is possible.
         return effects.StepAsync(node.Name, "reboot into the new image", () => fleet.Node(node).RebootAsync(CancellationToken.None));
     }
 
     private Action<string> Progress(NodeSpec node) => line => log.Report(node, "upgrading", line);
 
-    /// <summary>Asks the node for a part of its upgrade. After a lost connection, another boot id means that it happened.</summary>
+    /// <summary>Sends one request of the upgrade. After a lost connection, a new boot ID shows that the request took effect.</summary>
     private async Task RequestAsync(Upgrade upgrade, Func<Task> ask, CancellationToken cancellationToken) =>
         upgrade.IsUnderWay =
             await IsMovingAsync(upgrade, cancellationToken)
@@ -317,7 +327,10 @@ internal sealed partial class NodeUpgrader(
                 alsoLost: FailureReason.NotYet
             );
 
-    /// <summary>A power cut or another operator's run may come in between. No node is rebooted twice.</summary>
+    /// <summary>
+    /// True if the node is rebooting or has rebooted, for example after a power cut or another operator's run. This prevents a second
+    /// reboot.
+    /// </summary>
     private async Task<bool> IsMovingAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
         if (
@@ -378,21 +391,21 @@ internal sealed partial class NodeUpgrader(
             Step = NextStep.Retry("the node was not upgraded; run the same command to continue"),
         };
 
-    /// <summary>One node's upgrade, while it goes on.</summary>
+    /// <summary>The state of one node's upgrade in progress.</summary>
     private sealed record Upgrade(NodeSpec Node, PlannedAction Action, NodeImage Image, UpgradeMark Mark, NodeObservation Before)
     {
-        /// <summary>The former system in its latest boot.</summary>
+        /// <summary>The observation of the previous system in its latest boot.</summary>
         public NodeObservation Running { get; set; } = Before;
 
         public PulledImage Pulled { get; set; }
 
-        /// <summary>Set when the new system has booted with all that it should have.</summary>
+        /// <summary>Set once the new system has booted with all its extensions and kernel arguments.</summary>
         public (UpgradeMark Mark, NodeObservation Seen)? Booted { get; set; }
 
-        /// <summary>The installer has ended, or runs in a call that does not tell its end.</summary>
+        /// <summary>True if the installer has finished, or runs in a call that does not report its completion.</summary>
         public bool MayBeWritten { get; set; }
 
-        /// <summary>The node is on its way to the new image, or there already.</summary>
+        /// <summary>True if the node is booting the new image or already runs it.</summary>
         public bool IsUnderWay { get; set; }
     }
 }

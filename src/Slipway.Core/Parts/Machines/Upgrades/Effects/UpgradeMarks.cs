@@ -2,24 +2,27 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <summary>Keeps each node's <see cref="UpgradeMark"/> on its Node and in the state folder.</summary>
+/// <summary>Stores each node's <see cref="UpgradeMark"/> on its Node object and in the state directory.</summary>
 internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, UpgradeFile file, FactStore latest, RunLog log)
 {
     private readonly Lock _gate = new();
 
-    /// <summary>An API that was there is waited for. A new cluster has none, and an upgrade may be what mends a dead one.</summary>
+    /// <summary>
+    /// True once the Kubernetes API has been seen ready; only then do calls wait for it. A new cluster has no API, and an upgrade may be
+    /// the fix for a broken one.
+    /// </summary>
     private bool _hasApi;
 
     public static UpgradeMarks For(RunContext run) => new(run.Kubernetes, KubernetesFacts.For(run), new(run.Folder), run.Facts, run.Log);
 
-    /// <summary>Reads the Node again: somebody else may have marked it since the plan.</summary>
+    /// <summary>Reads the node's last upgrade again, because another run may have marked the Node since the plan was made.</summary>
     public async Task<LastUpgrade?> ReadAsync(NodeObservation seen, CancellationToken cancellationToken)
     {
         await AskAsync(_ => Task.CompletedTask, cancellationToken);
         return LastUpgrade.Find(seen, latest.Local);
     }
 
-    /// <summary>Before the installer is called. It must not be called when this fails.</summary>
+    /// <summary>Writes the mark before the installer is called. If this fails, the installer must not be called.</summary>
     public async Task MarkAsync(NodeSpec node, UpgradeMark mark, NodeObservation seen, CancellationToken cancellationToken)
     {
         mark = Number(mark, seen);
@@ -34,7 +37,10 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         }
     }
 
-    /// <summary>Adds what became of the call. Others can do without that: they reboot, or look at the node.</summary>
+    /// <summary>
+    /// Adds the installer's result to the mark. Updating the Node is best effort, because other runs can find the result by rebooting or
+    /// observing the node.
+    /// </summary>
     public async Task UpdateAsync(NodeSpec node, UpgradeMark mark, NodeObservation seen, CancellationToken cancellationToken)
     {
         mark = Number(mark, seen);
@@ -45,11 +51,11 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         }
         catch (SlipwayException)
         {
-            // The API of a single control plane starts later than its node answers.
+            // Ignored: with a single control plane, the Kubernetes API starts later than the node's Talos API.
         }
     }
 
-    /// <summary>Copies the node's mark to the state folder, before a wipe or an etcd restore deletes it from the Node.</summary>
+    /// <summary>Copies the node's mark to the state directory, before a wipe or an etcd restore deletes it from the Node.</summary>
     public void Keep(NodeSpec node)
     {
         if (LastUpgrade.Find(latest.Nodes.GetValueOrDefault(node.Name), latest.Local) is { } last)
@@ -68,7 +74,7 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         }
     }
 
-    /// <summary>Writes the state folder's mark to a Node that an etcd restore has set back, so that other checkouts see it.</summary>
+    /// <summary>Writes the state directory's mark to a Node that an etcd restore has reverted, so that other checkouts see it.</summary>
     public Task PublishAsync(NodeSpec node, CancellationToken cancellationToken) =>
         LastUpgrade.Find(latest.Nodes.GetValueOrDefault(node.Name), latest.Local) is { } last
         && latest.Cluster.NodeFor(node) is { } known
@@ -76,7 +82,7 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
             ? UpdateAsync(node, last.Mark, last.Seen, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Writes the mark to the state folder alone.</summary>
+    /// <summary>Writes the mark only to the state directory.</summary>
     public void Note(UpgradeMark mark, NodeObservation seen)
     {
         if (mark.Revision == 0)
@@ -89,7 +95,7 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
 
     public void Note(string node, UpgradeRecord record)
     {
-        // Workers come back side by side.
+        // Workers are upgraded concurrently.
         lock (_gate)
         {
             file.Note(node, record);

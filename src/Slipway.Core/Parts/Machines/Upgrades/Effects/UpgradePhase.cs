@@ -3,7 +3,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <summary>Brings installed nodes to the image that the spec wants. Nothing is begun when one of the upgrades would do harm.</summary>
+/// <summary>Upgrades installed nodes to the spec's image. No upgrade starts if any of them is refused.</summary>
 internal sealed class UpgradePhase(
     LocalFacts local,
     Rollout rollout,
