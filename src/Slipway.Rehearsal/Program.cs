@@ -2,6 +2,6 @@ using Slipway.Cli;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Commands;
 
-// The product's own commands, of which 'rehearse' is carried out here; 'slipway rehearse' comes with its whole command line.
+// Runs the regular Slipway CLI with the real implementation of 'rehearse'. 'slipway rehearse' forwards its whole command line here.
 var environment = CliEnvironment.OfProcess() with { Journal = CrashPoint.Watch };
 return await new CliApplication(environment, new RehearseCommand()).RunAsync(args);

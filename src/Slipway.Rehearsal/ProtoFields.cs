@@ -2,7 +2,9 @@ using Google.Protobuf;
 
 namespace Slipway.Rehearsal;
 
-/// <summary>Encodes single protobuf fields, for messages that have no class here. A message is its fields one after the other.</summary>
+/// <summary>
+/// Encodes single protobuf fields, for messages that have no generated class. Concatenating the fields gives the message.
+/// </summary>
 internal static class ProtoFields
 {
     public static byte[] Bytes(int number, ReadOnlySpan<byte> value) =>

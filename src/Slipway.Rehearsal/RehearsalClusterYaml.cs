@@ -61,7 +61,7 @@ internal static class RehearsalClusterYaml
         // The layout is for 64 CPUs.
         var layoutFits = !options.Kinds.Any(kind => kind.Name is "qemu" or "cpus192");
         var cpus = options.HasCpuLayout && layoutFits ? $", cpus: {CpuLayout}" : "";
-        // No validator runs here to name the stakes, and a real agent must not ask any other host.
+        // No validator runs here to report stakes, and a real agent must not contact any other host.
         var stake = options.Agent is null ? "https://rpc.example" : "http://127.0.0.1:8899";
         var settings = options.GuardsFloods ? "mode: guard" : $"mode: observe, stake: {{rpc: \"{stake}\"}}";
         text.Append(
@@ -136,9 +136,11 @@ internal static class RehearsalClusterYaml
 
     private const string CpuLayout = """{housekeeping: "0-1,32-33", network: "2-3,34-35", workload: "4-31,36-63", governor: performance}""";
 
-    /// <summary>Every reference can be pulled by a rehearsed node; this one is told to hold the extension.</summary>
+    /// <summary>The installer that is declared to contain the filter extension. A rehearsed node can pull any image reference.</summary>
     private const string FilterInstaller = "registry.example/installer-slipway-xdp";
 
-    /// <summary>Talos' default as long as it has a /24 for each node; else one around it that ends where 10.0.0.0/8 does.</summary>
+    /// <summary>
+    /// Returns Talos' default pod CIDR if it has a /24 for each node, and otherwise the enclosing /12 at the end of 10.0.0.0/8.
+    /// </summary>
     private static string PodRange(int nodes) => nodes <= 256 ? NetworkSpec.DefaultPodCidr : "10.240.0.0/12";
 }

@@ -14,13 +14,13 @@ using Slipway.Rehearsal.Serving;
 namespace Slipway.Rehearsal;
 
 /// <summary>
-/// Talos nodes in this process, in maintenance to begin with, that speak the true protocol over true TLS on loopback
-/// addresses and behave as their Talos version does; and the Kubernetes API that their control planes bring up. Needs no
-/// root and no network.
+/// Hosts simulated Talos nodes, and the Kubernetes API that their control planes start, in this process. The nodes start in maintenance
+/// mode, serve the real Talos protocol over TLS on loopback addresses, and behave like their Talos version. Requires neither root nor a
+/// network.
 /// </summary>
 public sealed class RehearsalHost : IAsyncDisposable
 {
-    /// <summary>Beyond this, loopback blocks and a single Kestrel are not what one wants.</summary>
+    /// <summary>Loopback address blocks and a single Kestrel server are impractical for more nodes.</summary>
     private const int MaxNodes = 2000;
 
     private readonly RehearsalOptions _options;
@@ -75,32 +75,34 @@ public sealed class RehearsalHost : IAsyncDisposable
     /// <summary>All machines, control planes first.</summary>
     public IReadOnlyList<RehearsedMachine> Nodes => [.. _nodes.Select((pair, index) => Describe(pair.Node, pair.Certificates, index))];
 
-    /// <summary>Where the Kubernetes API is going to be, if the control planes get its address as their virtual IP.</summary>
+    /// <summary>
+    /// The URL of the Kubernetes API, provided that the control planes are configured with its address as their virtual IP.
+    /// </summary>
     public Uri Endpoint { get; }
 
     /// <summary>Everything that happened so far, in order.</summary>
     public IReadOnlyList<LedgerEntry> Ledger => _ledger.Entries;
 
-    /// <summary>Whether real agents of the filter run on the machines, not a stand-in.</summary>
+    /// <summary>Whether the machines run real packet filter agents instead of a fake.</summary>
     public bool RunsAgents => _simulation.Agents is not null;
 
     /// <summary>
-    /// For clients that live on another clock than the machines. A config's trial then lasts its length on their clock: the machines' time
-    /// may leap past its end before such a client has looked. Their certificates last by their clock too.
+    /// Sets the clock of clients that do not share the machines' clock. Certificate validity and the try mode timeout then follow the
+    /// clients' clock, because the machines' time could jump past the timeout before a client has checked the config.
     /// </summary>
     internal void ServeClientsOn(TimeProvider clock) => _simulation.ClientsClock = clock;
 
     public VirtualClock Time => _options.Time;
 
     /// <summary>
-    /// Why the Kubernetes API could not be served, such as an endpoint in the config whose port is taken; null as long as all is well.
+    /// Why the Kubernetes API could not be served, for example because the endpoint's port is in use; null if there was no failure.
     /// </summary>
     public string? KubernetesFailure => _kubernetes.Failure?.Message;
 
     internal IReadOnlyList<RehearsedNode> Machines { get; }
 
-    /// <summary>Switches the machines on; they are in maintenance when this returns.</summary>
-    /// <exception cref="ArgumentException">A number, version, fault or address block makes no sense; the message says which.</exception>
+    /// <summary>Powers the machines on. They are in maintenance mode when this returns.</summary>
+    /// <exception cref="ArgumentException">A number, version, fault or address block is invalid; the message says which.</exception>
     /// <exception cref="IOException">No free loopback addresses, or the ledger's file cannot be written.</exception>
     public static async Task<RehearsalHost> StartAsync(RehearsalOptions options, CancellationToken cancellationToken)
     {
@@ -131,8 +133,8 @@ public sealed class RehearsalHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Tells the machines that a phase of the run begins, for the faults that wait for it.</summary>
-    /// <param name="phase">Its id, such as <c>etcd</c>.</param>
+    /// <summary>Triggers the faults that are scheduled for this phase of the run.</summary>
+    /// <param name="phase">The phase id, such as <c>etcd</c>.</param>
     public void BeginPhase(string phase)
     {
         lock (_simulation.Gate)
@@ -141,8 +143,8 @@ public sealed class RehearsalHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Switches on the machine with this name or address, unless it runs.</summary>
-    /// <returns>Why it does not run now, or null.</returns>
+    /// <summary>Powers on the machine with this name or address, unless it is already running.</summary>
+    /// <returns>Why the machine is not running, or null if it is.</returns>
     internal string? SwitchOn(string name)
     {
         lock (_simulation.Gate)
@@ -160,10 +162,12 @@ public sealed class RehearsalHost : IAsyncDisposable
     /// <summary>A cluster.yaml that names these machines, for Slipway's own commands.</summary>
     public string ClusterYaml() => RehearsalClusterYaml.Write(_options, Endpoint, Nodes);
 
-    /// <summary>A spec may call a machine otherwise than the rehearsal does: 'init' makes worker1 of w1.</summary>
+    /// <summary>Maps a node name in the spec to the rehearsal's machine name. They can differ: 'init' renames w1 to worker1.</summary>
     private string MachineName(string node) => FindMachine(node)?.Info.Name ?? node;
 
-    /// <summary>A machine that has replaced another goes by that one's name.</summary>
+    /// <summary>
+    /// Finds a machine by its rehearsal or Kubernetes name. A replacement machine takes precedence over the one that it replaced.
+    /// </summary>
     private RehearsedNode? FindMachine(string node) =>
         Machines
             .Where(machine => machine.Info.Name == node || machine.NodeName == node)

@@ -10,13 +10,13 @@ namespace Slipway.Rehearsal;
 /// <summary>Settings of a rehearsal.</summary>
 public sealed record RehearsalOptions
 {
-    /// <summary>Named cp1, cp2, …</summary>
+    /// <summary>The number of control planes, named cp1, cp2 and so on.</summary>
     public int ControlPlanes { get; init; } = 3;
 
-    /// <summary>Named w1, w2, …</summary>
+    /// <summary>The number of workers, named w1, w2 and so on.</summary>
     public int Workers { get; init; } = 2;
 
-    /// <summary>Names of the machines, control planes first, in place of cp1, cp2 … and w1, w2 …; empty for those.</summary>
+    /// <summary>Custom machine names, control planes first. If empty, the machines are named cp1, cp2, … and w1, w2, ….</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 
     /// <summary>A release of <see cref="TalosRelease.Supported"/>, or of the next minor.</summary>
@@ -25,75 +25,85 @@ public sealed record RehearsalOptions
     /// <summary>Nodes that boot another version, by name.</summary>
     public IReadOnlyDictionary<string, ReleaseVersion> TalosByNode { get; init; } = new Dictionary<string, ReleaseVersion>();
 
-    /// <summary>Names of machines that boot by BIOS, and so by GRUB; the others boot unified kernel images.</summary>
+    /// <summary>Names of the machines that boot with BIOS and GRUB; the others boot unified kernel images.</summary>
     public IReadOnlySet<string> Bios { get; init; } = new HashSet<string>();
 
-    /// <summary>The network that a hoster gives to each blank machine, by the machine's index.</summary>
+    /// <summary>The network that the hosting provider gives each unconfigured machine, by machine index.</summary>
     internal Func<int, IReadOnlyList<HostedLink>>? Hosted { get; init; }
 
-    /// <summary>Names of the machines that leave their lease for a second loopback address when they get a static one.</summary>
+    /// <summary>
+    /// Names of the machines that move from their DHCP address to a second loopback address when they get a static address.
+    /// </summary>
     internal string[] Leased { get; init; } = [];
 
     /// <summary>Changes the hardware of the machine with this name, after <see cref="Kinds"/>.</summary>
     internal Func<string, NodeHardware, NodeHardware>? Equip { get; init; }
 
-    /// <summary>The ways in which machines differ from a new one.</summary>
+    /// <summary>The hardware variants that make machines differ from the default machine.</summary>
     internal IReadOnlyList<MachineKind> Kinds { get; init; } = [];
 
     /// <summary>Cores of each machine's one socket, with two threads each.</summary>
     internal int Cores { get; init; } = 32;
 
     /// <summary>
-    /// Looks up a schematic in the image factory by id; null for an id that it never heard of. Without this it knows the
-    /// empty one alone. See <see cref="SpecSchematics"/>.
+    /// Looks up a schematic in the Image Factory by id, and returns null for an unknown id. If unset, only the empty schematic is known.
+    /// See <see cref="SpecSchematics"/>.
     /// </summary>
     public Func<string, Schematic?>? Factory { get; init; }
 
     /// <summary>
-    /// Names of the extensions in an installer that no factory made, by its reference; null for one that nobody spoke of. See
+    /// Returns the extension names in an installer that is not from an Image Factory, or null if the image reference is unknown. See
     /// <see cref="SpecInstallers"/>.
     /// </summary>
     public Func<string, IReadOnlyList<string>?>? Installers { get; init; }
 
-    /// <summary>The kernel arguments in such an installer; null for none.</summary>
+    /// <summary>Returns the kernel arguments in an installer that is not from an Image Factory, or null if it has none.</summary>
     public Func<string, IReadOnlyList<string>?>? InstallerArguments { get; init; }
 
-    /// <summary>The version of the filter in such an installer; null where its reference tells it, or for that of this Slipway.</summary>
+    /// <summary>
+    /// Returns the packet filter's version in a custom installer. Null means the version in the image tag, or else that of this Slipway
+    /// build.
+    /// </summary>
     internal Func<string, ReleaseVersion?>? InstallerFilter { get; init; }
 
-    /// <summary>Whether an installer that cannot be looked into has the extension of each ExtensionServiceConfig.</summary>
+    /// <summary>Whether an installer with unknown content is assumed to contain the extension of each ExtensionServiceConfig.</summary>
     internal bool AssumesServices { get; init; }
 
-    /// <summary>Objects that an operator would create with kubectl. Kubernetes has them from its start.</summary>
+    /// <summary>Objects that an operator would create with kubectl. They exist as soon as Kubernetes starts.</summary>
     internal IReadOnlyList<Manifest> Manifests { get; init; } = [];
 
-    /// <summary>Runs on every machine whose image has the filter's extension; null lets a stand-in write what an agent would.</summary>
+    /// <summary>
+    /// The agent to run on every machine whose image has the filter extension. If null, a fake writes the agent's output.
+    /// </summary>
     public AgentProgram? Agent { get; init; }
 
     /// <summary>
-    /// The spec of <see cref="RehearsalHost.ClusterYaml"/> asks for the filter in observe, and gives the workers an installer with it.
+    /// Whether <see cref="RehearsalHost.ClusterYaml"/> enables the packet filter in observe mode and gives the workers an installer that
+    /// contains it.
     /// </summary>
     public bool Filter { get; init; }
 
     /// <summary>Whether the filter is in mode guard without a stake source, as 'init' writes it; only with <see cref="Filter"/>.</summary>
     internal bool GuardsFloods { get; init; }
 
-    /// <summary>The spec of <see cref="RehearsalHost.ClusterYaml"/> has a key 'policies' that opens as many ports as Agave needs.</summary>
+    /// <summary>Whether <see cref="RehearsalHost.ClusterYaml"/> has a 'policies' key that opens the port range Agave needs.</summary>
     internal bool OpensGossip { get; init; }
 
     /// <summary>Whether the spec gives validators the CPU layout that 'init' would propose; only with <see cref="Filter"/>.</summary>
     internal bool HasCpuLayout { get; init; }
 
-    /// <summary>True puts a load balancer at <see cref="RehearsalHost.Endpoint"/>; else only a virtual IP makes it answer.</summary>
+    /// <summary>
+    /// Whether a load balancer serves <see cref="RehearsalHost.Endpoint"/>. Otherwise the endpoint responds only through a virtual IP.
+    /// </summary>
     internal bool HasLoadBalancer { get; init; }
 
-    /// <summary>A further spec whose images the machines can get, beside the rehearsal's own.</summary>
+    /// <summary>An additional spec whose images the machines can pull, besides those of the rehearsal's own spec.</summary>
     internal string? OtherSpec { get; init; }
 
     /// <summary>Called with the path of the spec of each Slipway command that calls a machine.</summary>
     internal Action<string>? OnSpec { get; init; }
 
-    /// <summary>Real time that the rehearsed run waits for one answer; null for the defaults.</summary>
+    /// <summary>The timeout of one request, in real time; null for the defaults.</summary>
     internal TimeSpan? RequestTimeout { get; init; }
 
     public required ReleaseVersion Kubernetes { get; init; }
@@ -103,10 +113,10 @@ public sealed record RehearsalOptions
 
     public IReadOnlyList<Fault> Faults { get; init; } = [];
 
-    /// <summary>Such as <c>127.71.5.0</c>; null takes a free one.</summary>
+    /// <summary>The loopback address block, such as <c>127.71.5.0</c>; null selects a free block.</summary>
     public IPAddress? AddressBlock { get; init; }
 
-    /// <summary>The ledger goes here too, one JSON object a line, for readers in other processes.</summary>
+    /// <summary>A JSON Lines file that also receives the ledger, for readers in other processes.</summary>
     public string? LedgerPath { get; init; }
 
     /// <summary>The name that <see cref="RehearsalHost.ClusterYaml"/> gives the cluster.</summary>

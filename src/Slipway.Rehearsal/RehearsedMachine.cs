@@ -19,7 +19,7 @@ public sealed record RehearsedMachine
 
     public required ReleaseVersion Talos { get; init; }
 
-    /// <summary>SMBIOS UUID on the label; under the fault "wrong UUID" the machine itself says another.</summary>
+    /// <summary>The SMBIOS UUID on the machine's label. With the "wrong UUID" fault, the machine reports a different UUID.</summary>
     public required string Uuid { get; init; }
 
     public required string Serial { get; init; }
@@ -30,13 +30,13 @@ public sealed record RehearsedMachine
     /// <summary>Name of the first link.</summary>
     public required string LinkName { get; init; }
 
-    /// <summary>All of its NICs, the first one first.</summary>
+    /// <summary>All NICs of the machine, in order.</summary>
     public required IReadOnlyList<(string Name, string Mac, string Pci)> Links { get; init; }
 
     /// <summary>Serial number of the disk that is meant for the system.</summary>
     public required string DiskSerial { get; init; }
 
-    /// <summary>Device of the same disk, for one without a serial number.</summary>
+    /// <summary>The device path of the system disk, used if the disk has no serial number.</summary>
     internal string? DiskPath { get; init; }
 
     /// <summary>Serial numbers of the other disks.</summary>

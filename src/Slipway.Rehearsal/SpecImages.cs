@@ -6,18 +6,22 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal;
 
-/// <summary>Installers that hold what a spec says of them, in a registry or in archives. The spec is read anew at each question.</summary>
+/// <summary>
+/// Simulates installers, in a registry or in archives, that contain what a spec declares. The spec is reread on every lookup.
+/// </summary>
 public static class SpecInstallers
 {
-    /// <param name="path">A cluster.yaml; while it cannot be read, and of an installer that it does not name, nothing is known.</param>
-    /// <returns>Knows an archive by <c>sha256:</c> and the digest of its file.</returns>
+    /// <param name="path">
+    /// A cluster.yaml. Lookups return null while the file is unreadable, and for installers that it does not name.
+    /// </param>
+    /// <returns>A lookup of extension names by image. An archive is identified by <c>sha256:</c> and the digest of its file.</returns>
     public static Func<string, IReadOnlyList<string>?> In(string path) => image => Find(path, image)?.Extensions;
 
-    /// <summary>The kernel arguments of those that Slipway built and named; others have none.</summary>
+    /// <summary>Returns a lookup of the kernel arguments in installers that Slipway built. Other installers have none.</summary>
     public static Func<string, IReadOnlyList<string>?> ArgumentsIn(string path) =>
         image => Find(path, image) is { IsBuiltHere: true } known ? ListArguments(known) : null;
 
-    /// <summary>The same, as if every installer had been built for the spec.</summary>
+    /// <summary>Like <see cref="ArgumentsIn"/>, but treats every installer as built for the spec.</summary>
     internal static Func<string, IReadOnlyList<string>?> WantedArgumentsIn(string path) =>
         image => Find(path, image) is { } known ? ListArguments(known) : null;
 
@@ -62,16 +66,18 @@ public static class SpecInstallers
 }
 
 /// <summary>
-/// An image factory that knows what a spec asks of it, as a real one does once 'slipway schematic' was posted to it. The file is
-/// read anew at each question, so that an operator can change it while the machines stand.
+/// Simulates an Image Factory that knows a spec's schematics, as a real one does after the output of 'slipway schematic' is posted to it.
+/// The spec is reread on every lookup, so an operator can edit it while the machines run.
 /// </summary>
 public static class SpecSchematics
 {
-    /// <param name="path">A cluster.yaml; while it cannot be read, nothing is known.</param>
+    /// <param name="path">A cluster.yaml. Lookups return null while the file is unreadable.</param>
     public static Func<string, Schematic?> In(string path) =>
         id => SpecInstallers.ReadAll(path).Select(image => image.ReferenceSchematic).FirstOrDefault(schematic => schematic?.Id == id);
 
-    /// <summary>A schematic that the spec names only by its id cannot be read. It is taken to have all that its nodes need.</summary>
+    /// <summary>
+    /// Returns a substitute for a schematic that the spec names only by id. It is assumed to contain everything that its nodes need.
+    /// </summary>
     internal static Schematic? Assume(string path, string id) =>
         SpecInstallers.ReadAll(path).Where(image => NodeImage.IdIn(image.Reference) == id).ToList() is [_, ..] images
             ? new Schematic

@@ -36,7 +36,7 @@ public static class Base58
             }
         }
 
-        // Each leading 1 is a leading zero byte, no more and no fewer: otherwise the text stands for another length.
+        // Each leading '1' encodes one leading zero byte. If the counts differ, the text does not encode exactly 32 bytes.
         var zeros = key.TakeWhile(value => value == 0).Count();
         return text.TakeWhile(letter => letter == '1').Count() == zeros;
     }

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp;
 
-/// <summary>Counters and limits know four groups (enum slw_group in bpf/solana_xdp.h).</summary>
+/// <summary>The four groups of senders that counters and rate limits distinguish (enum slw_group in bpf/solana_xdp.h).</summary>
 public enum PeerGroup : byte
 {
     /// <summary>Class <see cref="PeerClass.Unknown"/>.</summary>
@@ -12,6 +12,6 @@ public enum PeerGroup : byte
     /// <summary>Class <see cref="PeerClass.Staked"/>.</summary>
     Staked = 2,
 
-    /// <summary>All other classes; the reason says which.</summary>
+    /// <summary>All other classes. The counter's reason identifies the class.</summary>
     Special = 3,
 }

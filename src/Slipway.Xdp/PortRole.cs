@@ -3,19 +3,19 @@ namespace Slipway.Xdp;
 /// <summary>The purpose of a local port (enum slw_role in bpf/solana_xdp.h): a byte per port and protocol in the port table.</summary>
 public enum PortRole : byte
 {
-    /// <summary>Not guarded: passes at once.</summary>
+    /// <summary>An unfiltered port, whose packets always pass.</summary>
     None = 0,
 
     /// <summary>Gossip over UDP.</summary>
     Gossip = 1,
 
-    /// <summary>Shreds by turbine.</summary>
+    /// <summary>Shreds received through Turbine.</summary>
     Tvu = 2,
 
     /// <summary>Transactions over plain UDP, forwarded ones too.</summary>
     Tpu = 3,
 
-    /// <summary>A QUIC server that never dials from this port.</summary>
+    /// <summary>A QUIC server port that never opens outgoing connections.</summary>
     TpuQuic = 4,
 
     /// <summary>Votes over plain UDP.</summary>
@@ -27,15 +27,15 @@ public enum PortRole : byte
     /// <summary>The repair server: requests and pongs.</summary>
     ServeRepair = 7,
 
-    /// <summary>JSON-RPC and its publications, over TCP.</summary>
+    /// <summary>JSON-RPC and its WebSocket subscriptions, over TCP.</summary>
     Rpc = 8,
 
-    /// <summary>QUIC that also dials from this port.</summary>
+    /// <summary>A QUIC port that also opens outgoing connections.</summary>
     Quic = 9,
 
-    /// <summary>Limits only; nothing is known of the content.</summary>
+    /// <summary>A port with unknown content, to which only rate limits apply.</summary>
     Guarded = 10,
 
-    /// <summary>Of no port: later fragments name none, and are limited under this role.</summary>
+    /// <summary>The role under which non-initial IP fragments are rate limited, because they carry no port.</summary>
     Fragment = 11,
 }

@@ -1,27 +1,27 @@
 namespace Slipway.Xdp;
 
 /// <summary>
-/// Why a packet was passed, dropped or quarantined (enum slw_reason in bpf/solana_xdp.h). A reason fixes its verdict: see
-/// <see cref="Reasons"/>. Numbers are those of the counters; gaps are free.
+/// Why a packet was passed, dropped or quarantined (enum slw_reason in bpf/solana_xdp.h). The reason determines the verdict; see
+/// <see cref="Reasons"/>. The values are counter indexes, and gaps are unused.
 /// </summary>
 public enum Reason : byte
 {
-    /// <summary>Neither IPv4 nor IPv6, or no room for their header.</summary>
+    /// <summary>The frame is neither IPv4 nor IPv6, or is too short for the IP header.</summary>
     NotIp = 0,
 
-    /// <summary>The destination is not an own address.</summary>
+    /// <summary>The destination is not one of the node's addresses.</summary>
     NotOurs = 1,
 
-    /// <summary>No TCP or UDP port with a role.</summary>
+    /// <summary>The packet is not for a TCP or UDP port that has a role.</summary>
     NotGuarded = 2,
 
-    /// <summary>A later fragment: it carries no port.</summary>
+    /// <summary>A non-initial IP fragment, which carries no port.</summary>
     FragmentRest = 3,
 
-    /// <summary>Judged and found good.</summary>
+    /// <summary>The packet passed all checks.</summary>
     Accepted = 4,
 
-    /// <summary>TCP beyond the first SYN, QUIC beyond Initial.</summary>
+    /// <summary>A TCP packet after the first SYN, or a QUIC packet after the Initial.</summary>
     Established = 5,
 
     /// <summary>From the operator's addresses.</summary>
@@ -33,13 +33,13 @@ public enum Reason : byte
     /// <summary>To a port of Talos, Kubernetes, etcd, the kubelet or Cilium.</summary>
     ProtectedPort = 8,
 
-    /// <summary>IP version, header length or total length are impossible.</summary>
+    /// <summary>The IP version, header length or total length is invalid.</summary>
     IpHeader = 10,
 
-    /// <summary>IPv6 extension headers: too many, or beyond the packet.</summary>
+    /// <summary>The IPv6 extension headers are too many or extend beyond the packet.</summary>
     Ipv6Chain = 11,
 
-    /// <summary>A source that cannot exist on a wire.</summary>
+    /// <summary>A martian source address, such as loopback or multicast.</summary>
     Martian = 12,
 
     /// <summary>Source equals destination.</summary>
@@ -54,13 +54,13 @@ public enum Reason : byte
     /// <summary>A fragment: Solana never fragments.</summary>
     Fragment = 16,
 
-    /// <summary>UDP or TCP lengths are impossible.</summary>
+    /// <summary>The UDP or TCP length is invalid.</summary>
     L4Length = 17,
 
     /// <summary>Port 0.</summary>
     PortZero = 18,
 
-    /// <summary>UDP from a port below 1024: a reflector.</summary>
+    /// <summary>UDP from a source port below 1024, which indicates a reflection attack.</summary>
     SourcePort = 19,
 
     /// <summary>A combination of TCP flags that no stack sends.</summary>
@@ -72,7 +72,7 @@ public enum Reason : byte
     /// <summary>The gossip message cannot have this size.</summary>
     GossipSize = 23,
 
-    /// <summary>More values or prunes than the protocol has.</summary>
+    /// <summary>The gossip message has more values or prunes than the protocol allows.</summary>
     GossipCount = 24,
 
     /// <summary>A prune whose sender differs from its signer.</summary>
@@ -84,7 +84,7 @@ public enum Reason : byte
     /// <summary>No shred has this variant.</summary>
     ShredVariant = 27,
 
-    /// <summary>A shred's index beyond what a slot holds.</summary>
+    /// <summary>The shred's index exceeds the maximum for a slot.</summary>
     ShredIndex = 28,
 
     /// <summary>A shred of another cluster or fork.</summary>
@@ -96,10 +96,10 @@ public enum Reason : byte
     /// <summary>The repair request cannot have this size.</summary>
     RepairSize = 31,
 
-    /// <summary>The request asks another identity.</summary>
+    /// <summary>The repair request is addressed to another validator identity.</summary>
     RepairRecipient = 32,
 
-    /// <summary>No QUIC packet that a server may meet begins like this.</summary>
+    /// <summary>The QUIC header is not valid for a packet sent to a server.</summary>
     QuicHeader = 33,
 
     /// <summary>A client's Initial shorter than RFC 9000 allows.</summary>
@@ -108,15 +108,15 @@ public enum Reason : byte
     /// <summary>Not a transaction.</summary>
     Transaction = 35,
 
-    /// <summary>Over the limit of its source.</summary>
+    /// <summary>The packet exceeds its source's rate limit.</summary>
     SourceLimit = 36,
 
-    /// <summary>Over the limit of all sources of its group.</summary>
+    /// <summary>The packet exceeds the rate limit that its group shares.</summary>
     ClassLimit = 37,
 
-    /// <summary>As <see cref="SourceLimit"/>, and another CPU takes it.</summary>
+    /// <summary>Like <see cref="SourceLimit"/>, but the packet is redirected to a quarantine CPU.</summary>
     QuarantineSource = 38,
 
-    /// <summary>As <see cref="ClassLimit"/>, and another CPU takes it.</summary>
+    /// <summary>Like <see cref="ClassLimit"/>, but the packet is redirected to a quarantine CPU.</summary>
     QuarantineClass = 39,
 }

@@ -3,15 +3,15 @@ namespace Slipway.Xdp;
 /// <summary>The verdict on a packet (enum slw_verdict in bpf/solana_xdp.h).</summary>
 public enum Verdict : byte
 {
-    /// <summary>Went on, unchanged.</summary>
+    /// <summary>The packet was passed on.</summary>
     Pass = 0,
 
-    /// <summary>Was dropped.</summary>
+    /// <summary>The packet was dropped.</summary>
     Drop = 1,
 
-    /// <summary>Went on, because of observe mode or a silent agent.</summary>
+    /// <summary>The packet would have been dropped, but passed because of observe mode or an expired agent heartbeat.</summary>
     WouldDrop = 2,
 
-    /// <summary>Was handed to another CPU.</summary>
+    /// <summary>The packet was redirected to a quarantine CPU.</summary>
     Quarantine = 3,
 }

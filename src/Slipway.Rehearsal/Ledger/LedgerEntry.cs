@@ -9,7 +9,7 @@ public enum LedgerKind
     /// <summary>A config was accepted; the detail is its mode.</summary>
     Applied,
 
-    /// <summary>A config was judged and not applied: the node has seen it all the same.</summary>
+    /// <summary>A config was validated but not applied. The node still received it.</summary>
     DryRun,
 
     /// <summary>An install on the disk began; the detail is the image.</summary>
@@ -28,13 +28,13 @@ public enum LedgerKind
     /// <summary>MachineStatus.stage changed; the detail is the stage.</summary>
     Stage,
 
-    /// <summary>Bootstrap was accepted; from here until EtcdBootstrapped it is a mere intent.</summary>
+    /// <summary>A Bootstrap call was accepted. etcd has not started until EtcdBootstrapped follows.</summary>
     BootstrapRequested,
 
     /// <summary>A new etcd cluster began on this node. More than one of these in a cluster is a disaster.</summary>
     EtcdBootstrapped,
 
-    /// <summary>The same, with the data of a snapshot.</summary>
+    /// <summary>A new etcd cluster was bootstrapped on this node from a snapshot.</summary>
     EtcdRecovered,
 
     EtcdJoined,
@@ -47,18 +47,18 @@ public enum LedgerKind
 
     Reset,
 
-    /// <summary>An installer came from a client instead of a registry.</summary>
+    /// <summary>An installer image was imported by a client instead of pulled from a registry.</summary>
     ImageImported,
 
     Upgraded,
 
-    /// <summary>An image of Kubernetes was pulled before it was needed; the detail is the image.</summary>
+    /// <summary>A Kubernetes image was pre-pulled; the detail is the image.</summary>
     ImagePulled,
 
-    /// <summary>A part of Kubernetes started on the node; the detail is its name and version.</summary>
+    /// <summary>A Kubernetes component started on the node; the detail is its name and version.</summary>
     KubernetesPartStarted,
 
-    /// <summary>Fewer pods are healthy than a PodDisruptionBudget wants; the detail says how many.</summary>
+    /// <summary>Fewer pods are healthy than a PodDisruptionBudget requires; the detail says how many.</summary>
     BudgetBroken,
 
     Rollback,
@@ -66,7 +66,7 @@ public enum LedgerKind
     /// <summary>Boot took longer than 70 minutes.</summary>
     BootLimit,
 
-    /// <summary>A fault on order struck.</summary>
+    /// <summary>An injected fault was triggered.</summary>
     Fault,
 
     /// <summary>The Kubernetes API of the cluster came up.</summary>
@@ -74,16 +74,16 @@ public enum LedgerKind
 
     KubernetesDown,
 
-    /// <summary>A config that was on trial was taken back.</summary>
+    /// <summary>A config applied in try mode was reverted.</summary>
     TryReverted,
 
     MetaWritten,
 }
 
-/// <summary>One thing that happened to one node.</summary>
+/// <summary>An event on one node.</summary>
 /// <param name="At">Virtual time since the rehearsal began.</param>
-/// <param name="Node">The node's name, or the cluster's endpoint for what concerns no single node.</param>
-/// <param name="Detail">Never a secret.</param>
+/// <param name="Node">The node's name, or the cluster's endpoint for a cluster-wide event.</param>
+/// <param name="Detail">A description of the event. Never contains a secret.</param>
 public sealed record LedgerEntry(TimeSpan At, string Node, LedgerKind Kind, string Detail)
 {
     public override string ToString() => $"{At:hh\\:mm\\:ss\\.f} {Node} {Kind} {Detail}".TrimEnd();

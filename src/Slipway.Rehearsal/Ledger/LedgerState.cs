@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Slipway.Rehearsal;
 
-/// <summary>The record of a rehearsal, in memory and, for tests in other processes, as one JSON object a line in a file.</summary>
+/// <summary>Records a rehearsal's events in memory and, for tests in other processes, in a JSON Lines file.</summary>
 internal sealed class LedgerState : IDisposable
 {
     private readonly Lock _gate = new();
@@ -16,7 +16,7 @@ internal sealed class LedgerState : IDisposable
     {
         _clock = clock;
         _start = clock.GetUtcNow();
-        // Each line goes out whole at once: the reader may look at any moment, and this process may be killed at any moment.
+        // Flush every line, because the file may be read, and this process killed, at any moment.
         _file = path is null
             ? null
             : new StreamWriter(new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))

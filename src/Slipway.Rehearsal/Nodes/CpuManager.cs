@@ -6,8 +6,9 @@ using Slipway.Rehearsal.Kubernetes.Json;
 namespace Slipway.Rehearsal.Nodes;
 
 /// <summary>
-/// Kubelet's CPU manager gives CPUs of their own to the containers of Guaranteed pods that request whole ones. All others share the rest,
-/// with the reserved CPUs (Kubernetes: pkg/kubelet/cm/cpumanager/policy_static.go). This one takes the lowest numbers.
+/// Simulates the kubelet's CPU manager. Containers of Guaranteed pods that request whole CPUs get exclusive CPUs. All other containers
+/// share the rest, including the reserved CPUs (Kubernetes: pkg/kubelet/cm/cpumanager/policy_static.go). The simulation assigns the lowest
+/// CPU numbers first.
 /// </summary>
 internal sealed class CpuManager
 {
@@ -56,7 +57,9 @@ internal sealed class CpuManager
             ["checksum"] = 1353318690,
         }.ToJsonString();
 
-    /// <summary>Tells whether a pod with this spec would get a part of a core, which the option full-pcpus-only forbids.</summary>
+    /// <summary>
+    /// Returns true if a pod with this spec would get only part of a physical core, which the option full-pcpus-only forbids.
+    /// </summary>
     public static bool SplitsCore(JsonNode spec, int threadsPerCore) =>
         IsGuaranteed(spec)
         && spec.Items("initContainers")
@@ -69,7 +72,7 @@ internal sealed class CpuManager
             .Concat(spec.Items("containers"))
             .All(container => Guarantee(container, "cpu") > 0 && Guarantee(container, "memory") > 0);
 
-    /// <summary>Returns the container's limit, or 0 when it requests another amount.</summary>
+    /// <summary>Returns the container's limit, or 0 if its request differs from the limit.</summary>
     private static decimal Guarantee(JsonObject container, string resource)
     {
         var limit = PodRequests.Quantity(container.At("resources", "limits", resource));

@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>Lines that Talos and its installer write to the kernel's log during a boot. Guarded by the world's lock.</summary>
+/// <summary>Lines that Talos and its installer write to the kernel log during a boot. Guarded by the simulation lock.</summary>
 internal sealed class KernelLogState(VirtualClock clock)
 {
     private readonly List<string> _past = [];
@@ -17,6 +17,6 @@ internal sealed class KernelLogState(VirtualClock clock)
 
     public Listener<string> Listen() => _audience.Listen();
 
-    /// <summary>A boot forgets. Its listeners end with their connections.</summary>
+    /// <summary>Clears the log for a new boot. Listeners are left open and end when their connections close.</summary>
     public void Clear() => _past.Clear();
 }

@@ -4,8 +4,8 @@ using System.Threading.Channels;
 namespace Slipway.Rehearsal.Nodes;
 
 /// <summary>
-/// Somebody who is told what happens, in order. Time stands still until what was told has been sent on: or a leap could cut
-/// the connection that the news of it is to go out by.
+/// Delivers events to one subscriber, in order. Virtual time is paused until the subscriber has processed each event, because a time jump
+/// could close the connection before the event is sent.
 /// </summary>
 internal sealed class Listener<T>(VirtualClock clock) : IDisposable
 {
@@ -26,10 +26,10 @@ internal sealed class Listener<T>(VirtualClock clock) : IDisposable
         }
     }
 
-    /// <summary>No more will come; earlier items can still be read.</summary>
+    /// <summary>Stops accepting items. Queued items can still be read.</summary>
     public void Close() => _channel.Writer.TryComplete();
 
-    /// <summary>Nobody reads any more.</summary>
+    /// <summary>Unsubscribes and discards the unread items.</summary>
     public void Dispose()
     {
         _hasLeft = true;
@@ -52,7 +52,7 @@ internal sealed class Listener<T>(VirtualClock clock) : IDisposable
     }
 }
 
-/// <summary>Those who listen to one thing. Guarded by the world's lock, which a listener does not need to leave.</summary>
+/// <summary>The listeners of one event source. Guarded by the simulation lock; a listener can unsubscribe without that lock.</summary>
 internal sealed class Audience<T>(VirtualClock clock)
 {
     private readonly List<Listener<T>> _listeners = [];

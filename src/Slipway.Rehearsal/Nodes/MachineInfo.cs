@@ -5,16 +5,18 @@ using Slipway.Rehearsal.Hardware;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>A machine's identity, and the address at which it answers now.</summary>
-/// <param name="Name">In the rehearsal and its cluster.yaml; the hostname comes from the config.</param>
-/// <param name="Index">From 0, over all nodes.</param>
-/// <param name="Hardware">As the machine itself reports it.</param>
+/// <summary>A machine's identity and its current address.</summary>
+/// <param name="Name">The machine's name in the rehearsal and its cluster.yaml. The hostname comes from the machine config.</param>
+/// <param name="Index">The zero-based index among all nodes.</param>
+/// <param name="Hardware">The hardware as the machine reports it.</param>
 /// <param name="Talos">The version of the image that it boots.</param>
 internal sealed record MachineInfo(string Name, int Index, NodeRole Role, IPAddress Address, NodeHardware Hardware, ReleaseVersion Talos)
 {
-    /// <summary>The address that it has from DHCP.</summary>
+    /// <summary>The machine's DHCP address.</summary>
     public IPAddress Lease { get; } = Address;
 
-    /// <summary>The loopback address that stands for a static one of a real network; null where <see cref="Lease"/> does.</summary>
+    /// <summary>
+    /// The loopback address that represents the machine's static address on a real network, or null if <see cref="Lease"/> represents it.
+    /// </summary>
     public IPAddress? Static { get; init; }
 }

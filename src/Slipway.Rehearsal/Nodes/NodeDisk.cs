@@ -7,24 +7,24 @@ namespace Slipway.Rehearsal.Nodes;
 /// <summary>Node state that survives a power cut.</summary>
 internal sealed record NodeDisk
 {
-    /// <summary>The disk that Talos was installed on; null when it runs from the network or a stick.</summary>
+    /// <summary>The disk that Talos was installed on; null when Talos runs from a network boot or a USB stick.</summary>
     public DiskHardware? System { get; init; }
 
     public string? Image { get; init; }
 
-    /// <summary>Kernel arguments beside Talos' own in the boot entry, as the installer wrote it.</summary>
+    /// <summary>The extra kernel arguments that the installer wrote to the boot entry, without Talos' default arguments.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>Names of the extensions in the image; null when it is from elsewhere and nobody said.</summary>
+    /// <summary>Names of the extensions in the image; null for a custom image whose extensions are unknown.</summary>
     public IReadOnlyList<string>? Extensions { get; init; }
 
-    /// <summary>Version of the filter in the image; null for that of this Slipway.</summary>
+    /// <summary>The packet filter's version in the image; null means the version of this Slipway build.</summary>
     public ReleaseVersion? Filter { get; init; }
 
     /// <summary>systemd-boot's entry for the image.</summary>
     public string? Entry { get; init; }
 
-    /// <summary>Written by an upgrade, and not booted yet.</summary>
+    /// <summary>True if an upgrade wrote the image and it has not booted yet.</summary>
     public bool IsNew { get; init; }
 
     /// <summary>The installed version; null as long as nothing is installed.</summary>
@@ -39,17 +39,21 @@ internal sealed record NodeDisk
     /// <summary>Whether there is etcd data: on the partition ETCD where the config has one, else on EPHEMERAL.</summary>
     public bool EtcdData => Etcd is not null;
 
-    /// <summary>Whose data these are: a member that was away goes back to its own cluster, though another was started since.</summary>
+    /// <summary>
+    /// The etcd cluster that the data belongs to. A restarted member rejoins that cluster even if another was bootstrapped meanwhile.
+    /// </summary>
     public EtcdState? Etcd { get; init; }
 
-    /// <summary>/var/lib/etcd.snapshot: sent for a recovery, and gone after it.</summary>
+    /// <summary>The content of /var/lib/etcd.snapshot, which is uploaded for a recovery and deleted afterwards.</summary>
     public byte[]? EtcdSnapshot { get; init; }
 
     public IReadOnlyDictionary<uint, string> Meta { get; init; } = new Dictionary<uint, string>();
 
-    /// <summary>Talos' own view: it asks only whether a disk has META (Talos: v1alpha1_state.go, Installed).</summary>
+    /// <summary>
+    /// True if Talos considers itself installed. Talos only checks for a META partition (Talos: v1alpha1_state.go, Installed).
+    /// </summary>
     public bool IsInstalled => System is not null;
 
-    /// <summary>The disk has Talos' partitions, and nothing that boots.</summary>
+    /// <summary>True if the disk has Talos' partitions but no bootable image.</summary>
     public bool IsHalfInstalled => IsInstalled && Image is null;
 }

@@ -2,12 +2,12 @@ using Google.Protobuf;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>The last events of one boot and those who listen. Guarded by the world's lock.</summary>
+/// <summary>The recent events of the current boot and their listeners. Guarded by the simulation lock.</summary>
 internal sealed class NodeEventsState(VirtualClock clock)
 {
     private const int Kept = 100;
 
-    /// <summary>Real time: it ends the wait for a listener that never comes.</summary>
+    /// <summary>The longest wait, in real time, for a listener to subscribe.</summary>
     private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(10);
 
     private readonly Queue<NodeEvent> _past = [];
@@ -31,7 +31,7 @@ internal sealed class NodeEventsState(VirtualClock clock)
         _audience.Notify(happened);
     }
 
-    /// <summary>Holds virtual time until the next listener comes, or its caller is gone.</summary>
+    /// <summary>Pauses virtual time until the next listener subscribes or the caller disconnects.</summary>
     public void HoldTimeForNextListener(CancellationToken callerGone)
     {
         _hold?.Dispose();
@@ -45,7 +45,7 @@ internal sealed class NodeEventsState(VirtualClock clock)
         return _audience.Listen();
     }
 
-    /// <summary>A boot forgets; its listeners hear no more.</summary>
+    /// <summary>Clears the events and closes the listeners for a new boot.</summary>
     public void Clear()
     {
         _past.Clear();

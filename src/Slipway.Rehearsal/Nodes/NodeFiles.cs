@@ -3,10 +3,13 @@ using Slipway.Rehearsal.Files;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>Files of a rehearsed node that Read gives out, and the kernel settings behind them.</summary>
+/// <summary>The files that a rehearsed node serves through the Read API, and the kernel settings they are based on.</summary>
 internal static class NodeFiles
 {
-    /// <summary>Talos' own settings and the config's, by the ids of their resources: <c>proc.sys.</c> or <c>sys.</c> and the key.</summary>
+    /// <summary>
+    /// Lists Talos' default kernel parameters and those from the config. Each resource id is <c>proc.sys.</c> or <c>sys.</c> followed by
+    /// the key.
+    /// </summary>
     public static IEnumerable<(string Id, string Value, string Default)> KernelParams(RehearsedNode node)
     {
         var sysctls = TalosKernel.Sysctls(node.Traits.Version);
@@ -21,7 +24,8 @@ internal static class NodeFiles
     }
 
     /// <summary>
-    /// Talos' own arguments and those of the boot entry; merging groups those of one name (siderolabs/go-procfs). The firmware's follow.
+    /// Builds the kernel command line from Talos' default arguments, the boot entry's and finally the firmware's. Merging the first two
+    /// groups arguments of the same name (siderolabs/go-procfs).
     /// </summary>
     public static string Cmdline(RehearsedNode node)
     {
@@ -43,6 +47,6 @@ internal static class NodeFiles
 
     public static string Platform(RehearsedNode node) => Cmdline(node).Split(' ')[0].Split('=')[1];
 
-    /// <summary>Null for what is not there.</summary>
+    /// <summary>Returns the file's content, or null if the file does not exist.</summary>
     public static string? Read(RehearsedNode node, string path) => NodeTree.Render(node, path).GetValueOrDefault(path);
 }

@@ -2,9 +2,9 @@ using Slipway.Rehearsal.Configs;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>A process: one for each running service and each control plane pod. Other pods are not known here.</summary>
-/// <param name="Namespace">containerd's, for a process in a container; null for others.</param>
-/// <param name="Id">Of its container.</param>
+/// <summary>A simulated process. There is one for each running service and each control plane pod; other pods have none.</summary>
+/// <param name="Namespace">The containerd namespace, or null if the process does not run in a container.</param>
+/// <param name="Id">The container id.</param>
 /// <param name="Ports">TCP ports that it listens on.</param>
 internal sealed record NodeProcess(int Pid, string Name, string? Namespace, string Id, string Image, DateTimeOffset Started, uint[] Ports)
 {
@@ -15,7 +15,7 @@ internal sealed record NodeProcess(int Pid, string Name, string? Namespace, stri
 
     private const string Pods = "k8s.io";
 
-    /// <summary>Call with the gate held.</summary>
+    /// <summary>Lists the node's processes. The caller must hold the simulation lock.</summary>
     public static IReadOnlyList<NodeProcess> List(RehearsedNode node) =>
         [
             // auditd and syslogd are parts of machined, which is the first process.

@@ -19,17 +19,17 @@ internal enum MachineStage
 /// <summary>The server that listens on port 50000.</summary>
 internal enum ApiPresence
 {
-    /// <summary>Nobody.</summary>
+    /// <summary>No server is listening.</summary>
     Away,
 
-    /// <summary>Under a certificate of the node's own making, asking for none.</summary>
+    /// <summary>The maintenance API, which has a self-signed certificate and requires no client certificate.</summary>
     Maintenance,
 
-    /// <summary>Under the cluster's CA, asking for a client certificate of it.</summary>
+    /// <summary>The regular API. Its certificate and the required client certificate are signed by the cluster's CA.</summary>
     Cluster,
 }
 
-/// <summary>Modes of ApplyConfiguration, with the numbers of the wire.</summary>
+/// <summary>Modes of ApplyConfiguration, with their protobuf values.</summary>
 internal enum ApplyMode
 {
     Reboot = 0,
@@ -39,7 +39,7 @@ internal enum ApplyMode
     Try = 4,
 }
 
-/// <summary>Phases of UnattendedInstallStatus (Talos 1.14); older nodes go through the middle ones only.</summary>
+/// <summary>Phases of UnattendedInstallStatus (Talos 1.14). Nodes with an older Talos use only some of these phases.</summary>
 internal enum InstallPhase
 {
     None,
@@ -60,7 +60,7 @@ internal sealed class ServiceState(string id)
     /// <summary>Such as <c>Preparing</c>, <c>Waiting</c>, <c>Running</c>, <c>Finished</c>.</summary>
     public string State { get; private set; } = "Initialized";
 
-    /// <summary>Null when nothing is known of it, as for services without a health check.</summary>
+    /// <summary>The health check result; null if it is unknown, as for services without a health check.</summary>
     public bool? Healthy { get; private set; }
 
     public DateTimeOffset ChangedAt { get; private set; }
@@ -82,18 +82,18 @@ internal sealed class ServiceState(string id)
     }
 }
 
-/// <summary>One of Kubernetes' control plane pods: as Talos defines it, and what became of it in the kubelet.</summary>
-/// <param name="Settings">Text that changes with whatever Talos renders into the pod.</param>
+/// <summary>A control plane static pod: its definition by Talos and its state in the kubelet.</summary>
+/// <param name="Settings">Text that changes whenever the pod spec that Talos renders changes.</param>
 /// <param name="Defined">When Talos last changed the definition.</param>
 internal sealed record StaticPod(string Name, string Settings, int Revision, DateTimeOffset Defined)
 {
-    /// <summary>As of this definition: the node's config may be ahead of it for a moment.</summary>
+    /// <summary>The image in this definition. The node's config may briefly name a newer image.</summary>
     public string? Image { get; init; }
 
     /// <summary>When its container started; null while none runs.</summary>
     public DateTimeOffset? Started { get; init; }
 
-    /// <summary>Why its container does not stay up; null when it does, or has not started yet.</summary>
+    /// <summary>Why the container keeps exiting; null if it is running or has not started yet.</summary>
     public string? Problem { get; init; }
 }
 
@@ -103,7 +103,9 @@ internal sealed record NodeEvent(long Number, DateTimeOffset At, string ActorId,
 {
     private const string Digits = "0123456789abcdefghijklmnopqrstuv";
 
-    /// <summary>In the form of Talos' ids (github.com/rs/xid): 96 bits that begin with the second, so that they sort by time.</summary>
+    /// <summary>
+    /// The event id in Talos' format (github.com/rs/xid): 96 bits that start with the Unix time in seconds, so ids sort by time.
+    /// </summary>
     public string Id
     {
         get

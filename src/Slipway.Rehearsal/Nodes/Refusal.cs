@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>Why a node does not do what it is asked; the numbers are those of gRPC.</summary>
+/// <summary>The gRPC status codes with which a node rejects a call.</summary>
 internal enum RefusalCode
 {
     Unknown = 2,
@@ -15,7 +15,7 @@ internal enum RefusalCode
     Unavailable = 14,
 }
 
-/// <summary>A node's refusal of a call.</summary>
+/// <summary>The error with which a node rejects a call.</summary>
 internal sealed class Refusal(RefusalCode code, string text) : Exception(text)
 {
     public RefusalCode Code { get; } = code;

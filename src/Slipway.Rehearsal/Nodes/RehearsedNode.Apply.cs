@@ -8,7 +8,7 @@ namespace Slipway.Rehearsal.Nodes;
 /// <content>ApplyConfiguration: the rules of each version, in and outside maintenance.</content>
 internal sealed partial class RehearsedNode
 {
-    /// <summary>How long a config stays on trial unless the call says otherwise (Talos constants.ConfigTryTimeout).</summary>
+    /// <summary>The default timeout of try mode (Talos constants.ConfigTryTimeout).</summary>
     private static readonly TimeSpan s_defaultTrial = TimeSpan.FromMinutes(1);
 
     private static readonly string[] s_networkKinds =
@@ -51,7 +51,8 @@ internal sealed partial class RehearsedNode
 
             if (mode != ApplyMode.Try)
             {
-                // Talos does so before it looks at anything else, and for a dry run too: what is on trial stays in force, unsaved.
+                // Talos cancels the try mode timer before any other check, even for a dry run. The tried config stays active but is not
+                // saved.
                 CancelTrial();
             }
 
@@ -100,7 +101,7 @@ internal sealed partial class RehearsedNode
         Write(LedgerKind.Applied, $"maintenance {mode}");
         if (config.IsComplete)
         {
-            // The answer goes out first; then the port's life in maintenance ends.
+            // Send the response before the maintenance API shuts down.
             After(TimeSpan.FromSeconds(1), () => LeaveMaintenance(config, trial: mode == ApplyMode.Try));
         }
 
@@ -125,7 +126,7 @@ internal sealed partial class RehearsedNode
         SetStage(MachineStage.Booting);
         if (_disk.IsInstalled)
         {
-            // Talos is on the disk and only its STATE was wiped: the config is saved and the machine boots on.
+            // Talos is installed and only STATE was wiped, so the config is saved and the boot continues.
             _disk = _disk with { Config = config.Text };
         }
         else if (config.Install is not null || config.UnattendedInstall is not null)
@@ -205,12 +206,12 @@ internal sealed partial class RehearsedNode
     private void StartTrial(NodeConfig config, TimeSpan length)
     {
         _trial?.Dispose();
-        // Of two trials in a row, the second goes back to the first (RollbackToConfigAfter).
+        // After two applies in try mode, the second reverts to the config of the first (RollbackToConfigAfter).
         _beforeTrial = _active;
         CutOffBy(config);
         _active = config;
         ConfigChanged();
-        // Time does not leap to the end of a trial by itself: checking and confirming it takes no virtual time.
+        // Virtual time does not jump to the try mode timeout, because checking and confirming the config take no virtual time.
         var boot = _boots;
         _trial = _simulation.ClientsClock?.CreateTimer(_ => RunIf(boot, EndTrial), null, length, Timeout.InfiniteTimeSpan)
             ?? AfterLimit(length, EndTrial);
@@ -233,7 +234,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// By its own fault, or on order: nobody reaches the node as long as it has this network. The answer to the call still goes out.
+    /// Makes the node unreachable if the config changes the network and is broken, or a NetworkCutsOff fault is injected. The response to
+    /// the call is still sent.
     /// </summary>
     private void CutOffBy(NodeConfig config)
     {
@@ -271,7 +273,7 @@ internal sealed partial class RehearsedNode
             _ => "The config is applied in 'try' mode and will be automatically reverted back",
         };
 
-    /// <summary>Up to Talos 1.13: whether a config differs from the active one only in what takes effect at once.</summary>
+    /// <summary>Returns true if the configs differ only in fields that need no reboot. Used up to Talos 1.13.</summary>
     private static bool TakesEffectAtOnce(NodeConfig before, NodeConfig after) =>
         YamlPaths.Canonical(before.Main, ApplyCost.LivePaths.Contains) == YamlPaths.Canonical(after.Main, ApplyCost.LivePaths.Contains);
 
@@ -290,5 +292,5 @@ internal sealed partial class RehearsedNode
 }
 
 /// <param name="Mode">The mode applied, which for AUTO is decided by the node.</param>
-/// <param name="Details">For people; a dry run puts its diff here, secrets and all.</param>
+/// <param name="Details">Human-readable details. For a dry run they contain the diff, including secrets.</param>
 internal sealed record ApplyAnswer(IReadOnlyList<string> Warnings, ApplyMode Mode, string Details);

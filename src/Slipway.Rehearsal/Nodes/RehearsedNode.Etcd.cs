@@ -10,22 +10,22 @@ internal sealed partial class RehearsedNode
     private EtcdState? _etcd;
     private bool _bootstrapIntent;
 
-    /// <summary>A control plane that has no etcd data and was not told to begin: it wants to join.</summary>
+    /// <summary>True for a control plane that has no etcd data, was not bootstrapped and is waiting to join.</summary>
     public bool WaitsForEtcd { get; private set; }
 
     public EtcdState? Etcd => _etcd;
 
-    /// <summary>The cluster in which this node is a learner; null if it is none.</summary>
+    /// <summary>The etcd cluster in which this node is a learner, or null if the node is not a learner.</summary>
     public EtcdState? LearnsFrom => WaitsForEtcd && Cluster?.Etcd is { } etcd && etcd.Learner?.Node == this ? etcd : null;
 
-    /// <summary>Whether the other node's firewall takes connections from this one.</summary>
+    /// <summary>Whether the other node's firewall accepts connections from this node.</summary>
     public bool Reaches(RehearsedNode other, int port) => other.Active is not { } config || NodeFirewall.Admits(config, Info.Address, port);
 
     /// <summary>
-    /// Bootstrap, with its preconditions in Talos' order (v1alpha1_server.go). The intent is kept in memory only: a reboot
-    /// before etcd has written its data loses it, and nobody is told.
+    /// Handles Bootstrap, checking the preconditions in Talos' order (v1alpha1_server.go). The request is kept only in memory, so it is
+    /// lost without an error if the node reboots before etcd has written its data.
     /// </summary>
-    /// <param name="recovers">From the snapshot of <see cref="ReceiveEtcdSnapshot"/>.</param>
+    /// <param name="recovers">True to recover from the snapshot uploaded with <see cref="ReceiveEtcdSnapshot"/>.</param>
     public void Bootstrap(bool recovers = false, bool skipsHash = false)
     {
         lock (_simulation.Gate)
@@ -67,8 +67,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// Lists the members, which needs a leader. Talos sends a query that is not local to a random control plane (v1alpha1_server.go,
-    /// EtcdMemberList). Here it reaches the learner whenever there is one.
+    /// Lists the etcd members, which requires a leader. Talos forwards a non-local query to a random control plane (v1alpha1_server.go,
+    /// EtcdMemberList). The simulation picks the learner if there is one.
     /// </summary>
     /// <exception cref="Refusal">No member runs here, or there is no quorum.</exception>
     public IReadOnlyList<EtcdMembership> EtcdMembers(bool local = true)
@@ -87,7 +87,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>By a fault, or since its member was removed while it ran.</summary>
+    /// <summary>True if etcd keeps exiting, because of an injected fault or because its member was removed while running.</summary>
     public bool EtcdExits => _etcd is { } etcd && (!etcd.Running.Contains(this) || Has(Misconfiguration.EtcdExits));
 
     /// <summary>Returns the node's etcd, or throws the error that Talos returns when etcd is unavailable.</summary>
@@ -131,7 +131,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>The database on the disk, whether or not etcd runs. It is a snapshot without the checksum.</summary>
+    /// <summary>Returns the etcd database file, whether or not etcd is running. The file equals a snapshot without the checksum.</summary>
     public byte[] CopyEtcdDatabase()
     {
         lock (_simulation.Gate)
@@ -157,7 +157,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>Keeps it for a bootstrap that recovers; nobody looks at it before.</summary>
+    /// <summary>Stores the snapshot for a bootstrap with recovery. The snapshot is not validated until then.</summary>
     public void ReceiveEtcdSnapshot(byte[] snapshot)
     {
         lock (_simulation.Gate)
@@ -180,7 +180,7 @@ internal sealed partial class RehearsedNode
             _etcd = null;
             Service("etcd", "Finished", "left the cluster", null);
 
-            // The API server of a control plane asks the etcd beside it, and stops without it.
+            // An API server uses the etcd on its own node and stops without it.
             Cluster!.ApiServerDown(this);
         }
     }
@@ -197,7 +197,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// Changes of the members need a leader, and etcd protects its quorum. Talos passes its errors on without their codes.
+    /// Removes a member, unless there is no leader or the removal would break quorum. Talos forwards etcd's errors without their status
+    /// codes.
     /// </summary>
     private void Remove(EtcdState etcd, EtcdMembership member, string call)
     {
@@ -215,7 +216,7 @@ internal sealed partial class RehearsedNode
         Write(LedgerKind.EtcdLeft, member.Hostname);
     }
 
-    /// <summary>The cluster took this node in; called under the lock.</summary>
+    /// <summary>Called under the simulation lock when this node has joined the etcd cluster.</summary>
     public void JoinedEtcd(EtcdState etcd)
     {
         Write(LedgerKind.EtcdJoined);
@@ -233,7 +234,7 @@ internal sealed partial class RehearsedNode
     {
         if (_disk.Etcd is { } etcd)
         {
-            // A member that comes back finds its data and its peers.
+            // A restarted member rejoins its cluster with its existing data.
             After(Takes(3, 8, "etcd-return"), () =>
             {
                 Cluster!.EtcdUp(etcd, this);
@@ -259,7 +260,7 @@ internal sealed partial class RehearsedNode
         {
             if (EtcdSnapshot.Problem(_disk.EtcdSnapshot, skipsHash) is { } problem)
             {
-                // The call was answered long ago. The service stays so until the next call.
+                // The Bootstrap call has already returned success. The service stays failed until the next Bootstrap call.
                 _bootstrapIntent = false;
                 Service("etcd", "Failed", $"Failed to run pre stage: {problem}", null);
                 return;
@@ -283,7 +284,7 @@ internal sealed partial class RehearsedNode
         BeginStaticPods();
     }
 
-    /// <summary>There is an API to register with; called under the lock.</summary>
+    /// <summary>Called under the simulation lock when the Kubernetes API becomes available, so that the kubelet registers.</summary>
     public void KubernetesAppeared()
     {
         if (_services.TryGetValue("kubelet", out var kubelet) && kubelet.IsUp && _active is { } config)

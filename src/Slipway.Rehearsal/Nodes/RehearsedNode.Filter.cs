@@ -6,23 +6,23 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>The service of the packet filter, and how Talos gives it its files.</content>
+/// <content>The packet filter's extension service, and how Talos mounts its config files.</content>
 internal sealed partial class RehearsedNode
 {
     private YamlNode? _filterDocument;
 
-    /// <summary>The newest process of this boot; null when there was none.</summary>
+    /// <summary>The most recent agent process of this boot; null if none has started.</summary>
     public SimulatedAgent? FilterAgent { get; private set; }
 
-    /// <summary>Whether a validator listened on the node when the agent's files were last asked for.</summary>
+    /// <summary>Whether a validator was listening on the node when the agent's files were last read.</summary>
     public bool HasValidator { get; set; }
 
-    /// <summary>Makes the agent behave as those up to version 0.3.1, from its next start on.</summary>
+    /// <summary>Makes the agent behave like version 0.3.1 or older, from its next start.</summary>
     public bool HasOldFilterAgent { get; set; }
 
     /// <summary>
-    /// Talos restarts the service when its document changes or goes, but leaves a running one alone when the document is new (Talos:
-    /// controllers/runtime/extension_service.go, handleRestart).
+    /// Talos restarts the service when its config document changes or is removed. Adding the document does not restart a running service
+    /// (Talos: controllers/runtime/extension_service.go, handleRestart).
     /// </summary>
     private void FilterMayChange()
     {
@@ -39,8 +39,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// Files are mounted only at a start. The container's overlay lasts until a reboot, and keeps the empty mount point of an earlier
-    /// start (Talos: system/services/extension.go).
+    /// Starts or stops the simulated agent. Config files are mounted only at startup. The container's overlay lasts until a reboot, so a
+    /// removed file leaves an empty mount point (Talos: system/services/extension.go).
     /// </summary>
     private void FilterServiceChanged(bool runs)
     {

@@ -4,10 +4,10 @@ using Slipway.Rehearsal.Resources;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>What a former system left on the disks, and what the hardware needs of an image.</content>
+/// <content>Partitions and RAID arrays left by a previous operating system, and the hardware's requirements for the image.</content>
 internal sealed partial class RehearsedNode
 {
-    /// <summary>The arrays that run. An older Talos starts none, and may have overwritten a member.</summary>
+    /// <summary>The assembled RAID arrays. Older Talos versions assemble none, and may have overwritten a member disk.</summary>
     public IEnumerable<RaidArray> Arrays =>
         Info.Hardware.Arrays.Where(array =>
             Traits.AssemblesArrays
@@ -38,7 +38,9 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>Wipes what another system left. It refuses as Talos does (internal/app/storaged/server.go).</summary>
+    /// <summary>
+    /// Wipes the data of a previous operating system from a disk. Rejects the same requests as Talos (internal/app/storaged/server.go).
+    /// </summary>
     public void WipeDisk(string device)
     {
         lock (_simulation.Gate)
@@ -79,7 +81,9 @@ internal sealed partial class RehearsedNode
     private bool TakesVolume(DiskHardware disk) =>
         disk == _disk.System || (disk is { OldPartitions: 0, OldSignature: "" } && FindArrayOn(disk) is null);
 
-    /// <summary>Says why the installed system never answers; null when it does. The boot medium fits the machine.</summary>
+    /// <summary>
+    /// Returns why the installed system cannot boot or be reached, or null if it can. The boot medium is assumed to work on the machine.
+    /// </summary>
     private string? FindBootProblem() =>
         Booted.Image switch
         {

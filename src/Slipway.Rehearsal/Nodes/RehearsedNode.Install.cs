@@ -8,7 +8,7 @@ using Slipway.Talos.Wire.Machine;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>Putting Talos on the disk.</content>
+/// <content>Installing Talos to disk.</content>
 internal sealed partial class RehearsedNode
 {
     public InstallPhase Install { get; private set; } = InstallPhase.None;
@@ -38,14 +38,15 @@ internal sealed partial class RehearsedNode
     private readonly HashSet<Misconfiguration> _struck = [];
     private int _failedInstalls;
 
-    /// <summary>Up to 1.13: the install sequence owns the machine, and a reboot ends it.</summary>
+    /// <summary>Installs as Talos 1.13 and older do: only the install sequence runs, and it ends with a reboot.</summary>
     private void InstallThenReboot(NodeConfig config)
     {
         _active = config;
         TakeAddress();
         ConfigChanged();
         SetStage(MachineStage.Installing);
-        // 1.13 goes on answering, under the cluster's certificates; before, nothing answers until the next boot.
+        // Talos 1.13 serves its API during the install, with the cluster's certificates. Older versions are unreachable until the next
+        // boot.
         SetApi(Traits.MaintenanceIsReader && config.IsControlPlane ? ApiPresence.Cluster : ApiPresence.Away);
         if (Traits.MaintenanceIsReader && !config.IsControlPlane)
         {
@@ -57,13 +58,14 @@ internal sealed partial class RehearsedNode
         PublishSequence("install", SequenceEvent.Types.Action.Start);
         RunInstall(config, () =>
         {
-            // The last task reboots by returning an error, so an install that went well reads as failed too (runtime/errors.go).
+            // The last task triggers the reboot by returning an error, so a successful install is also reported as failed
+            // (runtime/errors.go).
             FailInstallSequence(phase: 8, "unix.Reboot(4321fedc)");
             BeginReboot("reboot", "after install", "");
         });
     }
 
-    /// <summary>From 1.14: the node boots on at once and installs beside.</summary>
+    /// <summary>Installs as Talos 1.14 and later do: the boot continues while the install runs in the background.</summary>
     private void InstallInBackground(NodeConfig config)
     {
         Install = InstallPhase.Pending;
@@ -124,7 +126,10 @@ internal sealed partial class RehearsedNode
 
     private bool StrikesOnce(Misconfiguration fault) => Has(fault) && _struck.Add(fault);
 
-    /// <summary>The next attempt of 1.14 finds META, and calls the machine installed (controllers/runtime/unattended_install.go).</summary>
+    /// <summary>
+    /// Fails the install after partitioning. On its next attempt, Talos 1.14 finds META and reports the machine as installed
+    /// (controllers/runtime/unattended_install.go).
+    /// </summary>
     private void StopAfterPartitioning(DiskHardware target, NodeConfig? saved)
     {
         _disk = _disk with { System = target, Config = saved?.Text };
@@ -137,7 +142,10 @@ internal sealed partial class RehearsedNode
         });
     }
 
-    /// <summary>For 20 minutes, without an event; the same error is logged once (Talos: internal/pkg/containers/image/image.go).</summary>
+    /// <summary>
+    /// Retries a failing pull for 20 minutes, as Talos does. No event is published, and a repeated error is logged only once (Talos:
+    /// internal/pkg/containers/image/image.go).
+    /// </summary>
     private void RetryPull(string image, Action<string> giveUp)
     {
         var problem = $"failed to pull image \"{image}\": failed to resolve reference \"{image}\": 503 Service Unavailable";
@@ -180,7 +188,7 @@ internal sealed partial class RehearsedNode
 
         if (Traits.AppliesWithoutReboot)
         {
-            // The controller returned an error, and the runtime starts it anew, later each time and after a minute at most.
+            // The runtime restarts a failed controller with a backoff of up to one minute.
             After(Takes(1, 60, "install-retry"), again);
         }
         else
@@ -192,7 +200,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>Talos tells the error in an event of its own, after the sequence's end (v1alpha1_controller.go, Run).</summary>
+    /// <summary>Talos reports the error in a separate event after the sequence has stopped (v1alpha1_controller.go, Run).</summary>
     private void FailInstallSequence(int phase, string problem)
     {
         PublishSequence("install", SequenceEvent.Types.Action.Stop);
@@ -201,7 +209,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// Another name than the entry that is there (Talos: bootloader/sdboot, generateNextUKIName; up to 1.11 without a number).
+    /// Returns a boot entry name that differs from the existing entry's (Talos: bootloader/sdboot, generateNextUKIName). Talos 1.11 and
+    /// older add no numeric suffix.
     /// </summary>
     private static string EntryFor(ReleaseVersion version, string? former)
     {
@@ -219,10 +228,10 @@ internal sealed partial class RehearsedNode
             : null;
 
     /// <summary>
-    /// The boot entry's kernel arguments besides Talos' own: GRUB's takes them from the config, unless that says that the
-    /// image's count (Talos: cmd/installer/cmd/installer/install.go).
+    /// Returns the boot entry's extra kernel arguments. With GRUB they come from the config, unless the config selects the image's
+    /// arguments (Talos: cmd/installer/cmd/installer/install.go).
     /// </summary>
-    /// <param name="config">Null for an installer that is never shown one: from 1.13 on LifecycleService goes by the image.</param>
+    /// <param name="config">Null if the installer receives no config. From Talos 1.13, LifecycleService uses only the image.</param>
     private IReadOnlyList<string> ArgumentsOf(string image, NodeConfig? config) =>
         Info.Hardware.Bios && config is { Install: not null, UnattendedInstall: null, KernelArgumentsFromImage: false }
             ? config.KernelArguments
@@ -230,10 +239,13 @@ internal sealed partial class RehearsedNode
                 ?? _simulation.InstallerArguments?.Invoke(_imported.GetValueOrDefault(image, image))
                 ?? [];
 
-    /// <summary>Null for an image from elsewhere than the image factory.</summary>
+    /// <summary>Returns the image's schematic, or null if the image is not from an Image Factory.</summary>
     private Schematic? SchematicOf(string image) => NodeImage.IdIn(image) is { } id ? _simulation.SchematicOf(id) : null;
 
-    /// <summary>A factory makes an image when it is asked for one, of what it was told under that id.</summary>
+    /// <summary>
+    /// Returns false for an Image Factory image with an unknown schematic id, because the factory builds images on demand from the
+    /// schematic.
+    /// </summary>
     private bool CanBeHad(string image) => NodeImage.IdIn(image) is null || SchematicOf(image) is not null;
 
     /// <summary>Schematic of the image that runs; null when no image factory made it.</summary>
@@ -245,12 +257,15 @@ internal sealed partial class RehearsedNode
             _ => null,
         };
 
-    /// <summary>Whether the image that runs is more than the stock one, and so may carry extensions.</summary>
+    /// <summary>Whether the running image is a custom image, which may contain extensions.</summary>
     private bool HasOwnImage => Booted.Image is { } image && !IsStock(image);
 
     private IReadOnlyList<string>? ExtensionsIn(string image) => ListedIn(image) is { } listed ? [.. listed.Union(AssumedIn(image))] : null;
 
-    /// <summary>A user's own image is taken to have the services that the config speaks of. Of the filter, the spec tells.</summary>
+    /// <summary>
+    /// Lists the extensions that a custom image is assumed to contain: every service that the config configures. The packet filter is
+    /// excluded because the spec says whether the image has it.
+    /// </summary>
     private IEnumerable<string> AssumedIn(string image)
     {
         var isKnown = SchematicOf(image) is { } schematic ? schematic.Id == NodeImage.IdIn(image) : IsStock(image);
@@ -303,8 +318,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// Extensions are in the image that runs; a stock image has none, whatever the config says of their services, and an own
-    /// one of which nobody said anything those that the config speaks of.
+    /// The extensions in the running image. A stock image has none, even if the config configures their services. A custom image with
+    /// unknown content is assumed to have every configured service.
     /// </summary>
     public IReadOnlyList<string> ExtensionNames =>
         Has(Misconfiguration.NoExtension) ? []

@@ -9,14 +9,14 @@ namespace Slipway.Rehearsal.Nodes;
 /// <content>Power, boot, reboot.</content>
 internal sealed partial class RehearsedNode
 {
-    /// <summary>Boot has to be through by then, or the node reboots (Talos pkg/machinery/constants, BootTimeout).</summary>
+    /// <summary>The node reboots if the boot takes longer than this (Talos pkg/machinery/constants, BootTimeout).</summary>
     public static TimeSpan BootTimeout { get; } = TimeSpan.FromMinutes(70);
 
     private ITimer? _bootLimit;
     private bool _rebootRequested;
     private bool _powerCycles;
 
-    /// <summary>Switches the machine on. It is in maintenance at once when its disk holds no config.</summary>
+    /// <summary>Powers the machine on. Without a config on disk, the machine enters maintenance mode immediately.</summary>
     public void PowerOn()
     {
         lock (_simulation.Gate)
@@ -40,7 +40,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>As if the plug was pulled, and put in again after a while.</summary>
+    /// <summary>Cuts the power and restores it after the given time.</summary>
     public void PowerCut(TimeSpan off)
     {
         lock (_simulation.Gate)
@@ -178,7 +178,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>They run in maintenance mode too (Talos: v1alpha1_sequencer.go, Initialize).</summary>
+    /// <summary>Starts the services that also run in maintenance mode (Talos: v1alpha1_sequencer.go, Initialize).</summary>
     private void StartEarlyServices()
     {
         foreach (var id in (string[])["udevd", "machined", "auditd", "syslogd", "containerd"])
@@ -203,7 +203,7 @@ internal sealed partial class RehearsedNode
 
         SetStage(MachineStage.Maintenance);
 
-        // A boot medium brings its network with it.
+        // Only an installed system can be left without an address. A boot medium has its own network settings.
         if (Booted.Image is not null && _wayIn?.IsOpen(this) == false)
         {
             Write(LedgerKind.Fault, $"has no address: its config is gone, and neither DHCP nor META gives one on {_wayIn.Path}");
@@ -247,7 +247,7 @@ internal sealed partial class RehearsedNode
             return;
         }
 
-        // A worker has no CA key: its certificate comes from a control plane's trustd, and it cannot answer before.
+        // A worker has no CA key, so apid cannot start until a control plane's trustd has issued its certificate.
         Service("apid", "Waiting", "Waiting for api certificates", null);
         var boot = _boots;
         Cluster!.Trustd.RequestCertificate(() => RunIf(boot, AnswerForCluster));
@@ -290,7 +290,7 @@ internal sealed partial class RehearsedNode
         });
     }
 
-    /// <summary>Boot is through when every service is up; the Kubernetes node need not be Ready for that.</summary>
+    /// <summary>Completes the boot once every service is up. The Kubernetes node need not be Ready.</summary>
     private void CheckBootDone()
     {
         if (

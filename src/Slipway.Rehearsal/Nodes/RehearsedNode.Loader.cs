@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>Which system a boot starts: one of the disk's two, or that of the boot medium.</content>
+/// <content>Selects the system to boot: one of the disk's two boot entries, or the boot medium.</content>
 internal sealed partial class RehearsedNode
 {
     /// <summary>The entry that Talos reads from systemd-boot's variables (Talos: controllers/runtime/booted_entry.go).</summary>
@@ -21,7 +21,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>An ISO has a systemd-boot of its own.</summary>
+    /// <summary>Returns the system on the boot medium. An ISO has its own systemd-boot, and therefore a boot entry.</summary>
     private NodeDisk LoadMedium()
     {
         NodeDisk plain = Has(Misconfiguration.BootsFromIso)
@@ -37,7 +37,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// An image that does not start costs a boot more: the next one is from the former entry (Talos: bootloader, Revert).
+    /// Selects the boot entry on the disk. If a new image fails to start, Talos reboots into the previous entry (Talos: bootloader,
+    /// Revert).
     /// </summary>
     /// <returns>Null if the disk has no system.</returns>
     private NodeDisk? BootDisk()

@@ -6,10 +6,13 @@ using Slipway.Rehearsal.Resources;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>The NICs refuse what <see cref="NicDriver"/> says of their driver.</content>
+/// <content>Simulates the limits that <see cref="NicDriver"/> lists for each NIC's driver.</content>
 internal sealed partial class RehearsedNode
 {
-    /// <summary>In safe mode a NIC has one queue and refuses XDP. No boot medium has the firmware.</summary>
+    /// <summary>
+    /// True if the NIC is in safe mode for lack of firmware, which no boot medium includes. In safe mode a NIC has one queue and rejects
+    /// XDP.
+    /// </summary>
     public bool IsNicInSafeMode => LacksNicFirmware && DriverOf(Info.Hardware.Links[0]).Otherwise == WithoutFirmware.SafeMode;
 
     public bool AreQueuesLocked =>
@@ -21,7 +24,7 @@ internal sealed partial class RehearsedNode
     public NicDriver DriverOf(LinkHardware link) =>
         NicDriver.Find(Has(Misconfiguration.OldDriver) ? "ixgbe" : link.Driver) ?? new(link.Driver);
 
-    /// <summary>Says why a NIC refuses an XDP program now; null when it takes the program.</summary>
+    /// <summary>Returns why the NIC would currently reject an XDP program, or null if it accepts the program.</summary>
     public string? FindXdpRefusal(LinkHardware link, XdpProgram program = XdpProgram.WithFragments)
     {
         if (IsNicInSafeMode)

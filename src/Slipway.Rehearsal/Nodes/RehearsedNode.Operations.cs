@@ -33,9 +33,13 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <param name="graceful">Leaves etcd first, which hangs on the last or a broken member and so is refused here.</param>
+    /// <param name="graceful">
+    /// True to leave etcd first. On Talos that hangs for the last member or a broken member; the simulation rejects the call instead.
+    /// </param>
     /// <param name="labels">Partitions to wipe; empty wipes the whole system disk.</param>
-    /// <param name="disks">Other disks to wipe, by their paths. The ledger of events names them: nothing else is on them here.</param>
+    /// <param name="disks">
+    /// Paths of other disks to wipe. They hold no simulated data, so the wipe is only recorded in the event ledger.
+    /// </param>
     public string Reset(bool graceful, bool reboot, IReadOnlyList<string> labels, IReadOnlyCollection<string>? disks = null)
     {
         lock (_simulation.Gate)
@@ -97,7 +101,7 @@ internal sealed partial class RehearsedNode
                 Extensions = previous.Extensions,
                 Filter = previous.Filter,
                 IsNew = previous.IsNew,
-                // The entries change places, so the next rollback goes back.
+                // The two entries are swapped, so a second rollback undoes the first.
                 Previous = _disk with
                 {
                     Previous = null,
@@ -108,7 +112,10 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>The upgrade that does everything by itself; unless forced, a control plane needs an etcd, and not of two members.</summary>
+    /// <summary>
+    /// Handles the legacy Upgrade call, which installs the image and reboots. Unless forced, a control plane requires a running etcd that
+    /// does not have exactly two members.
+    /// </summary>
     public string UpgradeLegacy(string image, bool stage, bool force, bool powerCycle = false)
     {
         lock (_simulation.Gate)
@@ -150,7 +157,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>Checks that a lifecycle call may run now, and lets no other one in until it is disposed.</summary>
+    /// <summary>Checks the preconditions of a lifecycle call and rejects other lifecycle calls until the result is disposed.</summary>
     /// <param name="disk">Path of the disk to install to; null upgrades what is installed.</param>
     public IDisposable BeginLifecycle(string image, string? disk)
     {
@@ -194,7 +201,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <returns>The installer's exit code; the call itself is fine either way.</returns>
+    /// <returns>The installer's exit code. The gRPC call succeeds even if the installer fails.</returns>
     public int FinishLifecycle(string image, string? disk)
     {
         lock (_simulation.Gate)
@@ -236,7 +243,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>Talos' containers do not see the images of pods, nor the other way round.</summary>
+    /// <summary>Pre-pulls an image. Talos' system containers and pods have separate image stores.</summary>
     public void Prefetch(string reference, bool isForPods)
     {
         lock (_simulation.Gate)
@@ -251,8 +258,8 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <param name="name">Another image of that name, if there is one, loses it.</param>
-    /// <param name="digest">Digest of the archive that it came in.</param>
+    /// <param name="name">The image name. An existing image with this name is replaced.</param>
+    /// <param name="digest">The digest of the imported archive.</param>
     public void ImportImage(string name, string digest)
     {
         lock (_simulation.Gate)
@@ -326,7 +333,7 @@ internal sealed partial class RehearsedNode
         return true;
     }
 
-    /// <summary>Only writes: what runs goes on running, and nothing reboots.</summary>
+    /// <summary>Writes the image to the disk without rebooting or affecting the running system.</summary>
     private void InstallTo(DiskHardware disk, string image, NodeConfig? config)
     {
         _disk = _disk with
@@ -348,7 +355,7 @@ internal sealed partial class RehearsedNode
 
     private void Wipe(IReadOnlyList<string> labels)
     {
-        // A machine that came from a lease has a DHCP server.
+        // If the machine has moved from its DHCP lease to a static address, DHCP is known to work and needs no check.
         _wayIn = Info.Address.Equals(Info.Lease) ? WayIn.FindNeeded(this) : null;
         Volumes.Wipe(partition => labels.Count == 0 ? partition.Device == _disk.System?.Device : labels.Contains(partition.Label));
         if (labels.Count == 0)

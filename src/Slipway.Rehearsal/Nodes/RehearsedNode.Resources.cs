@@ -37,7 +37,9 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>The gate of Talos internal/app/resources/access.go: an unknown type or namespace is refused, not "not found".</summary>
+    /// <summary>
+    /// Checks access as Talos does (internal/app/resources/access.go). An unknown type or namespace gives PermissionDenied, not NotFound.
+    /// </summary>
     private ResourceType Allowed(string @namespace, string type, bool admin)
     {
         var found = ResourceTypes.Find(type, Traits.Version)

@@ -11,7 +11,7 @@ internal sealed partial class RehearsedNode
     private readonly SortedDictionary<string, ServiceState> _services = new(StringComparer.Ordinal);
     private string? _kubeletImage;
 
-    /// <summary>In the order of their names.</summary>
+    /// <summary>The node's services, sorted by name.</summary>
     public IReadOnlyCollection<ServiceState> Services => _services.Values;
 
     private string[] RequiredServices =>
@@ -69,7 +69,10 @@ internal sealed partial class RehearsedNode
         Cluster!.KubeletUp(this, _active);
     }
 
-    /// <summary>Talos starts it again after five seconds, for ever (system/runner/restart; the last log line since 1.12).</summary>
+    /// <summary>
+    /// Simulates a crashing kubelet, which Talos restarts every five seconds indefinitely (system/runner/restart). From Talos 1.12, the
+    /// message includes the last log line.
+    /// </summary>
     private void RunKubeletThatExits()
     {
         Service("kubelet", "Running", "Started task kubelet (PID 2741) for container kubelet", false);
@@ -87,8 +90,8 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// Another image restarts the kubelet and none of the node's pods. One that is not there yet takes longer than the API server waits for
-    /// a kubelet.
+    /// Restarts the kubelet, but no pods, if its image changed. An image that was not pre-pulled keeps the kubelet down long enough for the
+    /// node to become NotReady.
     /// </summary>
     private void KubeletMayChange()
     {
@@ -109,7 +112,10 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>Talos answers before the service runs, and leaves one alone that has not ended (system/system.go, Start).</summary>
+    /// <summary>
+    /// Starts a finished or failed service and ignores any other. Like Talos, returns before the service is running (system/system.go,
+    /// Start).
+    /// </summary>
     public string StartService(string id) => ForExtension(id, "started", service =>
         {
             if (service.State is "Finished" or "Failed")
@@ -121,7 +127,9 @@ internal sealed partial class RehearsedNode
 
     public string StopService(string id) => ForExtension(id, "stopped", _ => Service(id, "Finished", "by request", null));
 
-    /// <summary>Ends a service as Talos does when it cannot create its container. It is not restarted (system/system.go, Start).</summary>
+    /// <summary>
+    /// Fails a service as Talos does when it cannot create the container. The service is not restarted (system/system.go, Start).
+    /// </summary>
     internal void FailService(string id, string error) => ForExtension(id, "failed", _ => Service(id, "Failed", error, null));
 
     private string ForExtension(string id, string done, Action<ServiceState> act)

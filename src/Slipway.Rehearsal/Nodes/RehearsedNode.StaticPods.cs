@@ -4,8 +4,8 @@ using Slipway.Rehearsal.Resources;
 namespace Slipway.Rehearsal.Nodes;
 
 /// <content>
-/// API server, controller manager and scheduler. A changed config reaches them some seconds after Talos took it; each is stopped then
-/// and started with its new settings, or with settings that it refuses.
+/// The API server, controller manager and scheduler. A few seconds after a config change, each affected pod restarts with the new settings,
+/// or fails if they are invalid.
 /// </content>
 internal sealed partial class RehearsedNode
 {
@@ -17,14 +17,14 @@ internal sealed partial class RehearsedNode
 
     public bool StaticPodsUp => _staticPods.Count > 0 && _staticPods.Values.All(pod => pod.Started is not null);
 
-    /// <summary>The lines of the kubelet's log on pods that get no sandbox, as JSON.</summary>
+    /// <summary>The kubelet's JSON log lines about pods whose sandbox cannot be created.</summary>
     public IEnumerable<string> SandboxFailures =>
         from pod in _staticPods.Keys
         where Has(Misconfiguration.SandboxFails)
         select $$"""{"msg":"Failed to create sandbox for pod","pod":{"name":"{{pod}}-{{NodeName}}","namespace":"kube-system"},"""
             + "\"err\":\"rpc error: code = Unknown desc = failed to start sandbox: runc create failed\"}\n";
 
-    /// <summary>etcd runs, so Talos gives kubelet the pods for the first time in this boot.</summary>
+    /// <summary>Defines and starts the static pods for the first time in this boot. Called once etcd is running.</summary>
     private void BeginStaticPods()
     {
         Define();
@@ -115,7 +115,8 @@ internal sealed partial class RehearsedNode
 
         SetPod(pod with { Started = _simulation.Clock.GetUtcNow(), Problem = null });
         Write(LedgerKind.KubernetesPartStarted, $"{name} {StaticPodSettings.VersionOf(StaticPodSettings.Image(name, _active!))}");
-        // Kubelet and Talos go on looking at it. Virtual time leaps from event to event, and somebody may wait for the pod to grow old.
+        // The kubelet and Talos keep refreshing the pod's status. Virtual time jumps only to scheduled events, so schedule one for clients
+        // that wait for the pod to reach a minimum age.
         After(TimeSpan.FromSeconds(90), () => Changed(ResourceTypes.StaticPodStatus));
         if (name == ApiServer)
         {

@@ -5,7 +5,7 @@ using Slipway.Talos.Wire.Machine;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>Stage, readiness and what is told of them.</content>
+/// <content>The machine's stage and readiness, and the events that report them.</content>
 internal sealed partial class RehearsedNode
 {
     /// <summary>How far the node's clock is ahead.</summary>
@@ -21,7 +21,7 @@ internal sealed partial class RehearsedNode
 
     public bool IsOff => Stage == MachineStage.Unknown;
 
-    /// <summary>As Kubernetes sees the node; only a CNI makes it true.</summary>
+    /// <summary>Whether the Kubernetes Node is Ready, which requires a CNI.</summary>
     public bool KubernetesReady { get; private set; }
 
     public NetworkTraces NetworkTraces { get; } = new();
@@ -43,8 +43,8 @@ internal sealed partial class RehearsedNode
     public NodeEventsState Events => _events;
 
     /// <summary>
-    /// Conditions that keep MachineStatus.ready false. Asked only while booting or running; elsewhere ready is trivially true
-    /// (Talos controllers/runtime/machine_status.go).
+    /// Lists the conditions that keep MachineStatus.ready false. They apply only in the booting and running stages; in other stages, ready
+    /// is always true (Talos controllers/runtime/machine_status.go).
     /// </summary>
     public IReadOnlyList<(string Name, string Reason)> Unmet()
     {
@@ -59,7 +59,7 @@ internal sealed partial class RehearsedNode
             unmet.Add(("time", "time is not synced"));
         }
 
-        // A service that does not run has no resource, so Talos misses only those that it requires.
+        // A service that is not running has no resource, so Talos reports it only if it is required.
         var problems = _services
             .Values.Where(service => service is { State: "Running", Healthy: false })
             .Select(service => $"{service.Id} not healthy")
@@ -84,7 +84,7 @@ internal sealed partial class RehearsedNode
         return unmet;
     }
 
-    /// <summary>Called by the cluster, under the lock.</summary>
+    /// <summary>Called by the cluster under the simulation lock.</summary>
     public void SetKubernetesReady(bool ready)
     {
         if (KubernetesReady != ready && Api == ApiPresence.Cluster)
@@ -138,7 +138,7 @@ internal sealed partial class RehearsedNode
 
     private void Publish(IMessage payload, string actorId = "") => _events.Publish(_simulation.Clock.GetUtcNow(), actorId, payload);
 
-    /// <summary>talosctl takes this task for the end of a reset or a shutdown.</summary>
+    /// <summary>Publishes the stopAllServices task, which talosctl treats as the end of a reset or shutdown.</summary>
     private void PublishServicesStop(string actorId) =>
         After(TimeSpan.FromSeconds(2), () =>
             Publish(new TaskEvent { Task = "stopAllServices", Action = TaskEvent.Types.Action.Start }, actorId)

@@ -5,13 +5,15 @@ using Slipway.Rehearsal.Kubernetes.Controllers;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>A validator ends at its start when the machine's disks or NIC do not fit its arguments.</content>
+/// <content>Makes a validator exit at startup if the machine's disks or NIC do not support its arguments.</content>
 internal sealed partial class RehearsedNode
 {
     /// <summary>A validator has run here since the data disks were formatted or emptied.</summary>
     private bool _hasLedger;
 
-    /// <summary>Starts the programs of a pod with this spec. Returns kubelet's reason and a message if they end at once.</summary>
+    /// <summary>
+    /// Simulates starting the containers of a pod with this spec. Returns the kubelet's reason and a message if they exit immediately.
+    /// </summary>
     public (string Reason, string? Message)? StartPrograms(JsonNode pod)
     {
         var words = pod.FieldItems("containers").SelectMany(container => container.FieldItems("command"));

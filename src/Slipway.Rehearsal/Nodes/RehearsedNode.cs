@@ -8,8 +8,8 @@ using Slipway.Rehearsal.Resources;
 namespace Slipway.Rehearsal.Nodes;
 
 /// <summary>
-/// One Talos machine as a state machine in virtual time: it knows nothing of gRPC or TLS. Public methods take the world's
-/// lock; those that a cluster calls are called under it.
+/// One Talos machine as a state machine in virtual time, independent of gRPC and TLS. Public methods take the simulation lock, except those
+/// that a cluster calls while already holding it.
 /// </summary>
 internal sealed partial class RehearsedNode
 {
@@ -38,10 +38,10 @@ internal sealed partial class RehearsedNode
             };
     }
 
-    /// <summary>Raised under the world's lock when connections to the node must die: handlers return at once.</summary>
+    /// <summary>Raised under the simulation lock when connections to the node must be closed. Handlers must not block.</summary>
     public event Action<RehearsedNode>? ApiChanged;
 
-    /// <summary>Raised under the world's lock when the machine has taken another address.</summary>
+    /// <summary>Raised under the simulation lock when the machine's address changes.</summary>
     public event Action<RehearsedNode>? Moved;
 
     public SimulationState Simulation => _simulation;
@@ -53,18 +53,18 @@ internal sealed partial class RehearsedNode
 
     public ApiPresence Api { get; private set; } = ApiPresence.Away;
 
-    /// <summary>Counts the lives of the API: a connection belongs to one of them and dies with it.</summary>
+    /// <summary>Incremented whenever the API server starts or stops. A connection is closed when its generation ends.</summary>
     public int ApiGeneration { get; private set; }
 
     public string BootId { get; private set; } = "";
 
-    /// <summary>The config that the node acts by; null in maintenance.</summary>
+    /// <summary>The active config; null in maintenance mode.</summary>
     public NodeConfig? Active => _active;
 
     /// <summary>The config that the next boot starts from; null when none was saved.</summary>
     public NodeConfig? Persistent { get; private set; }
 
-    /// <summary>The disk as it is: what survives a power cut.</summary>
+    /// <summary>The current disk content, which survives a power cut.</summary>
     public NodeDisk Disk => _disk;
 
     /// <summary>Labels of the partitions on the system disk.</summary>
@@ -76,10 +76,12 @@ internal sealed partial class RehearsedNode
             _ => [.. LoaderPartitions, "META", "STATE", "EPHEMERAL", .. _active?.OwnPartitions ?? []],
         };
 
-    /// <summary>GRUB has two more than systemd-boot (Talos: bootloader/grub, GenerateAssets).</summary>
+    /// <summary>
+    /// Labels of the boot loader's partitions. GRUB has two more than systemd-boot (Talos: bootloader/grub, GenerateAssets).
+    /// </summary>
     public IReadOnlyList<string> LoaderPartitions => Info.Hardware.Bios ? ["EFI", "BIOS", "BOOT"] : ["EFI"];
 
-    /// <summary>The partitions of EPHEMERAL and of user volumes. They stay when the node forgets its config.</summary>
+    /// <summary>The partitions of EPHEMERAL and of user volumes. They remain when the node's config is wiped.</summary>
     public VolumePartitions Volumes { get; } = new();
 
     /// <summary>The disk as it was at the last boot: an image that was written since then does not run yet.</summary>
@@ -87,10 +89,10 @@ internal sealed partial class RehearsedNode
 
     public bool IsControlPlane => _active is { IsControlPlane: true };
 
-    /// <summary>Talos makes one up of the machine's id when the config names none.</summary>
+    /// <summary>The hostname from the config. If the config sets none, Talos generates one from the machine id.</summary>
     public string Hostname => _active?.Hostname?.Split('.')[0] ?? $"talos-{Info.Hardware.Uuid[^3..]}-{Info.Index % 1000:D3}";
 
-    /// <summary>Its name in Kubernetes.</summary>
+    /// <summary>The node's name in Kubernetes.</summary>
     internal string NodeName => (_active is { RegistersWithDomain: true, Hostname: { } whole } ? whole : Hostname).ToLowerInvariant();
 
     public RehearsedCluster? Cluster { get; private set; }
@@ -100,8 +102,8 @@ internal sealed partial class RehearsedNode
     public bool Has(Misconfiguration misconfiguration) => _simulation.Has(misconfiguration, Info.Name);
 
     /// <summary>
-    /// A duration between two bounds in seconds: the same for the same node, occasion and order of events, longer on a slow
-    /// node. Whole seconds, so that many nodes meet at the same instants.
+    /// Returns a deterministic pseudo-random duration between two bounds in seconds, scaled up on a slow node. The result depends on the
+    /// node, the occasion and the order of events. It is rounded to whole seconds so that the timers of many nodes fire together.
     /// </summary>
     public TimeSpan Takes(int least, int most, string occasion)
     {
@@ -110,14 +112,14 @@ internal sealed partial class RehearsedNode
         return TimeSpan.FromSeconds(Math.Ceiling(seconds * (_simulation.FaultOn(FaultKind.Slow, Info.Name)?.Factor ?? 1)));
     }
 
-    /// <summary>Does something later, unless the node has gone down by then.</summary>
+    /// <summary>Runs an action after a delay, unless the node has gone down by then.</summary>
     private void After(TimeSpan delay, Action then)
     {
         var boot = _boots;
         _simulation.Clock.CreateTimer(_ => RunIf(boot, then), null, delay, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>The same for a limit, which time does not leap for.</summary>
+    /// <summary>Like <see cref="After"/>, but for a timeout: virtual time does not jump ahead to reach it.</summary>
     private ITimer AfterLimit(TimeSpan delay, Action then)
     {
         var boot = _boots;
@@ -137,7 +139,9 @@ internal sealed partial class RehearsedNode
 
     private void Write(LedgerKind kind, string detail = "") => _simulation.Ledger.Write(Info.Name, kind, detail);
 
-    /// <summary>Whenever Talos loads a config or finds none, and so before the installer is pulled.</summary>
+    /// <summary>
+    /// Updates the node's address. Called whenever Talos loads a config or finds none, which is before the installer is pulled.
+    /// </summary>
     private void TakeAddress()
     {
         var address = NodeAddressing.FindAddress(this);
@@ -165,7 +169,9 @@ internal sealed partial class RehearsedNode
         BeginApiLife();
     }
 
-    /// <summary>Policies in Kubernetes begin to drop packets, or cease to. Call with the gate held.</summary>
+    /// <summary>
+    /// Simulates network policies switching between enforcement and audit mode. The caller must hold the simulation lock.
+    /// </summary>
     public void EnforcePolicies(bool enforced)
     {
         if (_simulation.FaultOn(FaultKind.PoliciesCutOff, Info.Name) is not null)

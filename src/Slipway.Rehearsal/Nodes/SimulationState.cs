@@ -9,8 +9,8 @@ using Slipway.Rehearsal.Kubernetes.Containers;
 namespace Slipway.Rehearsal.Nodes;
 
 /// <summary>
-/// State shared by all nodes of a rehearsal. One lock guards them all: every step is microseconds long, nothing waits under it,
-/// and so nodes and clusters can call each other freely.
+/// State shared by all nodes of a rehearsal. A single lock guards all nodes and clusters, so they can call each other freely. This is cheap
+/// because every step takes microseconds and nothing waits while holding the lock.
 /// </summary>
 internal sealed class SimulationState(
     VirtualClock clock,
@@ -24,21 +24,21 @@ internal sealed class SimulationState(
     private readonly Dictionary<string, string> _rotatedKeys = [];
     private readonly Dictionary<string, RehearsedCluster> _clusters = [];
 
-    /// <summary>A factory keeps a schematic after the spec has stopped naming it.</summary>
+    /// <summary>Caches schematics, because an Image Factory keeps them even after the spec stops using them.</summary>
     private readonly ConcurrentDictionary<string, Schematic> _schematics = [];
 
     public Lock Gate { get; } = new();
 
-    /// <summary>Null where a stand-in writes what the filter's agents would.</summary>
+    /// <summary>The packet filter's real agents; null if a fake writes their output instead.</summary>
     public NodeAgents? Agents { get; init; }
 
     /// <summary>Null until the simulated Kubernetes runs.</summary>
     public ValidatorContainers? Validators { get; set; }
 
-    /// <summary>The ledger disks of voting validators. It is its own lock.</summary>
+    /// <summary>The ledger disks of voting validators. Lock this object itself to access it.</summary>
     public SimulatedIdentities? Identities { get; init; }
 
-    /// <summary>All machines of the network, blank ones too.</summary>
+    /// <summary>All machines on the network, including unconfigured ones.</summary>
     public List<RehearsedNode> Machines { get; } = [];
 
     public VirtualClock Clock => clock;
@@ -48,7 +48,7 @@ internal sealed class SimulationState(
 
     public LedgerState Ledger => ledger;
 
-    /// <summary>Those that may strike now.</summary>
+    /// <summary>The faults that are currently armed.</summary>
     public IReadOnlyList<Fault> Faults => faults.Armed;
 
     /// <summary>The schematic registered with the image factory under an id; null for an unknown id.</summary>
@@ -58,7 +58,7 @@ internal sealed class SimulationState(
         : factory?.Invoke(id) is { } found ? _schematics[id] = found
         : null;
 
-    /// <summary>Extensions in an installer that no factory made; null when nobody said.</summary>
+    /// <summary>Returns the extensions in an installer that is not from an Image Factory, or null if they are unknown.</summary>
     public IReadOnlyList<string>? ExtensionsOf(string image) => installers?.Invoke(image);
 
     public Func<string, IReadOnlyList<string>?>? InstallerArguments { get; init; }
@@ -69,7 +69,7 @@ internal sealed class SimulationState(
     /// <inheritdoc cref="RehearsalOptions.OnSpec"/>
     public Action<string>? OnSpec { get; init; }
 
-    /// <summary>Reads a node's data disks by path, where real pods write to them; otherwise null.</summary>
+    /// <summary>Reads a file from a node's data disks. Null unless real pods write to those disks.</summary>
     public Func<RehearsedNode, string, string?>? ReadVolumeFile { get; init; }
 
     /// <inheritdoc cref="RehearsalOptions.AssumesServices"/>
@@ -97,11 +97,13 @@ internal sealed class SimulationState(
     /// <summary>Lets nodes that boot with a rotated CA find the cluster that they were in.</summary>
     public void AddRotatedKey(string key, RehearsedCluster cluster) => _rotatedKeys[key] = cluster.Key;
 
-    /// <summary>There is one address for a Kubernetes API, so the first cluster to be born gets it and any other has none.</summary>
+    /// <summary>
+    /// Returns the Kubernetes API for the first cluster to start, and null for any other, because the API has only one address.
+    /// </summary>
     public IRehearsedKubernetes? KubernetesFor(RehearsedCluster cluster) =>
         _clusters.Values.All(other => other == cluster || !other.KubernetesBorn) ? kubernetes() : null;
 
-    /// <summary>Lets the faults strike that wait for this phase of the run. Under the lock.</summary>
+    /// <summary>Triggers the faults that are scheduled for this phase of the run. The caller must hold the simulation lock.</summary>
     public void BeginPhase(string phase, IReadOnlyList<RehearsedNode> nodes)
     {
         foreach (var fault in faults.Begin(phase))
@@ -121,7 +123,9 @@ internal sealed class SimulationState(
         }
     }
 
-    /// <summary>When the API has appeared; faults for a later phase are armed with that phase.</summary>
+    /// <summary>
+    /// Schedules the armed API outages once the Kubernetes API is up. Faults of a later phase are scheduled when that phase begins.
+    /// </summary>
     public void OrderApiAway(RehearsedCluster cluster)
     {
         foreach (var fault in faults.Armed.Where(fault => fault.Kind == FaultKind.ApiAway))
@@ -134,7 +138,7 @@ internal sealed class SimulationState(
     {
         if (fault.After == TimeSpan.Zero)
         {
-            // A timer fires on the clock's own thread, and until then the API would still answer.
+            // Take the API down synchronously. A timer fires on the clock's thread, and until then the API would still respond.
             Hold(cluster, away: true);
         }
         else

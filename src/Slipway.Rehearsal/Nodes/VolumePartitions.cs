@@ -35,7 +35,7 @@ internal sealed class VolumePartitions
     public void Wipe(Func<VolumePartition, bool> isWiped) => _partitions = [.. _partitions.Where(partition => !isWiped(partition))];
 
     /// <summary>Creates the missing partitions in Talos' order: EPHEMERAL, then volumes that do not grow, smallest first.</summary>
-    /// <param name="disks">The disks that no other system occupies.</param>
+    /// <param name="disks">The disks that hold no data of another operating system.</param>
     public void Provision(NodeConfig config, IReadOnlyList<DiskHardware> disks, DiskHardware systemDisk)
     {
         var ephemeral = config.DocumentsOf("VolumeConfig").FirstOrDefault(volume => volume.TextAt("name") == Ephemeral);

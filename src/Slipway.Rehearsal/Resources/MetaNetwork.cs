@@ -78,7 +78,7 @@ internal static class MetaNetwork
     {
         var mtuText = FindUpLinks(root).FirstOrDefault(link => link.TextAt("name") == name).TextAt("mtu");
 
-        // An address that is not permanent comes and goes.
+        // Ignore addresses without the permanent flag, because they are not stable.
         var addresses = root.ItemsAt("addresses")
             .Where(item => item.TextAt("linkName") == name && item.TextAt("flags") == "permanent")
             .Select(item => item.TextAt("address"))

@@ -6,7 +6,7 @@ namespace Slipway.Rehearsal.Resources;
 /// <summary>The offloads of a rehearsed NIC, by the kernel's names (Linux 6.18: net/ethtool/common.c).</summary>
 internal static class NicFeatures
 {
-    /// <summary>About as mlx5 has them at first.</summary>
+    /// <summary>The default feature states, roughly those of the mlx5 driver.</summary>
     private static readonly (string Status, string Names)[] s_groups =
     [
         (
@@ -43,12 +43,14 @@ internal static class NicFeatures
         .ToDictionary();
 
     /// <summary>
-    /// False when an EthernetConfig has a name that the kernel lacks. Talos has then set the rings, but neither features nor channels
-    /// (controllers/network/ethernet_spec.go).
+    /// Returns false if an EthernetConfig names a feature that the kernel does not know. Talos then sets the rings, but neither features
+    /// nor channels (controllers/network/ethernet_spec.go).
     /// </summary>
     public static bool AreKnown(YamlNode? config) => config.MapAt("features").Keys.All(s_defaults.ContainsKey);
 
-    /// <summary>The kernel silently ignores a wish for a fixed feature.</summary>
+    /// <summary>
+    /// Lists the feature states with the config applied. The kernel ignores a request to change a fixed feature, without an error.
+    /// </summary>
     public static IEnumerable<(string Name, string Status)> List(YamlNode? config)
     {
         var wanted = AreKnown(config) ? config : null;

@@ -6,10 +6,13 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Resources;
 
-/// <summary>The addresses and routes of a node, beside the loopback address at which it really answers.</summary>
+/// <summary>A node's simulated addresses and routes, in addition to the loopback address on which it really listens.</summary>
 internal static class NodeAddressing
 {
-    /// <summary>A blank machine has those of META and the hoster; a configured one those of its config, on the links that exist.</summary>
+    /// <summary>
+    /// Lists the links with addresses. An unconfigured machine gets them from META and the hosting provider. A configured machine gets them
+    /// from its config, ignoring links that do not exist.
+    /// </summary>
     public static IReadOnlyList<HostedLink> Links(RehearsedNode node)
     {
         if (node.Active is not { } config)
@@ -30,7 +33,9 @@ internal static class NodeAddressing
                 : link;
     }
 
-    /// <summary>The links of a machine without a config. What the boot medium set is gone once the machine boots from its disk.</summary>
+    /// <summary>
+    /// Lists the links of an unconfigured machine. The boot medium's network settings are lost once the machine boots from disk.
+    /// </summary>
     public static IReadOnlyList<HostedLink> Blank(RehearsedNode node) =>
         [
             .. MetaNetwork
@@ -51,7 +56,9 @@ internal static class NodeAddressing
             : NodeLinks.Vlans(node).FirstOrDefault(vlan => vlan.Parent == bond).Name ?? bond;
     }
 
-    /// <summary>Where the machine answers with the network that it has now. A link with static addresses gives up its lease.</summary>
+    /// <summary>
+    /// Returns the address at which the machine is reachable with its current network. A link with static addresses loses its DHCP lease.
+    /// </summary>
     public static IPAddress FindAddress(RehearsedNode node)
     {
         var info = node.Info;

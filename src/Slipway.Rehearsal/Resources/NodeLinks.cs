@@ -13,12 +13,14 @@ internal static class NodeLinks
 {
     public const int DefaultQueues = 32;
 
-    /// <summary>As many as the NIC has interrupt vectors.</summary>
+    /// <summary>The NIC's number of interrupt vectors, which limits its queues.</summary>
     public const int MaxQueues = 63;
 
     private static readonly string[] s_kindsWithMtu = ["LinkConfig", "VLANConfig", "BondConfig", "BridgeConfig"];
 
-    /// <summary>As a document or the old interfaces list asks for it by the link's name; 1500 when nobody does.</summary>
+    /// <summary>
+    /// Returns the MTU that a config document or the legacy interfaces list sets for the link, or the default MTU if neither does.
+    /// </summary>
     public static int Mtu(RehearsedNode node, string link)
     {
         if (node.Has(Misconfiguration.LowMtu))
@@ -47,7 +49,7 @@ internal static class NodeLinks
             .Concat(Bridges(node).Select(bridge => bridge.Name))
             .Concat(Vlans(node).Select(vlan => vlan.Name));
 
-    /// <summary>The documents and the items of the old interfaces list, each with the name of its link.</summary>
+    /// <summary>Lists the link documents and the items of the legacy interfaces list, each with its link name.</summary>
     public static IEnumerable<(string Name, YamlNode Settings)> Settings(RehearsedNode node) =>
         [
             .. s_kindsWithMtu
@@ -57,7 +59,7 @@ internal static class NodeLinks
             .. Interfaces(node).SelectMany(item => OldVlans(item.Settings).Select(vlan => (OldVlanName(item.Name, vlan), vlan))),
         ];
 
-    /// <summary>The link's EthernetConfig, if the NIC follows it.</summary>
+    /// <summary>Returns the link's EthernetConfig, or null if there is none or the NIC ignores it.</summary>
     public static YamlNode? Ethernet(RehearsedNode node, string link) =>
         node.Has(Misconfiguration.StubbornNic)
             ? null
@@ -77,7 +79,7 @@ internal static class NodeLinks
             : DefaultQueues;
     }
 
-    /// <summary>VLANs on top of the hardware. The kernel makes none whose name has more than 15 characters.</summary>
+    /// <summary>Lists the VLANs. The kernel does not create a link whose name is longer than 15 characters.</summary>
     public static IEnumerable<(string Name, string Parent, string? Id)> Vlans(RehearsedNode node)
     {
         IEnumerable<(string Name, string Parent, string? Id)> all =
@@ -117,7 +119,7 @@ internal static class NodeLinks
         let ports = link.Settings.TextsAt("links").Concat(link.Settings.TextsAt("bridge", "interfaces"))
         select (link.Name, Known(ports.Select(port => Resolve(node, port))));
 
-    /// <summary>Hosters bond by LACP.</summary>
+    /// <summary>Returns a bond's mode. The default is LACP, which hosting providers use.</summary>
     public static string BondMode(RehearsedNode node, string name)
     {
         var settings = Settings(node).FirstOrDefault(link => link.Name == name).Settings;
@@ -129,7 +131,7 @@ internal static class NodeLinks
 
     private static IReadOnlyList<string> Known(IEnumerable<string?> names) => [.. names.OfType<string>()];
 
-    /// <summary>The link behind an alias or an alternative name; else the name itself.</summary>
+    /// <summary>Resolves an alias or alternative name to the link's name. Returns any other name unchanged.</summary>
     public static string? Resolve(RehearsedNode node, string? name) =>
         LinkAlias.Find(node.Active?.DocumentsOf("LinkAliasConfig") ?? [], name ?? "") is { } alias
             ? alias.Resolve(node.Info.Hardware.Links)
@@ -138,7 +140,7 @@ internal static class NodeLinks
     private static IEnumerable<string> FindSelected(RehearsedNode node, YamlNode selector) =>
         node.Info.Hardware.Links.Where(new NicSelector([.. selector.MapAt()]).Matches).Select(nic => nic.Name);
 
-    /// <summary>An item with a selector counts once for each NIC that it finds.</summary>
+    /// <summary>Lists the items of the legacy interfaces list. An item with a device selector appears once for each matching NIC.</summary>
     private static IEnumerable<(string Name, YamlNode Settings)> Interfaces(RehearsedNode node) =>
         from item in node.Active?.Main.ItemsAt("machine", "network", "interfaces") ?? []
         from name in item.At("deviceSelector") is { } selector
@@ -154,7 +156,7 @@ internal static class NodeLinks
 
     private static IReadOnlyList<HostedLink> Hosted(RehearsedNode node) => node.Active is null ? NodeAddressing.Blank(node) : [];
 
-    /// <summary>Talos: pkg/machinery/nethelpers/vlan.go.</summary>
+    /// <summary>Returns the name that Talos gives a VLAN of the legacy interfaces list (Talos: pkg/machinery/nethelpers/vlan.go).</summary>
     private static string OldVlanName(string parent, YamlNode vlan)
     {
         var stem =

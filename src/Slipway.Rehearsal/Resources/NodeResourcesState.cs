@@ -3,8 +3,8 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Resources;
 
 /// <summary>
-/// The resources of one node. A node's own state is the truth and resources are rendered from it when somebody asks or
-/// watches, so that five hundred nodes do not keep what nobody looks at. Guarded by the world's lock.
+/// The COSI resources of one node. They are rendered from the node's state only when read or watched, so that 500 nodes do not store unused
+/// resources. Guarded by the simulation lock.
 /// </summary>
 internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, IEnumerable<ResourceBody>> render)
 {
@@ -23,7 +23,7 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
         return _known[type].GetValueOrDefault(id);
     }
 
-    /// <summary>The state behind a type changed: those who watch are told.</summary>
+    /// <summary>Notifies the watchers of a resource type that its underlying state has changed.</summary>
     public void Changed(ResourceType type)
     {
         if (_watches.GetValueOrDefault(type) is { HasListeners: true })
@@ -40,7 +40,7 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
         return _watches[type].Listen();
     }
 
-    /// <summary>A node that goes down takes its memory and its watches with it.</summary>
+    /// <summary>Drops all resources and closes all watches when the node goes down.</summary>
     public void Clear()
     {
         foreach (var watch in _watches.Values)

@@ -3,9 +3,8 @@ using System.Collections.Frozen;
 namespace Slipway.Rehearsal.Resources;
 
 /// <summary>
-/// Short names that a kind has beside those which follow from its type, and the columns of <c>talosctl get</c> (Talos:
-/// pkg/machinery/resources, ResourceDefinition). One line a kind: type | aliases | columns as name=JSONPath;
-/// an indented line continues the one above.
+/// The extra aliases and the <c>talosctl get</c> columns of each resource type (Talos: pkg/machinery/resources, ResourceDefinition). Each
+/// table line is "type | aliases | columns as name=JSONPath"; an indented line continues the previous one.
 /// </summary>
 internal static class ResourceColumns
 {

@@ -2,19 +2,19 @@ namespace Slipway.Rehearsal.Resources;
 
 /// <summary>A resource's content, without metadata.</summary>
 /// <param name="Yaml">The spec as YAML.</param>
-/// <param name="Proto">The spec as protobuf, where <see cref="SpecEncoding"/> does not make it from the YAML.</param>
-/// <param name="Updated">When it became so; null where nobody asks for that, and the first look counts.</param>
+/// <param name="Proto">The spec as protobuf, for types that <see cref="SpecEncoding"/> does not convert from the YAML.</param>
+/// <param name="Updated">When the resource last changed. If null, the time when the change is first read is used.</param>
 internal sealed record ResourceBody(string Id, string Yaml, byte[]? Proto = null, DateTimeOffset? Updated = null)
 {
     /// <summary>Keys of labels; Talos gives the labels of these resources no values.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
-    /// <summary>Names of those that use the resource, and so keep it from being destroyed.</summary>
+    /// <summary>The finalizers, which prevent the resource from being destroyed.</summary>
     public IReadOnlyList<string> Finalizers { get; init; } = [];
 }
 
-/// <summary>A resource as it is given out.</summary>
-/// <param name="Version">Counts from 1 with each change.</param>
+/// <summary>A resource as the API returns it.</summary>
+/// <param name="Version">Starts at 1 and increases with each change.</param>
 internal sealed record ResourceInstance(ResourceType Type, ResourceBody Body, int Version, DateTimeOffset Created, DateTimeOffset Updated);
 
 internal enum ResourceChangeKind

@@ -92,7 +92,7 @@ internal static partial class ResourceRendering
             ]
             : [];
 
-    /// <summary>Only the issuing CA, which 'talosctl rotate-ca' starts from.</summary>
+    /// <summary>Renders only the issuing CA, which 'talosctl rotate-ca' reads first.</summary>
     private static IEnumerable<ResourceBody> OsRoots(RehearsedNode node) =>
         node.IsControlPlane && node.Active?.Main.At("machine", "ca") is { } ca
             ? [new("os", $"issuingCA:\n    crt: {ca.TextAt("crt")}\n    key: {ca.TextAt("key")}\n")]
@@ -118,7 +118,7 @@ internal static partial class ResourceRendering
             Updated: pod.Defined
         ));
 
-    /// <summary>The status as kubelet reports it; Talos asks every 15 seconds.</summary>
+    /// <summary>Renders the pod statuses that the kubelet reports. Talos polls them every 15 seconds.</summary>
     private static IEnumerable<ResourceBody> StaticPodStatuses(RehearsedNode node) =>
         node.StaticPods.Select(pod => new ResourceBody(
             $"kube-system/{pod.Name}-{node.NodeName}",
@@ -169,7 +169,10 @@ internal static partial class ResourceRendering
                     + $"({member.Traits.Version})\n{(member.IsControlPlane ? "controlPlane:\n    port: 6443\n" : "")}"
             ));
 
-    /// <summary>Only those of Layer2VIPConfig documents. Every control plane has one, whoever holds the address.</summary>
+    /// <summary>
+    /// Renders only the operators of Layer2VIPConfig documents. Every control plane has the operator, whether or not it holds the virtual
+    /// IP.
+    /// </summary>
     private static IEnumerable<ResourceBody> OperatorSpecs(RehearsedNode node) =>
         from document in node.Active?.DocumentsOf("Layer2VIPConfig") ?? []
         let address = document.TextAt("name")

@@ -4,8 +4,10 @@ using Slipway.Talos.Wire.Cosi;
 
 namespace Slipway.Rehearsal.Resources;
 
-/// <content>The kinds themselves, with the names by which clients find them (cosi-project/runtime: meta/spec/resource_definition.go,
-/// Fill).</content>
+/// <content>
+/// Resource definitions, with the aliases by which clients look up each type (cosi-project/runtime: meta/spec/resource_definition.go,
+/// Fill).
+/// </content>
 internal static partial class ResourceRendering
 {
     private static IEnumerable<ResourceBody> Definitions(RehearsedNode node) =>

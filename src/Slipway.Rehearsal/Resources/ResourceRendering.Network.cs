@@ -8,7 +8,7 @@ namespace Slipway.Rehearsal.Resources;
 /// <content>Links, addresses, names.</content>
 internal static partial class ResourceRendering
 {
-    /// <summary>ethtool's -1, which Talos reads without its sign.</summary>
+    /// <summary>ethtool's -1 for an unknown speed, which Talos reads as an unsigned number.</summary>
     private const long UnknownSpeed = uint.MaxValue;
 
     private static IEnumerable<ResourceBody> Chains(RehearsedNode node)
@@ -88,7 +88,7 @@ internal static partial class ResourceRendering
 
     private static string Physical(RehearsedNode node, LinkHardware link, int index, int master)
     {
-        // The other NICs have a cable when somebody uses them.
+        // The first NIC is always up. The others are treated as cabled only if the network config uses them.
         var up =
             index == 2
             || master > 0
@@ -187,7 +187,7 @@ internal static partial class ResourceRendering
             ),
         ];
 
-    /// <summary>A blank machine has none, unless DHCP gives it one.</summary>
+    /// <summary>Renders the hostname. An unconfigured machine has none unless DHCP assigns one.</summary>
     private static IEnumerable<ResourceBody> Hostnames(RehearsedNode node) =>
         node.Active is null ? [] : [new("hostname", $"hostname: {node.Hostname}\ndomainname: \"\"\n")];
 
@@ -203,7 +203,7 @@ internal static partial class ResourceRendering
         var addressed = NodeAddressing.Links(node);
         var link = NodeAddressing.FindMainLink(node);
         var mac = Convert.FromHexString(node.Info.Hardware.Links[0].Mac.Replace(":", "", StringComparison.Ordinal));
-        // The kernel makes the link-local address of the MAC (RFC 4291, appendix A).
+        // The kernel derives the link-local address from the MAC (RFC 4291, appendix A).
         var local = new IPAddress([0xfe, 0x80, .. new byte[6], (byte)(mac[0] ^ 2), mac[1], mac[2], 0xff, 0xfe, .. mac[3..]]);
         return
         [

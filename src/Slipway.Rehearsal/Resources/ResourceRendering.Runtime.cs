@@ -23,7 +23,10 @@ internal static partial class ResourceRendering
         }
     }
 
-    /// <summary>yaml_spec is a YAML string that holds the YAML; proto_spec has the text as bytes in field 1 (machine_config.go).</summary>
+    /// <summary>
+    /// Renders a config: yaml_spec is the config text as a YAML string, and proto_spec has the text as bytes in field 1
+    /// (machine_config.go).
+    /// </summary>
     private static ResourceBody ConfigBody(string id, NodeConfig config) =>
         new(id, Quote(config.Text) + "\n", ProtoFields.Text(1, config.Text));
 
@@ -49,7 +52,7 @@ internal static partial class ResourceRendering
     private static IEnumerable<ResourceBody> Diagnostics(RehearsedNode node) =>
         node.InstallError is { } error ? [new("install", $"message: {Quote(error)}\ndetails: []\n")] : [];
 
-    /// <summary>Talos' defaults, overridden and added to by the config; the id carries the path with dots.</summary>
+    /// <summary>Renders Talos' default kernel parameters merged with the config's. The id is the path with dots as separators.</summary>
     private static IEnumerable<ResourceBody> KernelParams(RehearsedNode node) =>
         NodeFiles
             .KernelParams(node)
@@ -61,7 +64,9 @@ internal static partial class ResourceRendering
     private static IEnumerable<ResourceBody> KernelCmdlines(RehearsedNode node) =>
         [new("cmdline", $"cmdline: {Quote(NodeFiles.Cmdline(node))}\n")];
 
-    /// <summary>Numbered as the image's layers. The last is the pseudo extension by which an image factory marks its images.</summary>
+    /// <summary>
+    /// Renders the extensions, numbered by image layer. The last is the pseudo-extension that the Image Factory adds to its images.
+    /// </summary>
     private static IEnumerable<ResourceBody> Extensions(RehearsedNode node)
     {
         var talos = node.Traits.Version.ToString()[1..];
@@ -106,11 +111,13 @@ internal static partial class ResourceRendering
             ),
         ];
 
-    /// <summary>The firmware is also taken to enforce Secure Boot where the machine was given an installer for it.</summary>
+    /// <summary>
+    /// Whether the firmware enforces Secure Boot. This is also assumed for a UEFI machine that booted a Secure Boot image.
+    /// </summary>
     private static bool HasSecureBoot(RehearsedNode node) =>
         node.Info.Hardware.SecureBoot || (!node.Info.Hardware.Bios && NodeImage.NamesSecureBoot(node.Booted.Image ?? ""));
 
-    /// <summary>Only where systemd-boot started the node (booted_entry.go).</summary>
+    /// <summary>Renders the booted entry, which exists only if systemd-boot started the node (booted_entry.go).</summary>
     private static IEnumerable<ResourceBody> BootedEntries(RehearsedNode node) =>
         node.BootedEntry is { } entry ? [new("bootedentry", $"bootedEntry: {entry}\n")] : [];
 
@@ -133,7 +140,10 @@ internal static partial class ResourceRendering
     private static IEnumerable<ResourceBody> MetaKeys(RehearsedNode node) =>
         node.Disk.Meta.Select(pair => new ResourceBody($"0x{pair.Key:x2}", $"value: {Quote(pair.Value)}\n"));
 
-    /// <summary>Renewed every 30 seconds, which is the only sign of the node's clock that needs no time server.</summary>
+    /// <summary>
+    /// Renders the CPU statistics, which are updated every 30 seconds. Their timestamp is the only way to read the node's clock without a
+    /// time server.
+    /// </summary>
     private static IEnumerable<ResourceBody> CpuStatistics(RehearsedNode node)
     {
         var looks = (int)((node.Simulation.Clock.GetUtcNow() - node.BootedAt).TotalSeconds / 30);

@@ -42,7 +42,7 @@ internal static partial class ResourceRendering
         ("/var/run/lock", OpenMode, "var_lock_t", ""),
     ];
 
-    /// <summary>The boot loader's partitions are no volumes.</summary>
+    /// <summary>Renders the system partitions, except the boot loader's, which are not volumes.</summary>
     private static IEnumerable<ResourceBody> SystemPartitions(RehearsedNode node) =>
         node.SystemPartitions.Select((label, index) => Partition(node, label, index + 1)).Skip(node.LoaderPartitions.Count);
 
@@ -105,7 +105,9 @@ internal static partial class ResourceRendering
             });
     }
 
-    /// <summary>Since 1.14 a config may give three more folders a partition, and they go by its label.</summary>
+    /// <summary>
+    /// Returns a directory's volume id. From Talos 1.14, three more directories can have their own partition and use its label as their id.
+    /// </summary>
     private static string VolumeId(RehearsedNode node, string path) =>
         (path, node.Traits.Version.IsAtLeast(1, 14)) switch
         {

@@ -94,7 +94,8 @@ internal static partial class ResourceRendering
             ));
 
     /// <summary>
-    /// Talos provisions volumes in the order of their names, and those behind one that failed wait (controllers/block/volume_manager.go).
+    /// Lists the user volumes. Talos provisions them in name order, and the volumes after a failed one keep waiting
+    /// (controllers/block/volume_manager.go).
     /// </summary>
     private static IEnumerable<(string Id, string Status, string? Partition)> UserVolumes(RehearsedNode node)
     {
@@ -125,7 +126,7 @@ internal static partial class ResourceRendering
         }
     }
 
-    /// <summary>In the words of Talos (controllers/block/internal/volumes/locate.go).</summary>
+    /// <summary>Returns Talos' error message for a volume without a usable disk (controllers/block/internal/volumes/locate.go).</summary>
     private static string NoDisk(RehearsedNode node, string volume, DiskHardware? usable) =>
         usable is null && node.Active!.SelectedDisk(volume, node.Info.Hardware) is null
             ? "no disks matched selector for volume"

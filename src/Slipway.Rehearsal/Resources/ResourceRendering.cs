@@ -2,10 +2,10 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Resources;
 
-/// <summary>Turns a node's state into what its resources say. One file a subject.</summary>
+/// <summary>Renders a node's state as COSI resources. Each file of this class covers one topic.</summary>
 internal static partial class ResourceRendering
 {
-    /// <summary>A node knows a type by its renderer.</summary>
+    /// <summary>The resource types that a node supports, which are those with a renderer.</summary>
     public static IEnumerable<ResourceType> Types => s_renderers.Keys;
 
     public static IEnumerable<ResourceBody> Render(RehearsedNode node, ResourceType type) =>
@@ -75,7 +75,7 @@ internal static partial class ResourceRendering
 
     private static string Bool(bool value) => value ? "true" : "false";
 
-    /// <summary>As go-humanize prints sizes: <c>8.6 GB</c>, <c>32 GB</c>.</summary>
+    /// <summary>Formats a size as go-humanize does: <c>8.6 GB</c>, <c>32 GB</c>.</summary>
     private static string PrettySize(long bytes)
     {
         var power = (int)Math.Log10(Math.Max(bytes, 1)) / 3;
@@ -94,8 +94,8 @@ internal static partial class ResourceRendering
 }
 
 /// <summary>
-/// Leaves out what Go leaves out: fields that Talos tags <c>omitempty</c> are absent while they are false, 0 or empty
-/// (pkg/machinery/resources/*). A client that takes absence for "not known" must fail here as it does on a real node.
+/// Removes the fields that Talos tags <c>omitempty</c> when they are false, 0 or empty (pkg/machinery/resources/*). A client that treats a
+/// missing field as unknown then fails here as it would on a real node.
 /// </summary>
 internal static class OmittedFields
 {
@@ -117,10 +117,10 @@ internal static class OmittedFields
         [ResourceTypes.Disk] = ["model", "serial", "wwid"],
     };
 
-    /// <summary>The zero of an enumeration has a name, and is left out as well: <c>pending</c> is the first phase of an install.</summary>
+    /// <summary>The zero values. Go also omits an enum's first value, such as the install phase <c>pending</c>.</summary>
     private static readonly HashSet<string> s_zeros = ["", "false", "0", "\"\"", "[]", "{}", "pending"];
 
-    /// <param name="yaml">A spec whose fields at the top have a line each.</param>
+    /// <param name="yaml">A spec with one line per top-level field.</param>
     public static string Drop(ResourceType type, string yaml)
     {
         if (!s_tagged.TryGetValue(type, out var fields))

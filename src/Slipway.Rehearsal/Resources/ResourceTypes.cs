@@ -155,7 +155,7 @@ internal static class ResourceTypes
         "k8s.ManifestApplyController"
     );
 
-    /// <summary>None is listed: the rehearsed Kubernetes makes its first objects by itself.</summary>
+    /// <summary>This type has no instances, because the simulated Kubernetes creates its bootstrap objects itself.</summary>
     public static readonly ResourceType Manifest = new("Manifests.kubernetes.talos.dev", "controlplane", "k8s.ManifestController");
 
     public static readonly IReadOnlyList<string> Namespaces =
@@ -174,7 +174,7 @@ internal static class ResourceTypes
         "secrets",
     ];
 
-    /// <summary>Null for what the version does not know.</summary>
+    /// <summary>Returns the resource type, or null if this Talos version does not have it.</summary>
     public static ResourceType? Find(string name, ReleaseVersion talos) =>
         ResourceRendering.Types.FirstOrDefault(type => type.Name == name && talos.IsAtLeast(1, type.Since));
 
@@ -182,10 +182,10 @@ internal static class ResourceTypes
         ResourceRendering.Types.Where(type => talos.IsAtLeast(1, type.Since)).OrderBy(type => type.Name, StringComparer.Ordinal);
 }
 
-/// <summary>One registered kind of resource, as ResourceDefinitions tells it.</summary>
-/// <param name="Name">The exact registered string; short aliases are the client's business.</param>
-/// <param name="Namespace">Where its instances live. Never defaulted by a node.</param>
+/// <summary>A registered resource type, as ResourceDefinitions lists it.</summary>
+/// <param name="Name">The exact registered name. Clients resolve aliases themselves.</param>
+/// <param name="Namespace">The namespace of its instances. A node never fills it in for a request that omits it.</param>
 /// <param name="Owner">The controller that writes it; empty where none does.</param>
-/// <param name="Since">Minor release of Talos that brought it. Older nodes answer "not supported", with PermissionDenied.</param>
-/// <param name="Sensitive">Only for administrators.</param>
+/// <param name="Since">The Talos minor version that introduced the type. Older nodes return PermissionDenied with "not supported".</param>
+/// <param name="Sensitive">True if only administrators may read it.</param>
 internal sealed record ResourceType(string Name, string Namespace, string Owner, int Since = 0, bool Sensitive = false);

@@ -9,8 +9,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Rehearsal.Resources;
 
 /// <summary>
-/// Makes the protobuf form of a spec from its YAML (Talos: api/resource/definitions). <c>talosctl get</c> and Slipway read the YAML;
-/// <c>dashboard</c> and <c>upgrade-k8s</c> read this form, so it is made for their kinds, with the fields that they use.
+/// Converts a spec from YAML to protobuf (Talos: api/resource/definitions). <c>talosctl get</c> and Slipway read the YAML, but
+/// <c>dashboard</c> and <c>upgrade-k8s</c> read protobuf. Only the types and fields that those two commands use are converted.
 /// </summary>
 internal static class SpecEncoding
 {
@@ -135,6 +135,6 @@ internal static class SpecEncoding
             _ => Value.ForString(node.TextAt() ?? ""),
         };
 
-    /// <param name="Key">In the YAML; empty for the whole spec.</param>
+    /// <param name="Key">The YAML key; empty for the whole spec.</param>
     private sealed record Field(int Number, string Key, Encoder Encode);
 }

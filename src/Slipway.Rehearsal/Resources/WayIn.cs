@@ -3,14 +3,14 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Resources;
 
 /// <summary>
-/// How a machine is reached. Its last config is taken for the truth about its network: a link with static addresses has no DHCP, and the
-/// switch insists on the bond and the VLAN.
+/// The network settings that a machine needs to be reachable, derived from its last config. A link with static addresses is assumed to have
+/// no DHCP, and the switch is assumed to require the bond and the VLAN.
 /// </summary>
-/// <param name="Path">The VLAN, bond and NICs from the link down to the cable.</param>
-/// <param name="Addresses">Empty for a lease.</param>
+/// <param name="Path">Describes the link's VLAN, bond and NICs, from top to bottom.</param>
+/// <param name="Addresses">The static addresses; empty if the link uses DHCP.</param>
 internal sealed record WayIn(string Path, IReadOnlyList<string> Addresses, IReadOnlyList<string> Gateways)
 {
-    /// <summary>Null when the DHCP that Talos runs on every NIC of a blank machine is enough.</summary>
+    /// <summary>Returns the required settings, or null if Talos' default of DHCP on every NIC is enough.</summary>
     public static WayIn? FindNeeded(RehearsedNode node)
     {
         var links = NodeAddressing.Links(node);

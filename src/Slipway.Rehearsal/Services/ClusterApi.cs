@@ -7,8 +7,8 @@ using Slipway.Talos.Wire.Cluster;
 namespace Slipway.Rehearsal.Services;
 
 /// <summary>
-/// <c>talosctl health</c>: the node checks the cluster and tells each change (Talos: pkg/cluster/check). Fewer checks than Talos makes, in
-/// its words.
+/// Serves <c>talosctl health</c>: the node checks the cluster and reports each change (Talos: pkg/cluster/check). Runs a subset of Talos'
+/// checks, with the same messages.
 /// </summary>
 internal sealed class ClusterApi : ClusterService.ClusterServiceBase
 {

@@ -33,7 +33,7 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
         await NodeCall.SendAsync(context, responseStream, list);
     }
 
-    /// <summary>Progress of one layer, then the name pinned by digest, which is what Lifecycle calls want.</summary>
+    /// <summary>Streams the progress of one layer, then the image name pinned by digest, which the Lifecycle calls require.</summary>
     public override async Task Pull(
         ImageServicePullRequest request,
         IServerStreamWriter<ImageServicePullResponse> responseStream,
@@ -76,7 +76,8 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
     }
 
     /// <summary>
-    /// Takes the archive whole, and calls the image as the archive does (containerd: client/import.go, images/archive/importer.go).
+    /// Reads the whole archive and imports the image under the name stored in it (containerd: client/import.go,
+    /// images/archive/importer.go).
     /// </summary>
     public override async Task<ImageServiceImportResponse> Import(
         IAsyncStreamReader<ImageServiceImportRequest> requestStream,
@@ -142,8 +143,8 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
     /// <summary>
     /// The name that containerd gives an image imported from an archive (containerd: core/images/archive/importer.go and reference.go).
     /// </summary>
-    /// <param name="digest">Digest of the archive; part of the name of an image that has none.</param>
-    /// <returns>Null when this is no archive of an image.</returns>
+    /// <param name="digest">The archive's digest, which is used to name an unnamed image.</param>
+    /// <returns>Null if the stream is not an image archive.</returns>
     private static async Task<string?> NameArchiveAsync(Stream archive, string digest, CancellationToken cancellationToken)
     {
         try

@@ -5,8 +5,8 @@ using Slipway.Talos.Wire.Machine;
 namespace Slipway.Rehearsal.Services;
 
 /// <summary>
-/// machine.LifecycleService (Talos 1.13): runs the installer and no more. No look at etcd, no drain, no reboot, and the call
-/// ends OK whatever the installer's exit code is.
+/// machine.LifecycleService (Talos 1.13), which only runs the installer. It does not check etcd, drain or reboot, and the call succeeds
+/// whatever the installer's exit code is.
 /// </summary>
 internal sealed class LifecycleApi : LifecycleService.LifecycleServiceBase
 {

@@ -119,7 +119,7 @@ internal sealed partial class MachineApi
         return Task.FromResult(new StatsResponse { Messages = { new ContainerStats { Stats = { list } } } });
     }
 
-    /// <summary>Listening sockets only. Go listens on both families with one IPv6 socket.</summary>
+    /// <summary>Lists only listening sockets. Go listens on IPv4 and IPv6 with a single IPv6 socket.</summary>
     public override Task<NetstatResponse> Netstat(NetstatRequest request, ServerCallContext context)
     {
         var list = Activity(context)

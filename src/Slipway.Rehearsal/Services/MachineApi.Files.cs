@@ -22,7 +22,7 @@ internal sealed partial class MachineApi
     public override async Task Read(ReadRequest request, IServerStreamWriter<Data> responseStream, ServerCallContext context)
     {
         var node = NodeCall.Create(context).Node;
-        // Outside of the gate: Kubernetes has a lock of its own, and a real agent takes its own time.
+        // Do not hold the simulation lock here: Kubernetes has its own lock, and a real agent may be slow to respond.
         if (NodeAgent.Owns(request.Path))
         {
             node.HasValidator = node.Simulation.Validators?.Listens(node.Hostname) == true;
@@ -107,7 +107,7 @@ internal sealed partial class MachineApi
         }
     }
 
-    /// <summary>A tar.gz of a file, or of all that is below a folder.</summary>
+    /// <summary>Streams a tar.gz archive of a file or a directory's content.</summary>
     public override async Task Copy(CopyRequest request, IServerStreamWriter<Data> responseStream, ServerCallContext context)
     {
         List<WalkedFile> files;
@@ -117,7 +117,7 @@ internal sealed partial class MachineApi
         }
         catch (Refusal missing) when (!NodeCall.Create(context).Node.Traits.Version.IsAtLeast(1, 14))
         {
-            // Up to 1.13 the call ends well, and its last message has the error (v1alpha1_server.go).
+            // Up to Talos 1.13, the call succeeds and its last message carries the error (v1alpha1_server.go).
             await responseStream.WriteAsync(new Data { Metadata = new() { Error = missing.Message } }, context.CancellationToken);
             return;
         }
@@ -152,7 +152,7 @@ internal sealed partial class MachineApi
     {
         var archive = NodeCall.Ask(context, NodeKubeconfig.Archive);
 
-        // In two pieces, so that nobody takes one message for the whole.
+        // Send two chunks, to expose clients that read only the first message.
         var half = archive.Length / 2;
         await SendAsync(context, responseStream, [archive[..half], archive[half..]]);
     }
@@ -160,7 +160,9 @@ internal sealed partial class MachineApi
     private static Task SendAsync(ServerCallContext context, IServerStreamWriter<Data> stream, IEnumerable<byte[]> pieces) =>
         NodeCall.SendAsync(context, stream, pieces.Select(piece => new Data { Bytes = ByteString.CopyFrom(piece) }));
 
-    /// <summary>Unlike Read, these calls pass Go's error on without a code (Talos: v1alpha1_server.go).</summary>
+    /// <summary>
+    /// Lists a file tree. Unlike Read, the calls that use it return Go's error without a gRPC status code (Talos: v1alpha1_server.go).
+    /// </summary>
     private static List<WalkedFile> Walk(RehearsedNode node, string path)
     {
         var root = "/" + path.Trim('/');
@@ -180,7 +182,7 @@ internal sealed partial class MachineApi
     /// <param name="Content">Null for a folder.</param>
     private sealed record WalkedFile(string Root, string Path, string? Content)
     {
-        /// <summary>Relative to the root; a file that is the root itself has its own name.</summary>
+        /// <summary>The path relative to the root, or the file name if the root is this file.</summary>
         public string Name =>
             Path == Root && Content is not null ? System.IO.Path.GetFileName(Path) : System.IO.Path.GetRelativePath(Root, Path);
 

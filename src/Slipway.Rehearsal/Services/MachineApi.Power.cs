@@ -40,7 +40,7 @@ internal sealed partial class MachineApi
 
     public override Task<UpgradeResponse> Upgrade(UpgradeRequest request, ServerCallContext context)
     {
-        // From 1.12 on, preserve skips the check of etcd as force does.
+        // From Talos 1.12, the preserve flag skips the etcd check, as force does.
         var actor = Begin(context, node =>
             node.UpgradeLegacy(
                 request.Image,
@@ -73,9 +73,9 @@ internal sealed partial class MachineApi
     }
 
     /// <summary>
-    /// Begins a sequence that takes the node down. talosctl follows it by events, in real time, and waits for ever if all is over before
-    /// it listens. It may begin to listen after this call; when a reboot begins it hangs up and listens again a second later
-    /// (Talos: cmd/talosctl/pkg/talos/action). So virtual time waits for it.
+    /// Starts a sequence that takes the node down, and pauses virtual time until talosctl subscribes to events. talosctl follows the events
+    /// in real time and hangs if the sequence ends before it subscribes. It may subscribe after this call, and for a reboot it reconnects
+    /// one second later (Talos: cmd/talosctl/pkg/talos/action).
     /// </summary>
     /// <returns>The actor id of the sequence.</returns>
     private static string Begin(ServerCallContext context, Func<RehearsedNode, string> sequence, bool isReboot = false)

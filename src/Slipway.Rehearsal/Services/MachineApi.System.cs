@@ -154,7 +154,7 @@ internal sealed partial class MachineApi
         await NodeCall.SendAsync(context, responseStream, list);
     }
 
-    /// <summary>An image that is there is not pulled again (v1alpha1_images.go, WithSkipIfAlreadyPulled).</summary>
+    /// <summary>Pulls an image unless the node already has it (v1alpha1_images.go, WithSkipIfAlreadyPulled).</summary>
     public override async Task<ImagePullResponse> ImagePull(ImagePullRequest request, ServerCallContext context)
     {
         var node = NodeCall.Create(context).Node;

@@ -63,7 +63,7 @@ internal sealed partial class MachineApi
             new ServiceStopResponse { Messages = { new ServiceStop { Resp = NodeCall.Create(context).Node.StopService(request.Id) } } }
         );
 
-    /// <summary>An empty hello, then the past that was asked for, then what happens until the node goes down.</summary>
+    /// <summary>Streams an empty first event, then the requested past events, then new events until the node goes down.</summary>
     public override async Task Events(EventsRequest request, IServerStreamWriter<Event> responseStream, ServerCallContext context)
     {
         var node = NodeCall.Create(context).Node;
@@ -72,7 +72,8 @@ internal sealed partial class MachineApi
         {
             using (node.Simulation.Clock.Busy())
             {
-                // After Listen: a caller that has the hello may act at once, and must miss no event of that.
+                // Send the first event only after subscribing. The caller may act as soon as it arrives and must not miss the resulting
+                // events.
                 await responseStream.WriteAsync(new Event(), context.CancellationToken);
                 foreach (var happened in past)
                 {
@@ -87,7 +88,7 @@ internal sealed partial class MachineApi
         }
         catch (OperationCanceledException)
         {
-            // The caller has heard enough, or its connection is gone.
+            // The caller canceled the stream or disconnected.
         }
         finally
         {
@@ -112,7 +113,7 @@ internal sealed partial class MachineApi
             lines.AddRange(request.Id == "kubelet" ? node.SandboxFailures : []);
         }
 
-        // Zero, the wire's default, is honoured as "no old lines".
+        // Zero, the protobuf default, means no past lines.
         await Lines(request.TailLines < 0 ? lines : lines.TakeLast(request.TailLines), request.Follow, responseStream, context);
     }
 
@@ -144,7 +145,7 @@ internal sealed partial class MachineApi
         }
         catch (OperationCanceledException)
         {
-            // The caller has heard enough, or its connection is gone.
+            // The caller canceled the stream or disconnected.
         }
         finally
         {
@@ -190,7 +191,7 @@ internal sealed partial class MachineApi
         return request.TailEvents < 0 ? [.. past] : [.. past.TakeLast(request.TailEvents)];
     }
 
-    /// <summary>The type URL has Talos' own prefix, which generic unpackers do not take.</summary>
+    /// <summary>Converts an event to its protobuf form. The type URL has Talos' own prefix, which generic Any unpackers reject.</summary>
     private static Event Wrap(NodeEvent happened) =>
         new()
         {

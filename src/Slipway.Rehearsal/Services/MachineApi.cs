@@ -9,10 +9,9 @@ using Duration = System.TimeSpan;
 
 namespace Slipway.Rehearsal.Services;
 
-/// <summary>machine.MachineService of whichever node the call is for. Methods without an override return Unimplemented.</summary>
+/// <summary>Serves machine.MachineService for the node that the call targets. Methods without an override return Unimplemented.</summary>
 internal sealed partial class MachineApi : MachineService.MachineServiceBase
 {
-    /// <summary>RFC 8410.</summary>
     public override Task<ApplyConfigurationResponse> ApplyConfiguration(ApplyConfigurationRequest request, ServerCallContext context)
     {
         var call = NodeCall.Create(context);

@@ -7,8 +7,8 @@ using Slipway.Talos.Pki;
 namespace Slipway.Rehearsal.Services;
 
 /// <summary>
-/// The answer of Kubeconfig: gzip around a tar with one entry. Talos never closes the tar writer, so neither the padding of
-/// the content nor the two closing blocks are there, and TarReader fails on it. So does this one.
+/// Builds the Kubeconfig response, a gzipped tar with one entry. Talos never closes its tar writer, so the archive lacks the content
+/// padding and the two end blocks, which makes TarReader fail. This class reproduces that defect.
 /// </summary>
 internal static class NodeKubeconfig
 {
@@ -39,7 +39,7 @@ internal static class NodeKubeconfig
         return packed.ToArray();
     }
 
-    /// <summary>With the cluster's endpoint from the config and an administrator's certificate that is new at each call.</summary>
+    /// <summary>Returns a kubeconfig with the config's cluster endpoint and a newly issued administrator certificate.</summary>
     private static string Text(RehearsedNode node)
     {
         if (node.Active is not { IsControlPlane: true } config)
@@ -52,7 +52,8 @@ internal static class NodeKubeconfig
             throw new Refusal(RefusalCode.Unknown, "the config has no Kubernetes CA");
         }
 
-        // Issued for the whole rehearsal, from its start on: kubectl goes by the real clock, behind which virtual time does not stay.
+        // Make the certificate valid from the start of the rehearsal, because kubectl uses the real clock and virtual time runs ahead of
+        // it.
         var admin = ClientIdentity.MintKubernetesAdmin(ca, TimeSpan.FromHours(8760), node.Simulation.Clock.Start);
         var name = config.ClusterName ?? "talos";
         return $$"""

@@ -11,7 +11,7 @@ using Metadata = Slipway.Talos.Wire.Cosi.Metadata;
 
 namespace Slipway.Rehearsal.Services;
 
-/// <summary>cosi.resource.State: reading only, as Talos lets nobody write.</summary>
+/// <summary>Serves cosi.resource.State. It is read-only, because Talos allows no client to write resources.</summary>
 internal sealed class StateApi : State.StateBase
 {
     public override Task<GetResponse> Get(GetRequest request, ServerCallContext context)
@@ -33,7 +33,7 @@ internal sealed class StateApi : State.StateBase
         await NodeCall.SendAsync(context, responseStream, found.Select(resource => new ListResponse { Resource = ToWire(resource) }));
     }
 
-    /// <summary>The first answer is empty: the watch stands. Then what is there, if asked for, then what changes.</summary>
+    /// <summary>Streams an empty response to confirm the watch, then the existing resources if requested, then the changes.</summary>
     public override async Task Watch(WatchRequest request, IServerStreamWriter<WatchResponse> responseStream, ServerCallContext context)
     {
         var call = NodeCall.Create(context);
@@ -64,7 +64,7 @@ internal sealed class StateApi : State.StateBase
         }
         catch (OperationCanceledException)
         {
-            // The caller has seen enough, or its connection is gone.
+            // The caller canceled the watch or disconnected.
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed class StateApi : State.StateBase
         return request.ApiVersion >= 1 ? created.Append(Response(EventType.Bootstrapped, Tombstone(request))) : created;
     }
 
-    /// <summary>Stands for a resource that is not there. Clients in Go refuse one without a version or a spec.</summary>
+    /// <summary>Returns a placeholder for a missing resource. Go clients reject a resource without a version or a spec.</summary>
     private static Resource Tombstone(WatchRequest request) =>
         new()
         {
@@ -116,7 +116,7 @@ internal sealed class StateApi : State.StateBase
             },
         };
 
-    /// <summary>Labels have no values here, so a term holds only if it asks for a key.</summary>
+    /// <summary>Evaluates a label query. Simulated labels have no values, so only the Exists and NotExists operations can match.</summary>
     private static bool Matches(ResourceBody body, LabelQuery query) =>
         query.Terms.All(term =>
             term.Invert
@@ -132,7 +132,7 @@ internal sealed class StateApi : State.StateBase
 
         try
         {
-            // A caller's pattern may be anything: linear time only.
+            // The pattern is untrusted, so use the engine that runs in linear time.
             var pattern = new Regex(query.Regexp, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
             return pattern.IsMatch;
         }

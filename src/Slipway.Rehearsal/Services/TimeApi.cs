@@ -19,7 +19,7 @@ internal sealed class TimeApi : TimeService.TimeServiceBase
         var now = node.Simulation.Clock.GetUtcNow();
         if (node.Has(Misconfiguration.ClockHoursOff))
         {
-            // Without its time server a node does not even tell its own time (Talos: v1alpha1_time.go).
+            // If the NTP server is unreachable, the call fails without returning the node's own time (Talos: v1alpha1_time.go).
             throw new RpcException(new Status(StatusCode.Unknown, $"error querying NTP server \"{server}\": read udp: i/o timeout"));
         }
 

@@ -5,8 +5,8 @@ using Slipway.Talos.Tls;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// Tells when the answer to a call has been sent, by the headers of the frames that go out (RFC 9113, section 4.1). Kestrel has no such
-/// event: it calls a response completed while its frames still wait for another thread.
+/// Detects when a call's response has been sent, by parsing the outgoing HTTP/2 frame headers (RFC 9113, section 4.1). Kestrel has no such
+/// event: it reports a response as completed while its frames are still queued.
 /// </summary>
 internal sealed class AnswerWatch(Stream inner) : ConnectionStream
 {
@@ -37,7 +37,7 @@ internal sealed class AnswerWatch(Stream inner) : ConnectionStream
 
     private bool EndsStream => FrameType == ResetStream || (FrameType is Data or Headers && (Flags & EndStreamFlag) != 0);
 
-    /// <summary>Ask before the answer is written.</summary>
+    /// <summary>Returns a task that completes when the stream's response has been sent. Call this before writing the response.</summary>
     public Task WhenSentAsync(int streamId) => (_awaited[streamId] = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>

@@ -1,12 +1,12 @@
 namespace Slipway.Rehearsal.Serving;
 
-/// <summary>Counts down the cuts on order.</summary>
+/// <summary>Counts calls to decide which of them an injected connection cut affects.</summary>
 internal sealed class CallFaultsState(FaultsState faults)
 {
     private readonly Dictionary<(Fault Fault, string Node), int> _seen = [];
     private readonly Lock _gate = new();
 
-    /// <summary>Whether this very call is to be cut; each yes uses up one.</summary>
+    /// <summary>Returns true if this call must be cut. Each true result consumes one of the fault's repetitions.</summary>
     public bool Strikes(FaultKind kind, string method, string node)
     {
         foreach (var fault in faults.Armed)

@@ -10,18 +10,23 @@ using Slipway.Talos.Wire.Machine;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// Intercepts every call before a service sees it: routing, roles, the rules of maintenance, faults on order, and
-/// the token that keeps virtual time still while it is served. Refusals become gRPC statuses here.
+/// Intercepts every call to apply routing, roles, maintenance mode rules and injected faults, and pauses virtual time while the call is
+/// served. Converts a Refusal to a gRPC status.
 /// </summary>
 internal sealed class CallGate(CallFaultsState faults) : Interceptor
 {
-    /// <summary>Faults that strike a config on its way are not used up by asking whether it would be taken.</summary>
+    /// <summary>
+    /// The method name under which faults see a dry run, so that dry runs do not consume the faults meant for ApplyConfiguration.
+    /// </summary>
     private const string DryRun = "DryRun";
 
-    /// <summary>Real time. Kestrel drops the answer without a word when the client gives up on a call that is just completed.</summary>
+    /// <summary>
+    /// The longest wait, in real time, for a response to be sent. Kestrel discards the response without notice if the client cancels just
+    /// as the call completes.
+    /// </summary>
     private static readonly TimeSpan s_sendingTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>These wait for what happens in virtual time, so time must not wait for them.</summary>
+    /// <summary>Methods that wait for events in virtual time, and therefore must not pause it.</summary>
     private static readonly string[] s_waiting =
     [
         "/machine.MachineService/Events",
@@ -81,7 +86,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
                     }
                     catch (OperationCanceledException) when (call is ServedCall { IsCut: true })
                     {
-                        // Reported below, as for the handlers that end quietly.
+                        // The cut is reported below, also for handlers that return without an exception.
                     }
 
                     return call is ServedCall { IsCut: true }
@@ -103,7 +108,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
             connection.Node.Simulation.OnSpec?.Invoke(Uri.UnescapeDataString(spec));
         }
 
-        // The node's connections are closed by another thread, and a call can be faster.
+        // Another thread closes the node's stale connections, and a call can arrive before it does.
         if (connection.IsStale)
         {
             connection.End();
@@ -120,8 +125,8 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         }
     }
 
-    /// <param name="name">One of the call's many nodes; null for a call to one.</param>
-    /// <param name="nameForFaults">Null for the method's own.</param>
+    /// <param name="name">One target of a multi-node call; null for a single-node call.</param>
+    /// <param name="nameForFaults">The method name that faults are matched against; null for the actual name.</param>
     private async Task<T> GuardAsync<T>(
         NodeConnection connection,
         string? name,
@@ -150,7 +155,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
 
     private static RpcException ToStatus(Refusal refusal) => new(new Status((StatusCode)refusal.Code, refusal.Message));
 
-    /// <summary>Time stands until the answer is sent, or the node could go down before it.</summary>
+    /// <summary>Pauses virtual time until the response is sent, so that the node cannot go down first.</summary>
     private static void Hold(NodeConnection connection, ServerCallContext context, HttpContext http)
     {
         if (s_waiting.Contains(context.Method))
@@ -217,7 +222,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
     }
 }
 
-/// <summary>The context of a call on the node that serves it. It ends with the caller's call, and also with that node's API.</summary>
+/// <summary>The context of a call on the node that serves it. It is canceled when the caller cancels or that node's API stops.</summary>
 internal sealed class ServedCall : ServerCallContext, IDisposable
 {
     private readonly ServerCallContext _caller;
@@ -230,7 +235,7 @@ internal sealed class ServedCall : ServerCallContext, IDisposable
         _caller = caller;
         _node = node;
         _ended = CancellationTokenSource.CreateLinkedTokenSource(caller.CancellationToken);
-        // By this key ASP.NET Core's gRPC finds the request behind a context that is not its own.
+        // ASP.NET Core gRPC uses this key to find the HttpContext of a custom call context.
         UserState["__HttpContext"] = caller.GetHttpContext();
         lock (node.Simulation.Gate)
         {
@@ -277,13 +282,13 @@ internal sealed class ServedCall : ServerCallContext, IDisposable
 
     protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) => _caller.WriteResponseHeadersAsync(responseHeaders);
 
-    /// <summary>Comes under the world's lock, so the handlers are woken on another thread.</summary>
+    /// <summary>Cancels the call asynchronously, because this runs under the simulation lock.</summary>
     private void End(RehearsedNode node) => _ = _ended.CancelAsync();
 }
 
 /// <summary>The context of a call, for the service that handles it.</summary>
-/// <param name="Node">Whose call it is: the connection's node, or the one that it was forwarded to.</param>
-/// <param name="Roles">The caller's.</param>
+/// <param name="Node">The target node: the connection's node, or the node that the call was forwarded to.</param>
+/// <param name="Roles">The caller's roles.</param>
 internal sealed record NodeCall(RehearsedNode Node, IReadOnlyList<string> Roles)
 {
     private static readonly object s_slot = new();
@@ -292,7 +297,7 @@ internal sealed record NodeCall(RehearsedNode Node, IReadOnlyList<string> Roles)
 
     public static NodeCall Create(ServerCallContext context) => (NodeCall)context.UserState[s_slot];
 
-    /// <summary>Asks the called node under the world's lock.</summary>
+    /// <summary>Runs a query on the target node under the simulation lock.</summary>
     public static T Ask<T>(ServerCallContext context, Func<RehearsedNode, T> question)
     {
         var node = Create(context).Node;

@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// Roles allowed for each method (Talos internal/app/machined/pkg/system/services/machined.go). A method that is not in the table is the
-/// administrator's.
+/// The roles allowed for each method (Talos internal/app/machined/pkg/system/services/machined.go). Unlisted methods require the admin
+/// role.
 /// </summary>
 internal static class CallPolicy
 {
@@ -17,7 +17,7 @@ internal static class CallPolicy
 
     private static readonly FrozenDictionary<string, string[]> s_extra = new Dictionary<string, string[]>
     {
-        // The handler itself looks at the role, because in maintenance anybody may.
+        // The handler checks the role itself, because any client may apply a config in maintenance mode.
         ["ApplyConfiguration"] = [Reader, Operator],
         ["Reboot"] = [Operator],
         ["Restart"] = [Operator],
@@ -104,7 +104,7 @@ internal static class CallPolicy
             || (s_extra.TryGetValue(key, out var others) && others.Any(roles.Contains));
     }
 
-    /// <summary>Methods of these services share names with MachineService's, so the service belongs to the key.</summary>
+    /// <summary>Returns a method's table key. The key includes the service if its method names could clash with MachineService's.</summary>
     private static string Key(string service, string method) =>
         service switch
         {

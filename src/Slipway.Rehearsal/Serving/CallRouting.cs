@@ -5,7 +5,8 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// Which node answers a call: apid's rules for the metadata <c>node</c> and <c>nodes</c> (Talos internal/app/apid/pkg/director).
+/// Selects the node that serves a call, by apid's rules for the <c>node</c> and <c>nodes</c> metadata (Talos
+/// internal/app/apid/pkg/director).
 /// </summary>
 internal static class CallRouting
 {
@@ -19,8 +20,8 @@ internal static class CallRouting
     ];
 
     /// <summary>
-    /// The names in <c>nodes</c>, whose answers are marked and merged, also when there is only one. Null for a call that one node answers
-    /// plainly.
+    /// Returns the names in <c>nodes</c>, whose responses are tagged and merged even if there is only one name. Returns null for a plain
+    /// single-node call.
     /// </summary>
     /// <exception cref="Refusal">The metadata is wrong, or this node does not forward.</exception>
     public static IReadOnlyList<string>? ManyTargets(NodeConnection connection, string method, Metadata headers)
@@ -48,8 +49,10 @@ internal static class CallRouting
             : throw NoForwarding();
     }
 
-    /// <param name="name">One of <see cref="ManyTargets"/>; null for the node in the metadata <c>node</c>, or else this one.</param>
-    /// <exception cref="Refusal">The node is not there, or this node does not forward.</exception>
+    /// <param name="name">
+    /// One of <see cref="ManyTargets"/>. Null selects the node in the <c>node</c> metadata, or else the connection's node.
+    /// </param>
+    /// <exception cref="Refusal">The target node is unreachable, or the connection's node does not forward.</exception>
     public static RehearsedNode Target(NodeConnection connection, string? name, Metadata headers) =>
         connection.Api != ApiPresence.Maintenance
         && (name ?? Values(headers, "node").FirstOrDefault()) is { } wanted
@@ -85,7 +88,7 @@ internal static class CallRouting
         }
     }
 
-    /// <summary>HTTP may have joined values of one name by commas.</summary>
+    /// <summary>Returns a header's values. HTTP may have joined repeated headers with commas.</summary>
     private static List<string> Values(Metadata headers, string key) =>
         [
             .. headers

@@ -4,17 +4,17 @@ using System.Net.Sockets;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// Loopback addresses for one rehearsal: all of 127.0.0.0/8 is local on Linux, so every node has an address of its own and
-/// Talos' true port. Claimed by a listening socket for each third octet, so that two rehearsals never meet.
+/// The loopback addresses of one rehearsal. All of 127.0.0.0/8 is local on Linux, so every node gets its own address and the real Talos
+/// port. A listening socket reserves each /24, so concurrent rehearsals do not collide.
 /// </summary>
 internal sealed class LoopbackBlock : IDisposable
 {
     public const int TalosPort = 50000;
 
-    /// <summary>The claim; above all nodes of the octet.</summary>
+    /// <summary>The host number of the socket that reserves a /24. It is above all node addresses.</summary>
     private const int ClaimHost = 254;
 
-    /// <summary>The Kubernetes endpoint of the rehearsal.</summary>
+    /// <summary>The host number of the rehearsal's Kubernetes endpoint.</summary>
     private const int VirtualHost = 253;
 
     private const int NodesPerOctet = 250;
@@ -34,7 +34,7 @@ internal sealed class LoopbackBlock : IDisposable
 
     public IPAddress Node(int index) => At(_third + (index / NodesPerOctet), 1 + (index % NodesPerOctet));
 
-    /// <param name="wanted">Such as <c>127.71.5.0</c>; null takes the first that is free from a random place on.</param>
+    /// <param name="wanted">A block such as <c>127.71.5.0</c>. Null selects the first free block, searching from a random start.</param>
     /// <exception cref="IOException">The wanted block, or every block, is in use.</exception>
     /// <exception cref="ArgumentException">The wanted address is not of the form 127.x.y.0.</exception>
     public static LoopbackBlock Claim(int nodes, IPAddress? wanted)

@@ -12,7 +12,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Serving;
 
-/// <summary>Changes the true answers of a node with <see cref="FaultKind.Lie"/> on order, whatever was asked.</summary>
+/// <summary>Corrupts every response of a node that has an injected <see cref="FaultKind.Lie"/> fault.</summary>
 internal sealed class LyingAnswers : Interceptor
 {
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
@@ -74,7 +74,7 @@ internal sealed class LyingAnswers : Interceptor
     private sealed class LyingStream<T>(IServerStreamWriter<T> inner, Lie lie) : IServerStreamWriter<T>
         where T : class
     {
-        /// <summary>Large enough that a reader without a bound would not live long.</summary>
+        /// <summary>The chunk size of an endless stream, large enough that a reader without a size limit soon runs out of memory.</summary>
         private const int Piece = 1024 * 1024;
 
         public WriteOptions? WriteOptions
@@ -101,7 +101,7 @@ internal sealed class LyingAnswers : Interceptor
     }
 }
 
-/// <summary>Puts codes that a terminal obeys into the texts of an answer.</summary>
+/// <summary>Inserts terminal escape codes into the strings of a response.</summary>
 internal static class HostileText
 {
     /// <summary>Writes to the clipboard, clears the screen, renames the window and hides what follows.</summary>
@@ -128,7 +128,7 @@ internal static class HostileText
             case Data data:
                 data.Bytes = ByteString.CopyFromUtf8(data.Bytes.ToStringUtf8() + Codes);
                 return;
-            // Ids of resources are what was asked for.
+            // Keep resource ids intact, because they must match the request.
             case Slipway.Talos.Wire.Cosi.Metadata:
                 return;
         }

@@ -7,8 +7,8 @@ using Slipway.Talos.Tls;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// The certificate that a node shows now, and whom it asks for one. Made when somebody connects, new in every life of the
-/// API: maintenance has a CA of its own in memory, a configured node's certificate comes from the CA of its config.
+/// Issues a node's server certificate and selects the client certificates that it trusts. The certificate is created on the first
+/// connection after each API restart. Maintenance mode uses a temporary CA; a configured node uses the CA from its config.
 /// </summary>
 internal sealed class NodeCertificates(RehearsedNode node)
 {
@@ -23,7 +23,9 @@ internal sealed class NodeCertificates(RehearsedNode node)
     private DateTimeOffset _made;
     private bool _renewedByFault;
 
-    /// <summary>Null when nobody answers, or when a worker's config came with a CA that no control plane here can sign for.</summary>
+    /// <summary>
+    /// Returns the current TLS settings. Returns null if the API is down, or if no control plane has the key of a worker's CA.
+    /// </summary>
     public (BcTlsServerOptions Options, int Generation, ApiPresence Api)? Now()
     {
         int generation;
@@ -46,7 +48,8 @@ internal sealed class NodeCertificates(RehearsedNode node)
         lock (_gate)
         {
             var now = node.Simulation.Clock.GetUtcNow();
-            // A fingerprint that an operator has noted lasts for twelve hours of the operator's time.
+            // Measure a maintenance certificate's age by the clients' clock, so that a fingerprint stays valid for twelve hours of the
+            // operator's time.
             var ageTime = api == ApiPresence.Maintenance ? node.Simulation.ClientsClock?.GetUtcNow() ?? now : now;
             var faultRenewsKey =
                 _current is not null && !_renewedByFault && node.Simulation.FaultOn(FaultKind.NewKey, node.Info.Name) is not null;
@@ -69,7 +72,9 @@ internal sealed class NodeCertificates(RehearsedNode node)
     public string? MaintenanceFingerprint() =>
         Now() is { Api: ApiPresence.Maintenance } current ? SpkiFingerprint.Compute(current.Options.Identity.Chain[0]) : null;
 
-    /// <summary>A worker's certificate is signed by a control plane's trustd, which has the CA's key; its own config has not.</summary>
+    /// <summary>
+    /// Returns the CA with its key. A worker's config lacks the key, so a control plane's trustd signs the worker's certificate.
+    /// </summary>
     private PemPair? IssuingCa() =>
         node.Active?.MachineCa is { Key: not null } own
             ? own
@@ -77,8 +82,8 @@ internal sealed class NodeCertificates(RehearsedNode node)
 
     private BcTlsServerOptions Make(ApiPresence api, PemPair? ca, DateTimeOffset now)
     {
-        // From before the rehearsal began: a client that goes by the real clock, which virtual time runs ahead of, must not find it in the
-        // future.
+        // Backdate the certificate to before the rehearsal. Virtual time runs ahead, and a client on the real clock would reject it as not
+        // yet valid.
         var from = node.Simulation.Clock.Start - TimeSpan.FromHours(1);
         var life = now - from + ServerCertificates.DefaultLifetime;
         var what = $"rehearsed node {node.Info.Name}";

@@ -3,7 +3,9 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Serving;
 
-/// <summary>One connection to a node: the client, and the generation of the node's API. Every call on it finds this as a feature.</summary>
+/// <summary>
+/// One connection to a node, with the client's roles and the generation of the node's API. Calls get it as a connection feature.
+/// </summary>
 internal sealed class NodeConnection(
     RehearsedNode node,
     int generation,
@@ -22,7 +24,7 @@ internal sealed class NodeConnection(
     /// <summary>The API that was active when the connection was made; a connection serves no other.</summary>
     public ApiPresence Api => api;
 
-    /// <summary>From the client's certificate; empty where none was asked for.</summary>
+    /// <summary>The roles in the client certificate; empty if no certificate was required.</summary>
     public IReadOnlyList<string> Roles => roles;
 
     public CancellationToken Closed => context.ConnectionClosed;
@@ -32,7 +34,7 @@ internal sealed class NodeConnection(
     /// <inheritdoc cref="SocketStream.End"/>
     public void End() => socket.End();
 
-    /// <summary>Resets the connection, and waits until nothing can go out any more.</summary>
+    /// <summary>Resets the connection and waits until it is closed.</summary>
     public async Task CutAsync()
     {
         context.Abort();

@@ -9,15 +9,19 @@ using Slipway.Talos.Tls;
 
 namespace Slipway.Rehearsal.Serving;
 
-/// <summary>Kestrel's connection middleware of one node: refuses, or shakes hands with the certificate of the moment.</summary>
+/// <summary>
+/// Kestrel connection middleware for one node. Rejects the connection, or performs the TLS handshake with the current certificate.
+/// </summary>
 internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
 {
-    /// <summary>A peer that opens a connection and says nothing may not keep it for ever. Real time: it guards real sockets.</summary>
+    /// <summary>
+    /// Limits how long an idle peer can hold a connection before the handshake. Measured in real time, because the sockets are real.
+    /// </summary>
     private static readonly TimeSpan s_handshakeTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<SocketStream, bool> _open = new();
 
-    /// <summary>Connections end with the node's API.</summary>
+    /// <summary>Ends all connections when the node's API stops.</summary>
     public void EndAll()
     {
         foreach (var socket in _open.Keys)
@@ -64,7 +68,7 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
         }
         catch (IOException)
         {
-            // The peer or the node went away: nobody is left to tell.
+            // The peer or the node disconnected, so the error cannot be reported.
         }
         finally
         {
@@ -98,15 +102,15 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
     }
 }
 
-/// <summary>A connection of Kestrel as the stream that TLS is put on. Writes bypass Kestrel's buffer: what is written is sent.</summary>
+/// <summary>Exposes a Kestrel connection as the stream below TLS. Writes bypass Kestrel's buffer and go straight to the socket.</summary>
 internal sealed class SocketStream(ConnectionContext connection) : ConnectionStream
 {
     private readonly Stream _input = connection.Transport.Input.AsStream(leaveOpen: true);
     private readonly Socket _socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
 
     /// <summary>
-    /// Sends nothing more, and leaves it to the client to close. A reset would fail the client's next write, and with that the answers
-    /// which it has not read yet.
+    /// Shuts down the sending side and lets the client close the connection. A reset would fail the client's next write and discard the
+    /// responses that it has not read yet.
     /// </summary>
     public void End()
     {
@@ -116,7 +120,7 @@ internal sealed class SocketStream(ConnectionContext connection) : ConnectionStr
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {
-            // The client was first.
+            // The client has already closed the connection.
         }
     }
 
@@ -131,7 +135,7 @@ internal sealed class SocketStream(ConnectionContext connection) : ConnectionStr
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {
-            // Kestrel would answer an error with a reset. It learns of the end by reading.
+            // Ignore the error, or Kestrel would reset the connection. Kestrel detects the closed connection on its next read.
         }
     }
 

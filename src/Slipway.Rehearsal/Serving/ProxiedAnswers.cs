@@ -7,8 +7,8 @@ using Metadata = Slipway.Talos.Wire.Common.Metadata;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// Merges the answers of several nodes as apid does (Talos internal/app/apid/pkg/backend). Each message gets the name that the node was
-/// asked by. A node's error becomes a message too, and the call as a whole succeeds.
+/// Merges the responses of several nodes as apid does (Talos internal/app/apid/pkg/backend). Each message is tagged with the node name from
+/// the request. A node's error becomes a message too, and the call as a whole succeeds.
 /// </summary>
 internal static class ProxiedAnswers
 {
@@ -41,7 +41,9 @@ internal static class ProxiedAnswers
         }
     }
 
-    /// <param name="names">A null stands for the one node of a call whose messages and errors pass unchanged.</param>
+    /// <param name="names">
+    /// The target nodes. A null entry means a single-node call, whose messages and errors pass through unchanged.
+    /// </param>
     public static async Task MergeStreamsAsync<T>(
         IReadOnlyList<string?> names,
         IServerStreamWriter<T> stream,

@@ -13,8 +13,8 @@ using Slipway.Rehearsal.Services;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// One Kestrel for all nodes: a listener each, one set of services for all, no thread of anybody's own. A running Kestrel takes no further
-/// listener, so an address that a machine takes later gets another.
+/// One Kestrel server for all nodes, with a listener per node and shared services and threads. A running Kestrel cannot add listeners, so
+/// each address that a machine acquires later gets an additional server.
 /// </summary>
 internal sealed class TalosHost : IAsyncDisposable
 {
@@ -54,7 +54,7 @@ internal sealed class TalosHost : IAsyncDisposable
         return host;
     }
 
-    /// <summary>Time stands still until the machine's new address is served.</summary>
+    /// <summary>Starts listening on a machine's new address, and pauses virtual time until the listener is ready.</summary>
     private void Follow(RehearsedNode node)
     {
         var address = node.Info.Address;
@@ -104,7 +104,7 @@ internal sealed class TalosHost : IAsyncDisposable
             .WebHost.UseKestrelCore()
             .ConfigureKestrel(kestrel =>
             {
-                // TLS is ours and below HTTP, so a client's :scheme says https where Kestrel sees plain text.
+                // TLS is terminated by NodeTls, so clients send the :scheme https on what Kestrel sees as a plaintext connection.
                 kestrel.AllowAlternateSchemes = true;
                 kestrel.AddServerHeader = false;
                 kestrel.Limits.MaxRequestBodySize = null;
@@ -135,10 +135,10 @@ internal sealed class TalosHost : IAsyncDisposable
             grpc.Interceptors.Add<CallGate>();
             grpc.Interceptors.Add<LyingAnswers>();
         });
-        // A rehearsal that is over must not wait for streams that nobody will end.
+        // Do not wait for open streams at shutdown, because they may never end.
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromMilliseconds(100));
         var app = builder.Build();
-        // In a header, so that resources and messages stay as Talos has them.
+        // Mark responses as simulated in a header, so that resources and messages stay identical to Talos'.
         app.Use(
             (http, next) =>
             {
@@ -176,7 +176,7 @@ internal sealed class TalosHost : IAsyncDisposable
 
         foreach (var app in (await Task.WhenAll(_apps)).OfType<WebApplication>())
         {
-            // Completes whatever the caller's mood is: sockets must not outlive the rehearsal.
+            // Shutdown is not cancellable, because sockets must not outlive the rehearsal.
             await app.StopAsync(CancellationToken.None);
             await app.DisposeAsync();
         }

@@ -2,16 +2,18 @@ using System.Diagnostics;
 
 namespace Slipway.Rehearsal;
 
-/// <summary>Knows whether a pool thread is running code of one of the asynchronous flows that use a clock.</summary>
+/// <summary>
+/// Tracks whether any thread pool thread is running an asynchronous flow that uses a clock. Such a flow is called a user.
+/// </summary>
 internal sealed class ClockUsers
 {
     // The runtime calls the handler whenever a thread enters or leaves a flow that has a value.
     private static readonly AsyncLocal<ClockUsers[]?> s_current = new(change =>
     {
-        // Another thread, such as that of Kestrel's heartbeat, stays in the flow that started it also while it sleeps.
+        // Count only pool threads. A dedicated thread, such as Kestrel's heartbeat, stays in its flow even while it sleeps.
         if (Thread.CurrentThread.IsThreadPoolThread)
         {
-            // In this order a user's thread is never taken for another clock's.
+            // This order ensures that a user's thread is never counted as belonging to another clock.
             Array.ForEach(change.CurrentValue ?? [], users => users.Count(1));
             Interlocked.Add(ref s_entered, change.PreviousValue is null ? 1 : 0);
             Interlocked.Add(ref s_left, change.CurrentValue is null ? 1 : 0);
@@ -19,19 +21,20 @@ internal sealed class ClockUsers
         }
     });
 
-    // How often pool threads entered and left known flows: those of Join and JoinNone. Both only grow, so a reader sees every change.
+    // How often pool threads entered and left flows registered with Join or JoinNone. Both counters only grow, so a reader can detect any
+    // change.
     private static long s_entered;
     private static long s_left;
 
     private int _running;
     private long _changed;
 
-    /// <summary>Real time since the last thread left; zero while one runs.</summary>
+    /// <summary>The real time since a thread last left a user's flow; zero while a user is running.</summary>
     public TimeSpan Rested => Volatile.Read(ref _running) > 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(Volatile.Read(ref _changed));
 
     /// <summary>
-    /// Whether the pool has no work of these users. Work that is queued may be anybody's, and so may that of a thread outside
-    /// all known flows, so the queue must be empty and each working thread must be in a flow of others.
+    /// Whether the thread pool has no work for this clock's users. Queued work and threads in unregistered flows could belong to a user, so
+    /// the queue must be empty and every busy thread must be in a registered flow that does not use this clock.
     /// </summary>
     public bool AreIdle
     {
@@ -43,15 +46,15 @@ internal sealed class ClockUsers
             return before.Queued == 0
                 && most - free == before.Entered - before.Left
                 && Volatile.Read(ref _running) == 0
-                // The counts were read one by one, and fit together only if nothing moved meanwhile.
+                // The counters were read separately, and are consistent only if none has changed since.
                 && ReadPool() == before;
         }
     }
 
-    /// <summary>Makes the caller's flow known as one that uses no clock, so that <see cref="AreIdle"/> need not wait for it.</summary>
+    /// <summary>Registers the caller's flow as using no clock, so that <see cref="AreIdle"/> need not wait for it.</summary>
     public static void JoinNone() => s_current.Value = [];
 
-    /// <summary>Adds the caller's flow, with all that it starts from now on. A flow may use several clocks.</summary>
+    /// <summary>Registers the caller's flow, and all work that it starts afterwards, as a user. A flow may use several clocks.</summary>
     public void Join()
     {
         if (s_current.Value?.Contains(this) != true)

@@ -2,37 +2,45 @@ using System.Diagnostics;
 
 namespace Slipway.Rehearsal;
 
-/// <content>The one thread that moves time.</content>
+/// <content>The thread that advances virtual time.</content>
 public sealed partial class VirtualClock
 {
-    /// <summary>How long nothing may have happened before time jumps.</summary>
+    /// <summary>How long the process must be idle before time jumps.</summary>
     private static readonly TimeSpan s_quiet = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>The same while some pool thread is occupied: it may be at work for us, or be blocked for good.</summary>
+    /// <summary>
+    /// The required idle time while a pool thread is busy. That thread may be working for this clock or be blocked indefinitely.
+    /// </summary>
     private static readonly TimeSpan s_quietBeside = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A pool that others keep busy for ever must not hold time for ever.</summary>
+    /// <summary>The longest wait for an idle pool, so that unrelated work cannot stop time indefinitely.</summary>
     private static readonly TimeSpan s_quietAtMost = TimeSpan.FromMilliseconds(60);
 
     /// <summary>
-    /// A leap this far is nearly always over a limit that somebody set before beginning to work, and a loaded machine may keep
-    /// them from beginning for a while.
+    /// Jumps of this length or more require a longer idle time. They nearly always reach a timeout whose work has not started yet, which
+    /// can happen on a loaded machine.
     /// </summary>
     private static readonly long s_farLeap = TimeSpan.FromMinutes(2).Ticks;
 
     private static readonly TimeSpan s_quietBeforeFarLeap = TimeSpan.FromSeconds(1);
 
-    /// <summary>A user that runs may be blocked until a timer fires. This is longer than a busy machine stalls a thread.</summary>
+    /// <summary>
+    /// The wait before time jumps although a user is running, since the user may be blocked on a timer. It is longer than any thread stall
+    /// on a busy machine.
+    /// </summary>
     private static readonly TimeSpan s_quietBesideUser = TimeSpan.FromSeconds(30);
 
-    /// <summary>Raised after timers have fired, while time still stands. Watching costs no leaps, unlike polling.</summary>
+    /// <summary>Raised after timers have fired, while time is still paused. Unlike polling, subscribing causes no time jumps.</summary>
     internal event Action? Fired;
 
     private long _touched;
     private long _poolChanged;
     private long _poolCompleted;
 
-    /// <summary>Grows with the wait, so that many clocks keep no CPU busy, but stays short enough to catch a busy pool at rest.</summary>
+    /// <summary>
+    /// How often to check for idleness. The interval grows with the wait so that many clocks use little CPU, but stays short enough to
+    /// catch a brief pause of a busy pool.
+    /// </summary>
     private TimeSpan PollInterval =>
         TimeSpan.FromMilliseconds(Math.Min(10, 1 + (Stopwatch.GetElapsedTime(_touched).TotalMilliseconds / 5)));
 
@@ -62,7 +70,7 @@ public sealed partial class VirtualClock
         }
     }
 
-    /// <summary>How long to wait before looking again, or null when timers are to fire now.</summary>
+    /// <summary>Returns how long to wait before the next check, or null if timers should fire now.</summary>
     private TimeSpan? Pause()
     {
         if (_timers.Min is not { } next)
@@ -123,7 +131,7 @@ public sealed partial class VirtualClock
             due.Add(timer);
             if (timer.Period > 0)
             {
-                // A period shorter than a grain gets one tick a grain.
+                // A timer whose period is shorter than s_grain fires once per grain.
                 timer.Due = Math.Max(timer.Due + timer.Period, now + 1);
                 again.Add(timer);
             }
@@ -131,7 +139,7 @@ public sealed partial class VirtualClock
 
         again.ForEach(Put);
 
-        // Off this thread, so that a callback that blocks cannot stop time for the others; in one work item, so that order holds.
+        // Run callbacks on the pool so that a blocking one cannot stall the clock thread, and in one work item to keep their order.
         _busy++;
         ThreadPool.UnsafeQueueUserWorkItem(Fire, due, preferLocal: false);
     }

@@ -1,21 +1,21 @@
 namespace Slipway.Rehearsal;
 
 /// <summary>
-/// The time of a rehearsal. It jumps to the next timer as soon as nobody works, so that a day-0 run of forty minutes takes seconds. Timers
-/// fire in the order of their due time, then of their creation, one after the other.
+/// The virtual time of a rehearsal. It jumps to the next timer whenever the process is idle, so a 40-minute cluster bootstrap takes
+/// seconds. Timers fire sequentially, ordered by due time and then by creation.
 /// </summary>
 /// <remarks>
-/// <para>
-/// For <see cref="Leaping"/>, "nobody works" means three things. No token of <see cref="Busy"/> is held (a call being served, a helm
-/// process). No pool thread runs code of a user, which is the asynchronous flow that made the clock or one of its timers. And for a couple
-/// of real milliseconds the thread pool had nothing to do and nobody touched the clock. The last covers bytes that are on their way through
-/// a loopback socket; it is a heuristic, and a wrong guess costs one jump.
-/// </para>
-/// <para>A user must await its timers: one that blocks on a timer costs half a minute of real time for each jump.</para>
+/// <para>For <see cref="Leaping"/>, idle means three things. No <see cref="Busy"/> token is held, for example for a call or a helm process.
+/// No pool thread is running a user, which is an asynchronous flow that created the clock or one of its timers. Finally, the thread pool
+/// and the clock have been unused for a few real milliseconds. That last condition is a heuristic for data in transit on a loopback socket;
+/// a wrong guess causes one premature jump.</para> <para>A user must await its timers. Blocking on a timer costs 30 seconds of real time
+/// per jump.</para>
 /// </remarks>
 public sealed partial class VirtualClock : TimeProvider, IDisposable
 {
-    /// <summary>Timers due within one grain fire together, so that many pollers do not each cost a pause of their own.</summary>
+    /// <summary>
+    /// The clock's resolution. Timers due within one grain fire together, so that many pollers share one wait for idleness.
+    /// </summary>
     private static readonly long s_grain = TimeSpan.FromMilliseconds(100).Ticks;
 
     private readonly object _gate = new();
@@ -38,16 +38,19 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
         new Thread(Drive) { IsBackground = true, Name = "virtual clock" }.UnsafeStart();
     }
 
-    /// <summary>A clock that jumps to the next timer whenever nobody works. Starts at the real present, in whole seconds.</summary>
+    /// <summary>
+    /// Creates a clock that jumps to the next timer whenever the process is idle. By default it starts at the current time, in whole
+    /// seconds.
+    /// </summary>
     /// <remarks>
-    /// The caller becomes a user, with all that it starts afterwards. That ends when an async method returns, so make the clock in the
-    /// method that goes on to use it, and not in an async helper.
+    /// The caller and all work that it starts afterwards become users of the clock. That registration ends when an async method returns, so
+    /// create the clock in the method that uses it, not in an async helper.
     /// </remarks>
     public static VirtualClock Leaping(DateTimeOffset? start = null) => new(start ?? Present(), isInMemory: false);
 
     /// <summary>
-    /// A clock for a simulation that runs on the thread pool alone. It jumps only when <see cref="ClockUsers.AreIdle"/>, however busy the
-    /// machine is. Hold <see cref="Busy"/> around work elsewhere. A user that blocks on a timer waits for ever.
+    /// Creates a clock for a simulation that runs only on the thread pool. It jumps only when <see cref="ClockUsers.AreIdle"/>, however
+    /// loaded the machine is. Hold <see cref="Busy"/> during work outside the pool. A user that blocks on a timer deadlocks.
     /// </summary>
     internal static VirtualClock InMemory() => new(Present(), isInMemory: true);
 
@@ -63,7 +66,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
         }
     }
 
-    /// <summary>How often a leaping clock jumped; tells what a run costs in pauses.</summary>
+    /// <summary>The number of time jumps so far. Each jump costs a short wait in real time.</summary>
     public long Leaps => Interlocked.Read(ref _leaps);
 
     public DateTimeOffset Start => _start;
@@ -84,8 +87,8 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     }
 
     /// <summary>
-    /// A timer that time does not leap for: it fires when time passes by for another reason. Long limits are such, or an idle
-    /// rehearsal would leap from limit to limit while its user thinks.
+    /// Creates a timer that never causes a time jump and fires only when other timers move time past it. Long timeouts use this, or an idle
+    /// rehearsal would jump through them while waiting for the operator.
     /// </summary>
     internal ITimer CreatePassiveTimer(Action callback, TimeSpan dueTime)
     {
@@ -94,7 +97,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
         return timer;
     }
 
-    /// <summary>Holds time still until the token is disposed; tokens add up.</summary>
+    /// <summary>Pauses virtual time until the returned token, and any others, are disposed.</summary>
     public IDisposable Busy()
     {
         lock (_gate)
@@ -155,7 +158,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
 
     private void Put(VirtualTimer timer)
     {
-        // From 1: a timer that was never scheduled has 0, and must not compare equal to one that is waiting.
+        // Start at 1: a timer that was never scheduled has 0, and must not compare equal to a scheduled timer.
         timer.Sequence = ++_sequence;
         _timers.Add(timer);
         _active += timer.Passive ? 0 : 1;

@@ -3,7 +3,7 @@ namespace Slipway.Rehearsal;
 /// <summary>One timer of a <see cref="VirtualClock"/>; the clock's lock guards its fields.</summary>
 internal sealed class VirtualTimer(VirtualClock clock, TimerCallback callback, object? state, bool passive) : ITimer
 {
-    /// <summary>Due time, then order of scheduling.</summary>
+    /// <summary>Orders timers by due time, then by when they were scheduled.</summary>
     public static IComparer<VirtualTimer> Order { get; } =
         Comparer<VirtualTimer>.Create(
             (left, right) => left.Due != right.Due ? left.Due.CompareTo(right.Due) : left.Sequence.CompareTo(right.Sequence)

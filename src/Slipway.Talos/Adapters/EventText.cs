@@ -19,8 +19,9 @@ internal static class EventText
     }
 
     /// <summary>
-    /// Reads "sequence failed: error running phase 2 in install sequence: task 1/1: failed, CAUSE" (Talos: v1alpha1_controller.go). An
-    /// install that went well ends so too: its last task reboots by returning the error "unix.Reboot(…)".
+    /// Extracts the cause from "sequence failed: error running phase 2 in install sequence: task 1/1: failed, CAUSE" (Talos:
+    /// v1alpha1_controller.go). A successful install reports such an error too, because its last task reboots by returning
+    /// "unix.Reboot(…)".
     /// </summary>
     private static string? FindInstallFailure(IMessage payload) =>
         payload is SequenceEvent { Sequence: "install", Error: { Code: Wire.Common.Code.Fatal, Message: { Length: > 0 } message } }
@@ -28,7 +29,7 @@ internal static class EventText
             ? message.Split(": failed, ", 2)[^1]
             : null;
 
-    /// <summary>An id begins with the second in which it was made. Null for other ids.</summary>
+    /// <summary>Returns the timestamp at the start of an event id, or null if the id has another format.</summary>
     internal static DateTimeOffset? TimeOf(string id)
     {
         if (id.Length != IdLength || id.Any(digit => !Digits.Contains(digit, StringComparison.Ordinal)))
@@ -36,7 +37,7 @@ internal static class EventText
             return null;
         }
 
-        // 32 bits are six digits of five bits and two bits of the seventh.
+        // The 32-bit timestamp spans six 5-bit digits and two bits of the seventh.
         var bits = id.Take(7).Aggregate(0L, (sum, digit) => (sum << 5) | (long)Digits.IndexOf(digit, StringComparison.Ordinal)) >> 3;
         return bits == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(bits);
     }

@@ -26,14 +26,17 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
     private bool _isDisposed;
 
     /// <summary>
-    /// Once the node's own address has answered, no endpoint is asked any more: a change that cuts this machine off must be noticed.
+    /// True once the node has responded at its own address. Endpoints are then no longer used, because they would hide a change that cuts
+    /// off direct access.
     /// </summary>
     private bool _isDirect;
 
     /// <summary>Connection type that worked last; tried first.</summary>
     public bool LastWasMaintenance { get; set; }
 
-    /// <summary>Where calls in maintenance mode go; null for the node's address. The cluster's certificate never goes there.</summary>
+    /// <summary>
+    /// The DHCP address for calls in maintenance mode; null for the node's address. The cluster's client certificate is never sent there.
+    /// </summary>
     public string? Lease
     {
         get;
@@ -67,7 +70,7 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
         return connection?.Fingerprint is null ? null : connection;
     }
 
-    /// <exception cref="SlipwayException">Neither the node's address nor an endpoint reaches it.</exception>
+    /// <exception cref="SlipwayException">The node is unreachable both directly and through the endpoints.</exception>
     public Task<TalosConnection> GetAsync(bool maintenance, CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -78,7 +81,7 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
                 return Task.FromResult(_maintenance);
             }
 
-            // An endpoint that has closed its connection may be rebooting, so the others get their turn.
+            // If the endpoint closed its connection, it may be rebooting, so search all routes again.
             if (_isDirect || _cluster is { IsOpen: true } || !routes.CanForwardTo(_target))
             {
                 _cluster ??= channels.Connect(_target, credentials.Current());
@@ -106,7 +109,7 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
     /// <exception cref="Core.Failures.SlipwayException">Unsafe: the node does not have the key.</exception>
     public async Task<TalosConnection> ToControlPlaneAsync(CancellationToken cancellationToken)
     {
-        // Never through an endpoint: it could reconnect to another machine between the proof and the config.
+        // Never use an endpoint here: it could reconnect to another machine between the key check and sending the config.
         var connection = channels.Connect(_target, credentials.Current() with { OnlyFirstKey = true });
         try
         {
@@ -184,7 +187,7 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
 
     private async Task<TalosConnection> SearchAsync()
     {
-        // Several calls wait for one search, so none of them may cancel it. Each of its steps has a deadline.
+        // Several calls share one search, so none of them may cancel it. Each step of the search has a deadline.
         var forwarded = await routes.FindAsync(_target, _wasForwarded, CancellationToken.None);
         lock (_gate)
         {

@@ -15,16 +15,19 @@ namespace Slipway.Talos.Adapters;
 /// </summary>
 internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials credentials, TalosChannelFactory channels)
 {
-    /// <summary>Of the preferred kind of route: 1.5 s by default, enough for one lost SYN.</summary>
+    /// <summary>How long the preferred route is tried before the other starts: 1.5 s by default, enough for one lost SYN.</summary>
     public TimeSpan HeadStart => channels.ConnectTimeout * 0.3;
 
-    /// <summary>Endpoints forward to port 50000 only, and would take localhost for themselves.</summary>
+    /// <summary>
+    /// Returns true if an endpoint can forward to the node. Endpoints forward only to port 50000, and would resolve localhost to
+    /// themselves.
+    /// </summary>
     public bool CanForwardTo(TalosTarget node) =>
         node is { Port: TalosTarget.DefaultPort, Host: not "localhost" } && endpoints.Addresses.Any(endpoint => !IsAt(endpoint, node));
 
     /// <param name="wasForwarded">True when the node was last reached through an endpoint.</param>
-    /// <returns>A connection through an endpoint, which the caller must dispose; null when the node's own address answers.</returns>
-    /// <exception cref="SlipwayException">Neither the address nor an endpoint reaches the node.</exception>
+    /// <returns>A connection through an endpoint, which the caller must dispose; null if the node is reachable directly.</returns>
+    /// <exception cref="SlipwayException">The node is unreachable both directly and through the endpoints.</exception>
     public async Task<TalosConnection?> FindAsync(TalosTarget node, bool wasForwarded, CancellationToken cancellationToken)
     {
         var others = endpoints.Addresses.Where(endpoint => !IsAt(endpoint, node)).Distinct().ToList();
@@ -74,7 +77,7 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
         }
     }
 
-    /// <summary>Stays with the machine that answers first, so that what it has proved holds for all calls.</summary>
+    /// <summary>Connects to an endpoint and pins the first server key, so that one identity check holds for all later calls.</summary>
     public TalosConnection Connect(TalosEndpoint endpoint) =>
         channels.Connect(
             new TalosTarget
@@ -92,7 +95,9 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
     public static bool IsAt(TalosEndpoint endpoint, TalosTarget node) =>
         endpoint.Port == node.Port && TalosEndpoint.Canonical(endpoint.Host) == TalosEndpoint.Canonical(node.Host);
 
-    /// <summary>TCP alone decides. A machine with a wrong certificate is reported, not bypassed.</summary>
+    /// <summary>
+    /// Checks only the TCP connection, so that a machine with a wrong certificate is reported rather than bypassed through an endpoint.
+    /// </summary>
     private async Task<Attempt> TryDirectAsync(TalosTarget node, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -122,7 +127,8 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            // An endpoint sees and could change all that it forwards, and any worker can get a certificate for its address.
+            // Verify the endpoint first: it can read and change all forwarded traffic, and any worker can get a certificate for its
+            // address.
             await (
                 endpoints.AsTalosctl
                     ? new SystemApi(endpoint).VersionAsync(cancellationToken)
@@ -156,7 +162,10 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
         Attempt Failed(SlipwayException error) => new(leg) { Failure = error, Endpoint = target };
     }
 
-    /// <summary>A loopback address may be this machine's end of a tunnel. An endpoint that dials it reaches itself.</summary>
+    /// <summary>
+    /// Returns false if the node's address is a loopback address that the responding machine does not own. Such an address may be the local
+    /// end of a tunnel, and an endpoint that dials it reaches itself.
+    /// </summary>
     public static async Task<bool> HasAddressAsync(TalosConnection forwarded, TalosTarget node, CancellationToken cancellationToken) =>
         !IPAddress.TryParse(node.Host, out var address)
         || !IPAddress.IsLoopback(address)
@@ -164,13 +173,13 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
             own.Link != "lo" && own.Address.Split('/')[0] == address.ToString()
         );
 
-    /// <summary>Reports the failure at the node's own address, and that of the endpoint that came closest.</summary>
+    /// <summary>Combines the failure of the direct attempt with that of the endpoint attempt that got furthest.</summary>
     private static SlipwayException Combine(TalosTarget node, List<Attempt> failed)
     {
         var direct = failed.Single(attempt => attempt.Leg == Leg.Direct).Failure!;
         var closest = failed.MaxBy(attempt => attempt.Leg)!;
         var failure = closest.Failure!;
-        // apid passes on the text of Go's TLS client.
+        // apid forwards the error message of Go's TLS client.
         if (closest.Leg == Leg.ToNode && failure.Found?.Contains("signed by unknown authority", StringComparison.Ordinal) == true)
         {
             return new SlipwayException(
@@ -195,7 +204,7 @@ internal sealed class RouteFinder(TalosEndpoints endpoints, ClientCredentials cr
         };
     }
 
-    /// <summary>How far an attempt came.</summary>
+    /// <summary>How far an attempt got.</summary>
     private enum Leg
     {
         Direct,

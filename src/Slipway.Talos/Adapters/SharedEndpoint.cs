@@ -8,8 +8,9 @@ using Slipway.Talos.Connections;
 namespace Slipway.Talos.Adapters;
 
 /// <summary>
-/// Asks many nodes one short question over a single connection to an endpoint, as talosctl does: a TLS handshake for each node would cost
-/// more than all the answers. It is a short cut only. Who does not answer promptly is left out, to be asked the usual way.
+/// Sends one short query to many nodes over a single endpoint connection, as talosctl does, because a TLS handshake per node would cost
+/// more than all the queries. This is only an optimization: nodes that do not respond promptly are omitted, and the caller queries them
+/// individually.
 /// </summary>
 internal sealed class SharedEndpoint(TalosEndpoints endpoints, ClientCredentials credentials, TalosChannelFactory channels)
 {
@@ -42,7 +43,7 @@ internal sealed class SharedEndpoint(TalosEndpoints endpoints, ClientCredentials
 
             var targets = nodes.Select(NodeConnections.ToTarget).ToList();
             var forwarded = targets.Where(node => !RouteFinder.IsAt(first, node) && routes.CanForwardTo(node)).ToHashSet();
-            // An endpoint takes all loopback addresses for its own, or none.
+            // One sample is enough: an endpoint treats either all loopback addresses as its own, or none.
             if (
                 !endpoints.AsTalosctl
                 && forwarded.FirstOrDefault(IsLoopback) is { } sample

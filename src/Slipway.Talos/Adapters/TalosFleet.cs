@@ -12,7 +12,8 @@ namespace Slipway.Talos.Adapters;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TalosFleet : ITalosFleet
 {
-    // A name may stand for another machine within one command: 'node replace' gives it another address, a wipe another fingerprint.
+    // Not keyed by name alone, because a node's machine can change within one command: 'node replace' changes the address, and a wipe
+    // changes the fingerprint.
     private readonly ConcurrentDictionary<Machine, TalosNode> _nodes = new();
     private readonly ClientCredentials _credentials;
     private readonly TalosChannelFactory _channels;
@@ -35,7 +36,10 @@ public sealed class TalosFleet : ITalosFleet
             new NodeConnections(node, _credentials, _channels, new RouteFinder(Endpoints, _credentials, _channels))
         ));
 
-    /// <summary>The services of the nodes that answer promptly through the first endpoint, by name. Ask the rest singly.</summary>
+    /// <summary>
+    /// Returns, by node name, the services of the nodes that respond promptly through the first endpoint. The caller must query the other
+    /// nodes individually.
+    /// </summary>
     public Task<IReadOnlyDictionary<string, IReadOnlyList<ServiceObservation>>> SurveyServicesAsync(
         IReadOnlyList<NodeSpec> nodes,
         CancellationToken cancellationToken
@@ -51,10 +55,13 @@ public sealed class TalosFleet : ITalosFleet
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>All that decides which machine a node's calls reach. At a lease its marks count too.</summary>
+    /// <summary>
+    /// The cache key: all settings that determine which machine a node's calls reach. For a DHCP address, this includes the hardware
+    /// identity and the install settings.
+    /// </summary>
     private sealed record Machine(string Name, string Address, int Port, string? Fingerprint, (string, NodeIdentity, InstallSpec)? Lease)
     {
-        /// <summary>A client reboots its node in the mode of the spec that it was created with.</summary>
+        /// <summary>Part of the key, because a cached client keeps the reboot mode of the spec that it was created with.</summary>
         public RebootMode RebootMode { get; init; }
 
         public static Machine From(NodeSpec node) =>

@@ -3,10 +3,10 @@ using Slipway.Talos.Connections;
 
 namespace Slipway.Talos.Adapters;
 
-/// <content>Gets a connection for each call, and gives up one that has failed.</content>
+/// <content>Gets a connection for each call and drops failed connections.</content>
 internal sealed partial class TalosNode
 {
-    /// <summary>For calls that change nothing: one that got no answer in time is made once more.</summary>
+    /// <summary>Runs a read-only call and retries it once after a timeout.</summary>
     private async Task<T> QueryAsync<T>(bool maintenance, Func<TalosConnection, Task<T>> query, CancellationToken cancellationToken)
     {
         try
@@ -19,7 +19,7 @@ internal sealed partial class TalosNode
         }
     }
 
-    /// <summary>For calls to a configured node that have no result.</summary>
+    /// <summary>Runs a call without a result on a configured node.</summary>
     private Task<bool> OrderAsync(Func<TalosConnection, Task> order, CancellationToken cancellationToken) =>
         CallAsync(
             maintenance: false,
@@ -48,7 +48,7 @@ internal sealed partial class TalosNode
                 && connections.HasTimedOut(connection)
             )
         {
-            // Another call's timeout closed the connection under this one: that is no sign of a machine that is away.
+            // Another call's timeout closed the shared connection, which does not mean that the machine is unreachable.
             throw new SlipwayException(FailureReason.TimedOut, $"{connection.Target}: no response in time", error)
             {
                 Node = Spec.Name,
@@ -60,7 +60,7 @@ internal sealed partial class TalosNode
                 && (error.Reason == FailureReason.Unreachable || RpcFailures.TlsReason(error) is not null)
             )
         {
-            // The next call looks for a route again. A TLS error is the endpoint's, and says nothing about the node.
+            // Drop the connection so that the next call finds a new route. A TLS error concerns the endpoint, not the node.
             connections.Drop(connection, timedOut: false);
             throw new SlipwayException(FailureReason.Unreachable, error.Message)
             {

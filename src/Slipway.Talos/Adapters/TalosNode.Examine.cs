@@ -78,7 +78,7 @@ internal sealed partial class TalosNode
 
     /// <summary>
     /// Reads the node's time from its CPU statistics, which are updated every 30 seconds (Talos: controllers/perf, updateInterval). The
-    /// call Time is unreliable: it fails when the NTP server does not answer, and up to 1.12 in maintenance mode.
+    /// Time call is unreliable: it fails if the NTP server is unreachable, and in maintenance mode up to Talos 1.12.
     /// </summary>
     public Task<ClockReading?> ClockAsync(CancellationToken cancellationToken) =>
         QueryAsync(connections.LastWasMaintenance, connection => ReadClockAsync(connection, cancellationToken), cancellationToken);
@@ -165,7 +165,7 @@ internal sealed partial class TalosNode
         catch (SlipwayException error)
             when (error.Reason is not (FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.UntrustedPeer))
         {
-            // Such as a folder, or a file that may only be written.
+            // For example, the path is a directory or a write-only file.
             return FileContent.Unreadable(error.Found ?? error.Message);
         }
     }

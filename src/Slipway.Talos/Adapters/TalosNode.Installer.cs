@@ -8,8 +8,9 @@ namespace Slipway.Talos.Adapters;
 internal sealed partial class TalosNode
 {
     /// <summary>
-    /// No resource tells. But Talos takes the installer's lock before it reads a request, so one without an image is refused either as
-    /// invalid or because the lock is held (internal/app/lifecycle/lifecycle.go, Upgrade).
+    /// Returns true if an installer is running. No resource reports this, so the method sends an upgrade request without an image. Talos
+    /// takes the installer lock before validating, so the error shows whether the lock is held (internal/app/lifecycle/lifecycle.go,
+    /// Upgrade).
     /// </summary>
     public async Task<bool> RunsInstallerAsync(CancellationToken cancellationToken)
     {
@@ -24,7 +25,10 @@ internal sealed partial class TalosNode
         }
     }
 
-    /// <summary>Talos has one code for "an installer runs" and for refusals that last, such as that of a node in a container.</summary>
+    /// <summary>
+    /// Runs the installer. Talos uses the same status code for "an installer is running" and for permanent errors, such as on a node in a
+    /// container, so the message text distinguishes them.
+    /// </summary>
     private static async Task InstallAsync(
         TalosConnection connection,
         string image,

@@ -15,12 +15,12 @@ namespace Slipway.Talos.Adapters;
 
 internal sealed partial class TalosNode
 {
-    /// <summary>The last config that passed the check. A node reports the same one at nearly every look.</summary>
+    /// <summary>The last config that passed validation. Cached because a node nearly always reports the same config again.</summary>
     private Sensitive? _readable;
 
     public async Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken)
     {
-        // Each look at a silent address costs a timeout, so a machine that was at its lease is asked there first.
+        // Each attempt at an unreachable address costs a timeout, so try the DHCP address first if the machine was last seen there.
         var leased = connections.Lease is { } last ? await ObserveLeaseAsync(last, cancellationToken) : null;
         if (leased is not { IsBlank: true })
         {
@@ -43,7 +43,10 @@ internal sealed partial class TalosNode
         return leased;
     }
 
-    /// <summary>Always in full, because only its marks tell whose machine answers.</summary>
+    /// <summary>
+    /// Observes the machine at a DHCP address. The observation is always full, because only the hardware identifiers show which machine it
+    /// is.
+    /// </summary>
     private async Task<NodeObservation> ObserveLeaseAsync(string lease, CancellationToken cancellationToken)
     {
         using var anybody = connections.ToBlank(lease, fingerprint: null);
@@ -90,7 +93,7 @@ internal sealed partial class TalosNode
         }
         catch (SlipwayException error) when (reused is not null && error is { Reason: FailureReason.Unreachable, IsLate: false })
         {
-            // The node may have restarted since the last call, which an old connection only notices when it is used.
+            // The node may have restarted since the last call. A stale connection is detected only on use, so retry with a new one.
             connections.Drop(reused, timedOut: false);
             return await QueryAsync(maintenance, current => ObserveAsync(current, depth, cancellationToken), cancellationToken);
         }
@@ -290,7 +293,10 @@ internal sealed partial class TalosNode
             Bond = link.Bond,
         };
 
-    /// <summary>Reads the status first, so that a stopped service never comes with the status of the agent that started after it.</summary>
+    /// <summary>
+    /// Adds the packet filter's state. The status file is read before the services, so that a stopped service is never paired with the
+    /// status of an agent that started later.
+    /// </summary>
     private static async Task<NodeObservation> WithFilterAsync(
         NodeObservation seen,
         TalosConnection connection,
@@ -306,7 +312,7 @@ internal sealed partial class TalosNode
         return seen with
         {
             FilterAgent = status.Summarize(),
-            // A node that goes down stops all its services.
+            // Ignore other stages, because a node that is shutting down stops all its services.
             IsFilterStopped = seen.Stage is NodeStage.Running or NodeStage.Booting && services.Any(FilterJudge.NeedsStart),
         };
     }
@@ -334,7 +340,9 @@ internal sealed partial class TalosNode
         };
     }
 
-    /// <summary>Reads the version from the node's resources, because up to 1.12 the call Version is missing in maintenance mode.</summary>
+    /// <summary>
+    /// Reads the Talos version. Falls back to the node's resources, because maintenance mode lacks the Version call up to Talos 1.12.
+    /// </summary>
     private static async Task<ReleaseVersion?> VersionAsync(
         TalosConnection connection,
         NodeResources facts,

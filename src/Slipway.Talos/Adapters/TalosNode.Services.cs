@@ -45,8 +45,8 @@ internal sealed partial class TalosNode
         );
 
     /// <summary>
-    /// A stream of maintenance mode gets a connection of its own: Talos goes on serving it after it has begun to refuse new calls, and a
-    /// refused call gives up the shared connection.
+    /// Opens a stream. In maintenance mode the stream gets its own connection, because Talos keeps serving it after it starts rejecting new
+    /// calls, and a rejected call drops the shared connection.
     /// </summary>
     private async IAsyncEnumerable<T> StreamAsync<T>(
         Func<TalosConnection, IAsyncEnumerable<T>> open,
@@ -70,7 +70,7 @@ internal sealed partial class TalosNode
     {
         return service is not null ? TextLines.ReadAsync(services.LogsAsync(service, past, follow, cancellationToken), cancellationToken)
             : follow
-                // The kernel's log cannot be asked for its last lines alone.
+                // The Dmesg API has no option for the last N lines.
                 ? TextLines.ReadAsync(services.DmesgAsync(follow, onlyNew: past == 0, cancellationToken), cancellationToken)
             : TextLines.ReadAsync(services.DmesgAsync(follow, onlyNew: false, cancellationToken), cancellationToken).TakeLast(past);
     }

@@ -4,7 +4,7 @@ using Slipway.Talos.Cosi;
 
 namespace Slipway.Talos.Adapters;
 
-/// <content>Follows the resources whose change may change what a check finds.</content>
+/// <content>Watches the resources that can affect the result of a check.</content>
 internal sealed partial class TalosNode
 {
     public async IAsyncEnumerable<string> WatchChangesAsync(bool maintenance, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -24,7 +24,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
 
     public async Task<ApplyOutcome> ApplyConfigurationAsync(ApplyRequest request, CancellationToken cancellationToken)
     {
-        // Rendered configs were checked before the plan. The emergency switch and a rollback edit configs by themselves.
+        // Rendered configs are checked before planning, but the emergency switch and rollbacks edit configs separately, so check here too.
         if (ReportedConfig.FindExcess(request.Config.Reveal()) is { } excess)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{Spec.Name}: its config was not sent: Slipway could not read it back")
@@ -92,7 +92,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
                 }
                 catch (SlipwayException error) when (error.Reason == FailureReason.NotSupported)
                 {
-                    // Permanent for a worker; temporary for a node that does not know its role yet.
+                    // This error is permanent for a worker, but temporary for a node that does not know its role yet.
                     var type = await new NodeResources(new ResourceState(connection)).MachineTypeAsync(cancellationToken);
                     throw type == "worker"
                         ? new SlipwayException(
@@ -194,11 +194,11 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         }
         catch (SlipwayException error) when (value is null && error.Reason == FailureReason.NotFound)
         {
-            // An earlier call has arrived.
+            // An earlier call has already deleted the key.
         }
     }
 
-    /// <param name="others">Labels of partitions to wipe beside those with data.</param>
+    /// <param name="others">Labels of partitions to wipe in addition to the data partitions.</param>
     private Task<string> WipeAsync(IReadOnlyList<string> others, CancellationToken cancellationToken) =>
         CallAsync(
             maintenance: false,
@@ -271,7 +271,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
                 if (image.DoesTheRest)
                 {
                     progress($"upgrade to {image.Reference}: the node installs, drains and reboots by itself");
-                    // Talos' check needs a running etcd, which a new cluster lacks. A node whose etcd does not run risks no quorum.
+                    // Talos' pre-upgrade check needs a running etcd, which a new cluster lacks. Skipping it is safe, because a node without
+                    // a running etcd cannot break quorum.
                     var isOutsideEtcd =
                         await new NodeResources(new ResourceState(connection)).MachineTypeAsync(cancellationToken) == "controlplane"
                         && !(await ServicesAsync(connection, cancellationToken)).Any(service => service.IsRunningEtcd);
@@ -354,8 +355,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         };
 
     /// <summary>
-    /// Talos waits for an etcd that does not run as for one that is slow, until the call's deadline, and fails without a code before it has
-    /// written etcd's certificates (internal/pkg/etcd). The state of the service tells them apart.
+    /// Runs an etcd query, and on failure reads the service state to distinguish a stopped etcd from a slow one. Talos waits until the
+    /// call's deadline in both cases, and fails without a status code before it has written etcd's certificates (internal/pkg/etcd).
     /// </summary>
     private Task<T> QueryEtcdAsync<T>(Func<EtcdApi, Task<T>> query, CancellationToken cancellationToken) =>
         QueryAsync(

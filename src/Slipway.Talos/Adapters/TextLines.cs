@@ -6,7 +6,9 @@ namespace Slipway.Talos.Adapters;
 /// <summary>Splits a stream of chunks into lines.</summary>
 internal static class TextLines
 {
-    /// <summary>Characters; longer lines are cut, so that a log without line breaks cannot fill the memory.</summary>
+    /// <summary>
+    /// The maximum line length in characters. Longer lines are truncated, so that a log without line breaks cannot exhaust memory.
+    /// </summary>
     private const int Longest = 64 * 1024;
 
     public static async IAsyncEnumerable<string> ReadAsync(

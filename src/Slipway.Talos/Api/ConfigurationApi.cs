@@ -15,8 +15,9 @@ public sealed class ConfigurationApi(TalosConnection connection)
 
     /// <summary>Sends a complete machine config; the API does not support patches.</summary>
     /// <param name="tryTimeout">Only for TRY: time until the node reverts the config; null for 1 minute.</param>
-    /// <exception cref="SlipwayException">Rejected: not valid; NotYet: another apply is at work; NotSupported: the mode is not for this
-    /// version.</exception>
+    /// <exception cref="SlipwayException">
+    /// Rejected: the config is invalid; NotYet: another apply is in progress; NotSupported: this Talos version does not support the mode.
+    /// </exception>
     public async Task<AppliedConfiguration> ApplyAsync(
         Sensitive config,
         ConfigurationMode mode,
@@ -57,7 +58,7 @@ public sealed class ConfigurationApi(TalosConnection connection)
         }
     }
 
-    /// <summary>A new client certificate from the cluster's CA, which follows the CA's algorithm; needs os:admin.</summary>
+    /// <summary>Has the node issue a client certificate from the cluster's CA, with the CA's key algorithm. Requires os:admin.</summary>
     public async Task<GeneratedClient> GenerateClientAsync(
         IReadOnlyList<string> roles,
         TimeSpan lifetime,
@@ -97,10 +98,10 @@ public sealed class ConfigurationApi(TalosConnection connection)
         };
 }
 
-/// <param name="Mode">Mode chosen by the node. Up to 1.12 always Reboot in maintenance mode.</param>
-/// <param name="Details">Free text; for a dry run a diff that has secrets in clear.</param>
+/// <param name="Mode">The mode that the node chose. Up to Talos 1.12, this is always Reboot in maintenance mode.</param>
+/// <param name="Details">Free text. For a dry run, this is a diff that contains secrets in plain text.</param>
 public sealed record AppliedConfiguration(ConfigurationMode Mode, IReadOnlyList<string> Warnings, Sensitive Details);
 
-/// <param name="Ca">PEM.</param>
+/// <param name="Ca">The CA certificate as PEM.</param>
 /// <param name="Talosconfig">A complete talosconfig file.</param>
 public sealed record GeneratedClient(string Ca, PemPair Client, Sensitive Talosconfig);

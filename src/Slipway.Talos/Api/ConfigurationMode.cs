@@ -3,18 +3,18 @@ namespace Slipway.Talos.Api;
 /// <summary>How a node applies a new config.</summary>
 public enum ConfigurationMode
 {
-    /// <summary>Reboots when needed up to 1.13, never from 1.14 on. Works everywhere.</summary>
+    /// <summary>Reboots if necessary up to Talos 1.13, and never from 1.14. Accepted by every version, also in maintenance mode.</summary>
     Auto,
 
-    /// <summary>Refused by Talos 1.14 outside maintenance mode.</summary>
+    /// <summary>Applies the config with a reboot. Talos 1.14 rejects this outside maintenance mode.</summary>
     Reboot,
 
-    /// <summary>Refused in maintenance mode up to 1.12.</summary>
+    /// <summary>Applies the config without a reboot. Talos 1.12 and older reject this in maintenance mode.</summary>
     NoReboot,
 
-    /// <summary>Only saved; refused in maintenance mode up to 1.12.</summary>
+    /// <summary>Saves the config for the next boot. Talos 1.12 and older reject this in maintenance mode.</summary>
     Staged,
 
-    /// <summary>Not saved; reverted after a while unless another apply confirms it.</summary>
+    /// <summary>Applies the config without saving it, and reverts after a timeout unless another apply confirms it.</summary>
     Try,
 }

@@ -15,13 +15,15 @@ public sealed class EtcdApi(TalosConnection connection)
     /// Starts a new etcd cluster on this node. The node keeps the request only in memory, and a reboot loses it; verify the result with
     /// <see cref="MembersAsync"/>.
     /// </summary>
-    /// <exception cref="SlipwayException">AlreadyDone: etcd has data here; NotYet: the node is not ready for it.</exception>
+    /// <exception cref="SlipwayException">
+    /// AlreadyDone: the node already has etcd data; NotYet: the node is not ready to bootstrap.
+    /// </exception>
     public async Task BootstrapAsync(CancellationToken cancellationToken) =>
         _ = await _machine.BootstrapAsync(new Wire.Machine.BootstrapRequest(), cancellationToken: cancellationToken);
 
     /// <summary>
-    /// Sends a snapshot to the node, and starts a new etcd cluster from it. The node reads it after the call; its etcd service tells
-    /// what was wrong with it.
+    /// Uploads a snapshot and bootstraps a new etcd cluster from it. The node reads the snapshot after the call returns, and reports errors
+    /// in the state of its etcd service.
     /// </summary>
     /// <inheritdoc cref="BootstrapAsync"/>
     public async Task RecoverAsync(Stream snapshot, CancellationToken cancellationToken)
@@ -36,8 +38,9 @@ public sealed class EtcdApi(TalosConnection connection)
         _ = await _machine.BootstrapAsync(request, cancellationToken: cancellationToken);
     }
 
-    /// <param name="local">Asks only this node's etcd. Also fails without a leader (Talos: v1alpha1_server.go,
-    /// WithRequireLeader).</param>
+    /// <param name="local">
+    /// True to query only this node's etcd. Even then, the call fails without a leader (Talos: v1alpha1_server.go, WithRequireLeader).
+    /// </param>
     public async Task<IReadOnlyList<EtcdMember>> MembersAsync(bool local, CancellationToken cancellationToken)
     {
         var answer = await _machine.EtcdMemberListAsync(
@@ -102,7 +105,7 @@ public sealed class EtcdApi(TalosConnection connection)
     }
 
     /// <summary>
-    /// Takes this node out of the cluster, stops its etcd and deletes its data. While etcd is unhealthy, Talos tries for 5 minutes.
+    /// Removes this node from the etcd cluster, stops its etcd and deletes its data. If etcd is unhealthy, Talos retries for 5 minutes.
     /// </summary>
     public async Task LeaveAsync(CancellationToken cancellationToken) =>
         _ = await _machine.EtcdLeaveClusterAsync(new Wire.Machine.EtcdLeaveClusterRequest(), cancellationToken: cancellationToken);

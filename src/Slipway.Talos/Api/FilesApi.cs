@@ -18,7 +18,7 @@ namespace Slipway.Talos.Api;
 /// </example>
 public sealed class FilesApi(TalosConnection connection)
 {
-    /// <summary>Bytes of a text that is kept in memory; several are read in parallel. Only logs are larger.</summary>
+    /// <summary>The size limit in bytes for a text file. Such files are kept in memory, several at a time. Only logs are larger.</summary>
     private const int LargestText = 16 << 20;
 
     private readonly Wire.Machine.MachineService.MachineServiceClient _machine = new(connection.Invoker);
@@ -31,7 +31,7 @@ public sealed class FilesApi(TalosConnection connection)
         await call.CopyToAsync(target, cancellationToken);
     }
 
-    /// <summary>Reads a regular file from an archive, which shows when it is cut short, unlike the answer to Read.</summary>
+    /// <summary>Copies a regular file through the Copy call. Unlike the response to Read, its archive reveals truncation.</summary>
     /// <exception cref="SlipwayException">NotFound; Unknown: the archive is damaged.</exception>
     internal async Task CopyAsync(string path, Stream target, CancellationToken cancellationToken)
     {
@@ -58,7 +58,7 @@ public sealed class FilesApi(TalosConnection connection)
         finally
         {
             await pipe.Reader.CompleteAsync();
-            // The error of a call that broke off says more than that of its archive.
+            // Await the call last, because its error is more informative than that of the truncated archive.
             await receiving;
         }
 
@@ -69,7 +69,7 @@ public sealed class FilesApi(TalosConnection connection)
             using var call = _machine.Copy(request, cancellationToken: cancellationToken);
             await foreach (var piece in call.ResponseStream.ReadAllAsync(cancellationToken))
             {
-                // Up to Talos 1.13, the call ends well, and its last message has the error (v1alpha1_server.go, Copy).
+                // Up to Talos 1.13, the call succeeds and its last message carries the error (v1alpha1_server.go, Copy).
                 if (piece.Metadata?.Error is { Length: > 0 } error)
                 {
                     var isMissing = error.EndsWith("no such file or directory", StringComparison.Ordinal);
@@ -121,13 +121,13 @@ public sealed class FilesApi(TalosConnection connection)
     }
 
     /// <summary>
-    /// When a file opens but cannot be read, Talos ends the answer without an error (pkg/chunker/stream). The kernel's own files have at
-    /// least a line break, so there it shows; another file may really be empty.
+    /// Detects a file that opened but could not be read, for which Talos returns no data and no error (pkg/chunker/stream). This works only
+    /// under /sys and /proc, where files contain at least a line break; other files may really be empty.
     /// </summary>
     internal static bool IsFailedRead(string path, string text) =>
         text.Length == 0 && (path.StartsWith("/sys/", StringComparison.Ordinal) || path.StartsWith("/proc/", StringComparison.Ordinal));
 
-    /// <summary>The trimmed text of a file; null when the node does not have it or does not show it to us.</summary>
+    /// <summary>Returns the trimmed text of a file, or null if the file is missing or access is denied.</summary>
     internal async Task<string?> TryReadLineAsync(string path, CancellationToken cancellationToken)
     {
         try
@@ -183,8 +183,9 @@ public sealed class FilesApi(TalosConnection connection)
 }
 
 /// <param name="Size">Bytes.</param>
-/// <param name="Mode">As Go has it (os.FileMode): the lowest nine bits are the Unix permissions, those above are Go's own and not of
-/// st_mode.</param>
+/// <param name="Mode">
+/// Go's os.FileMode. The lowest nine bits are the Unix permissions; the higher bits are specific to Go and differ from st_mode.
+/// </param>
 /// <param name="Link">Where a symbolic link points, or null.</param>
 /// <param name="Error">Error when the node could not read the entry, or null.</param>
 public sealed record FileEntry(

@@ -10,7 +10,7 @@ public sealed class HardwareApi(TalosConnection connection)
     private readonly Wire.Machine.MachineService.MachineServiceClient _machine = new(connection.Invoker);
     private readonly Wire.Storage.StorageService.StorageServiceClient _storage = new(connection.Invoker);
 
-    /// <summary>Served in maintenance mode by every version.</summary>
+    /// <summary>Lists the disks. Every Talos version serves this in maintenance mode.</summary>
     public async Task<IReadOnlyList<DiskObservation>> DisksAsync(CancellationToken cancellationToken)
     {
         var answer = (await _storage.DisksAsync(new Empty(), cancellationToken: cancellationToken)).Messages.Only(connection, "Disks");
@@ -41,7 +41,7 @@ public sealed class HardwareApi(TalosConnection connection)
             .Messages.Only(connection, "NetworkDeviceStats")
             .Devices;
 
-    /// <summary>Sizes in bytes.</summary>
+    /// <summary>Lists the mounted file systems, with sizes in bytes.</summary>
     public async Task<IReadOnlyList<Wire.Machine.MountStat>> MountsAsync(CancellationToken cancellationToken) =>
         (await _machine.MountsAsync(new Empty(), cancellationToken: cancellationToken)).Messages.Only(connection, "Mounts").Stats;
 

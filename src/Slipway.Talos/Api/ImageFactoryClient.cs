@@ -18,7 +18,9 @@ public sealed class ImageFactoryClient : IImageFactory, IDisposable
         return await CallAsync(host, "schematics", content, answer => Text(answer, "id"), cancellationToken);
     }
 
-    /// <summary>The official extensions for a Talos version: the image with its digest, by <c>vendor/name</c>.</summary>
+    /// <summary>
+    /// Lists the official extensions for a Talos version, as a map from <c>vendor/name</c> to the image reference with its digest.
+    /// </summary>
     /// <exception cref="SlipwayException">Unreachable or TimedOut; Rejected with the factory's message.</exception>
     public Task<IReadOnlyDictionary<string, string>> ListExtensionsAsync(
         string host,

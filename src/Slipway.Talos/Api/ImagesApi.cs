@@ -5,7 +5,7 @@ using Slipway.Talos.Connections;
 
 namespace Slipway.Talos.Api;
 
-/// <summary>Images on a node: mostly Talos' own (ImageService, since 1.13).</summary>
+/// <summary>Manages the images on a node. Most methods use ImageService (since Talos 1.13) and cover only Talos' system images.</summary>
 public sealed class ImagesApi(TalosConnection connection)
 {
     private readonly Wire.Machine.ImageService.ImageServiceClient _images = new(connection.Invoker);
@@ -58,8 +58,8 @@ public sealed class ImagesApi(TalosConnection connection)
     }
 
     /// <summary>
-    /// Pulls an image by the older call, which every Talos serves and 'talosctl upgrade-k8s' uses too. It does nothing for an image that is
-    /// there.
+    /// Pulls an image with the older ImagePull call, which every Talos version serves and 'talosctl upgrade-k8s' also uses. Does nothing if
+    /// the node has the image.
     /// </summary>
     public async Task PrefetchAsync(string reference, ImageStore store, CancellationToken cancellationToken) =>
         _ = await new Wire.Machine.MachineService.MachineServiceClient(connection.Invoker).ImagePullAsync(

@@ -19,7 +19,8 @@ public sealed class LifecycleApi(TalosConnection connection)
     private readonly FilesApi _files = new(connection);
 
     /// <summary>
-    /// The boot id, which changes at each boot. A resource since 1.14; before that a file that needs os:admin. Null without that role.
+    /// Returns the boot id, which changes at each boot. Before Talos 1.14 it is read from a file that requires os:admin, and is null
+    /// without that role.
     /// </summary>
     public async Task<string?> BootIdAsync(CancellationToken cancellationToken) =>
         await _facts.BootIdAsync(cancellationToken)
@@ -57,7 +58,7 @@ public sealed class LifecycleApi(TalosConnection connection)
     public async Task RollbackAsync(CancellationToken cancellationToken) =>
         _ = await _machine.RollbackAsync(new Wire.Machine.RollbackRequest(), cancellationToken: cancellationToken);
 
-    /// <summary>Up to 1.12: checks etcd, drains, installs and reboots the node.</summary>
+    /// <summary>The upgrade call for Talos 1.12 and older. The node checks etcd, drains itself, installs the image and reboots.</summary>
     /// <param name="force">Skips the checks of etcd.</param>
     /// <returns>The actor id of the events that follow.</returns>
     public Task<string> LegacyUpgradeAsync(string image, bool stage, bool force, CancellationToken cancellationToken) =>
@@ -71,7 +72,7 @@ public sealed class LifecycleApi(TalosConnection connection)
         CancellationToken cancellationToken
     )
     {
-        // Not Preserve: an upgrade always keeps the data, and from 1.12 on that field skips the checks of etcd (v1alpha1_server.go).
+        // Do not set Preserve: an upgrade always keeps the data, and from Talos 1.12 that field skips the etcd checks (v1alpha1_server.go).
         var request = new Wire.Machine.UpgradeRequest
         {
             Image = image,
@@ -117,7 +118,7 @@ public sealed class LifecycleApi(TalosConnection connection)
         await FollowAsync("Install", call.ResponseStream, answer => answer.Progress, progress, cancellationToken);
     }
 
-    /// <param name="key">12 to 14 are free for users (Talos: pkg/machinery/meta/constants.go).</param>
+    /// <param name="key">The META key. Keys 12 to 14 are reserved for users (Talos: pkg/machinery/meta/constants.go).</param>
     public async Task MetaWriteAsync(uint key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken) =>
         _ = await _machine.MetaWriteAsync(
             new Wire.Machine.MetaWriteRequest { Key = key, Value = ByteString.CopyFrom(value.Span) },

@@ -12,7 +12,9 @@ internal static class Messages
     private const int Chunk = 256 * 1024;
     private const int LongestError = 300;
 
-    /// <summary>Responses contain one message per node; Slipway always asks one node.</summary>
+    /// <summary>
+    /// Returns the only message of a response. Responses contain one message per node, and Slipway always calls one node.
+    /// </summary>
     internal static T Only<T>(this IReadOnlyList<T> messages, TalosConnection connection, string call) =>
         messages.Count > 0
             ? messages[0]
@@ -35,7 +37,9 @@ internal static class Messages
     }
 
     /// <summary>Starts a call and streams what it sends, in chunks.</summary>
-    /// <exception cref="SlipwayException">Unknown: the last message is an error. Dmesg ends so, with the status OK.</exception>
+    /// <exception cref="SlipwayException">
+    /// Unknown: the last message is an error. Dmesg reports errors this way, with the status OK.
+    /// </exception>
     internal static async IAsyncEnumerable<ReadOnlyMemory<byte>> PiecesAsync(
         Func<AsyncServerStreamingCall<Wire.Common.Data>> start,
         [EnumeratorCancellation] CancellationToken cancellationToken
@@ -90,7 +94,8 @@ internal static class Messages
     {
         try
         {
-            // Once the node has answered, the call's deadline no longer ends a write that waits for its window.
+            // Also wait for the response: once it arrives, the call's deadline no longer cancels a write that is blocked by HTTP/2 flow
+            // control.
             var write = call.RequestStream.WriteAsync(message, cancellationToken);
             if (await Task.WhenAny(write, call.ResponseAsync) != write)
             {
@@ -102,7 +107,8 @@ internal static class Messages
         }
         catch (Exception error) when (error is RpcException or HttpRequestException or InvalidOperationException or NullReferenceException)
         {
-            // .NET's Http2Stream.SendDataAsync throws the last when the node resets the stream while a write waits for its window.
+            // .NET's Http2Stream.SendDataAsync throws NullReferenceException if the node resets the stream while flow control blocks a
+            // write.
             cancellationToken.ThrowIfCancellationRequested();
             return false;
         }

@@ -1,6 +1,6 @@
 namespace Slipway.Talos.Api;
 
-/// <summary>Options of a reset. Disks of the user are left alone.</summary>
+/// <summary>Options of a reset. User disks are not wiped.</summary>
 public sealed record ResetOptions
 {
     /// <summary>
@@ -11,6 +11,9 @@ public sealed record ResetOptions
     /// <summary>Reboot after the reset; false powers off.</summary>
     public required bool Reboot { get; init; }
 
-    /// <summary><c>STATE</c> and <c>EPHEMERAL</c> keep the system and drop config and data; empty wipes the whole system disk.</summary>
+    /// <summary>
+    /// Labels of the partitions to wipe. <c>STATE</c> and <c>EPHEMERAL</c> remove config and data but keep Talos installed; an empty list
+    /// wipes the whole system disk.
+    /// </summary>
     public required IReadOnlyList<string> Partitions { get; init; }
 }

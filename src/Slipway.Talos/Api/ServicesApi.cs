@@ -90,8 +90,8 @@ public sealed class ServicesApi(TalosConnection connection)
         );
 
     /// <summary>
-    /// A service that exits is started again, so its state and its health check only tell that it is not up. The cause is in an older
-    /// event (Talos: system/runner/restart/restart.go, system/system.go).
+    /// Finds the cause of a service failure in its past events. Talos restarts a service that exits, so the current state and health check
+    /// do not show the cause (Talos: system/runner/restart/restart.go, system/system.go).
     /// </summary>
     private static string? FindFailure(Wire.Machine.ServiceInfo service)
     {
@@ -141,9 +141,9 @@ public sealed class ServicesApi(TalosConnection connection)
 /// <param name="Healthy">Null when the service has no health check or none has run yet.</param>
 public sealed record ServiceState(string Id, string State, bool? Healthy, string LastMessage)
 {
-    /// <summary>Why it last exited or could not start, from its events; null when it was healthy since.</summary>
+    /// <summary>Why the service last exited or failed to start, from its events; null if it has been healthy since.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>Message of its newest event.</summary>
+    /// <summary>The message of the service's newest event.</summary>
     public string? LastEvent { get; init; }
 }

@@ -11,7 +11,7 @@ public sealed class SystemApi(TalosConnection connection)
     private readonly Wire.Machine.MachineService.MachineServiceClient _machine = new(connection.Invoker);
     private readonly Wire.Time.TimeService.TimeServiceClient _time = new(connection.Invoker);
 
-    /// <exception cref="SlipwayException">MaintenanceMode: up to 1.12 not available in maintenance mode.</exception>
+    /// <exception cref="SlipwayException">MaintenanceMode: Talos 1.12 and older do not serve this call in maintenance mode.</exception>
     public async Task<ReleaseVersion> VersionAsync(CancellationToken cancellationToken)
     {
         var tag = (await _machine.VersionAsync(new Empty(), cancellationToken: cancellationToken))

@@ -6,10 +6,12 @@ namespace Slipway.Talos.Connections;
 /// Restores the reason when a server rejects the client certificate. In TLS 1.3 this alert arrives with the first read, and <see
 /// cref="System.Net.Security.SslStream"/> reports only a general I/O error.
 /// </summary>
-/// <param name="report">Called with the error, because HTTP/2 does not always report it; with null when the server has answered.</param>
+/// <param name="report">
+/// Called with the TLS error, because HTTP/2 does not always report it, or with null once the server has responded.
+/// </param>
 internal sealed class LateRefusalStream(Stream inner, TimeProvider time, Action<TlsFailedException?> report) : ConnectionStream
 {
-    /// <summary>It only covers the moment that another thread needs to report.</summary>
+    /// <summary>How long a failed write waits for the reading thread to report the TLS alert.</summary>
     private static readonly TimeSpan s_readerDelay = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource<TlsFailedException> _alert = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -67,7 +69,7 @@ internal sealed class LateRefusalStream(Stream inner, TimeProvider time, Action<
         }
         catch (IOException error) when (error is not TlsFailedException && IsFromTls(error))
         {
-            // Once a read has taken the alert, writes fail without a reason, and can do so before that read returns.
+            // After a read has consumed the TLS alert, writes fail without a reason, possibly before that read returns. Wait for the alert.
             await Task.WhenAny(_alert.Task, Task.Delay(s_readerDelay, time, cancellationToken));
             if (_alert.Task.IsCompleted)
             {

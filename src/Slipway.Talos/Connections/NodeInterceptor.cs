@@ -41,7 +41,7 @@ internal sealed class NodeInterceptor(
     )
     {
         var method = context.Method.FullName;
-        // The limits of a log are made for following it. One that is only read has to end as a file does.
+        // Log methods have limits suited to following. A log that is read once gets the stricter limits of a file read.
         var limitsOf = request is LogsRequest { Follow: false } or DmesgRequest { Follow: false } ? StreamLimits.ReadFile : method;
         var call = continuation(request, Prepare(context, limitsOf));
         var reader = new MappedReader<TResponse>(this, call.ResponseStream, method, limitsOf, context.Options.CancellationToken);
@@ -64,7 +64,7 @@ internal sealed class NodeInterceptor(
         );
     }
 
-    /// <param name="limitsOf">The method whose deadline holds.</param>
+    /// <param name="limitsOf">The method whose deadline applies.</param>
     private ClientInterceptorContext<TRequest, TResponse> Prepare<TRequest, TResponse>(
         ClientInterceptorContext<TRequest, TResponse> context,
         string limitsOf
@@ -150,16 +150,22 @@ internal static class StreamLimits
 {
     public const string ReadFile = "/machine.MachineService/Read";
 
-    /// <summary>Folders, resources and installer output. The largest, a list of all resources of a type, has a few MiB.</summary>
+    /// <summary>
+    /// The limit for directory listings, resources and installer output. The largest, a list of all resources of a type, is a few MiB.
+    /// </summary>
     private const long Usual = 64 * 1024 * 1024;
 
-    /// <summary>Logs, which are read line by line. Kubelet rotates them at 10 MB, or at the size that its config sets.</summary>
+    /// <summary>
+    /// The limit for files, sized for logs, which are read line by line. The kubelet rotates logs at 10 MB unless configured otherwise.
+    /// </summary>
     private const long File = 1024 * 1024 * 1024;
 
-    /// <summary>Archives, which go to a disk in chunks. etcd advises against a database of more than 8 GiB.</summary>
+    /// <summary>The limit for archives, which are streamed to disk. etcd recommends a database of at most 8 GiB.</summary>
     private const long Archive = 64L * 1024 * 1024 * 1024;
 
-    /// <summary>Returns the bytes that a message counts for. At least 2 KiB in lists, whose entries stay in memory.</summary>
+    /// <summary>
+    /// Returns how many bytes a message counts toward the limit. A list entry counts at least 2 KiB, because entries stay in memory.
+    /// </summary>
     public static long Charge(string method, int bytes) =>
         method.EndsWith("/List", StringComparison.Ordinal) ? Math.Max(bytes, 2048) : bytes;
 

@@ -84,7 +84,9 @@ public static class RpcDeadlines
         ["/cosi.resource.State/Watch"] = s_follow,
     };
 
-    /// <summary>Quick calls get this time, and no other call gets less.</summary>
+    /// <summary>
+    /// Returns a method's deadline for a custom request timeout. Quick calls get exactly that timeout, and other calls get at least that.
+    /// </summary>
     internal static TimeSpan ForMethod(string method, TimeSpan requestTimeout)
     {
         var usual = ForMethod(method);

@@ -34,7 +34,7 @@ internal static partial class RpcFailures
     };
 
     /// <param name="late">The error that closed the connection, if known; HTTP/2 does not always report it.</param>
-    /// <param name="deadline">Of this call; null for the method's default.</param>
+    /// <param name="deadline">The call's deadline; null for the method's default.</param>
     public static SlipwayException Map(
         RpcException error,
         string method,
@@ -56,7 +56,7 @@ internal static partial class RpcFailures
             tls is not null ? FromTls(tls, maintenance)
             : causes.OfType<SocketException>().FirstOrDefault() is { } socket ? (FailureReason.Unreachable, socket.Message, UnreachableHint)
             : FromStatus(error, method, call, maintenance, causes, deadline);
-        // Without a connection no call would succeed: its name would only distract.
+        // Omit the call's name if no connection was established, because any call would have failed.
         var failed = tls is not null || causes.OfType<SocketException>().Any(NeverConnected) ? "" : $"{call} failed: ";
         return new SlipwayException(reason, $"{target}: {failed}{found}", (Exception?)tls ?? error)
         {
@@ -68,7 +68,7 @@ internal static partial class RpcFailures
         };
     }
 
-    /// <summary>For a TCP connection that could not be made.</summary>
+    /// <summary>Converts the error of a failed TCP connection attempt.</summary>
     public static SlipwayException FromDial(Exception error, TalosTarget target) =>
         new(
             error is ProxyException { Failure: ProxyFailure.Settings } ? FailureReason.BadInput : FailureReason.Unreachable,
@@ -223,7 +223,7 @@ internal static partial class RpcFailures
             return (FailureReason.Unreachable, timeout.Message, SilenceHint);
         }
 
-        // The alert with the reason can be lost when the peer closes the connection at once.
+        // The TLS alert with the reason can be lost if the peer closes the connection immediately.
         if (causes.Any(IsInvalidResponse))
         {
             return (
@@ -245,7 +245,7 @@ internal static partial class RpcFailures
     private static (FailureReason, string, string?) FromUnknownCode(string call, string detail, string found) =>
         call switch
         {
-            // These two also occur for some seconds after an election.
+            // These two errors also occur for a few seconds after a leader election.
             _ when detail.EndsWith("etcdserver: no leader", StringComparison.Ordinal) => (FailureReason.Unreachable, found, EtcdHint),
             _ when detail.EndsWith("etcdserver: unhealthy cluster", StringComparison.Ordinal) => (FailureReason.NotYet, found, EtcdHint),
             // Talos could not parse the config.
@@ -264,7 +264,7 @@ internal static partial class RpcFailures
             is HttpIOException { HttpRequestError: HttpRequestError.InvalidResponse }
                 or HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse };
 
-    /// <summary>Makes one line of Go's nested lists of errors (hashicorp/go-multierror).</summary>
+    /// <summary>Flattens Go's nested error lists (hashicorp/go-multierror) into one line.</summary>
     private static string Flatten(string detail) => NextError().Replace(ErrorCount().Replace(detail, ""), "; ").TrimEnd();
 
     [GeneratedRegex(@"\b\d+ errors? occurred:\n\t\* ", RegexOptions.CultureInvariant)]

@@ -15,15 +15,17 @@ namespace Slipway.Talos.Connections;
 /// </example>
 public sealed class TalosChannelFactory
 {
-    /// <summary>For TCP and TLS together.</summary>
+    /// <summary>The timeout for the TCP connection and the TLS handshake together.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>By full gRPC name.</summary>
+    /// <summary>Returns a call's deadline, given its full gRPC method name.</summary>
     public Func<string, TimeSpan> Deadlines { get; init; } = RpcDeadlines.ForMethod;
 
     public ProxySettings Proxy { get; init; } = ProxySettings.None;
 
-    /// <param name="requestTimeout">Time for a read, in the place of 10 seconds; connecting gets half of it. Null for the defaults.</param>
+    /// <param name="requestTimeout">
+    /// Replaces the 10-second timeout of quick calls. The connect timeout is half of it. Null keeps the defaults.
+    /// </param>
     public static TalosChannelFactory Create(TimeSpan? requestTimeout) => Create(requestTimeout, ProxySettings.None);
 
     /// <inheritdoc cref="Create(TimeSpan?)"/>

@@ -12,7 +12,7 @@ namespace Slipway.Talos.Connections;
 /// </summary>
 public sealed class TalosConnection : IDisposable
 {
-    /// <summary>Both directions (Talos: pkg/machinery/constants, GRPCMaxMessageSize).</summary>
+    /// <summary>The message size limit in both directions (Talos: pkg/machinery/constants, GRPCMaxMessageSize).</summary>
     private const int MaxMessage = 32 * 1024 * 1024;
 
     private readonly GrpcChannel _channel;
@@ -44,7 +44,7 @@ public sealed class TalosConnection : IDisposable
         {
             ConnectCallback = (_, cancellationToken) => _dialer.DialAsync(connectTimeout, cancellationToken),
             PooledConnectionIdleTimeout = TimeSpan.FromMinutes(5),
-            // TlsDialer goes through the proxy.
+            // TlsDialer handles the proxy itself.
             UseProxy = false,
         };
         // http, because TlsDialer does TLS below HTTP; .NET's own handler cannot use Ed25519 keys.
@@ -78,7 +78,7 @@ public sealed class TalosConnection : IDisposable
     /// <summary>Fingerprint of the node's last certificate, trusted or not; null before the first connection.</summary>
     public string? Fingerprint => _dialer.Fingerprint;
 
-    /// <summary>For the generated clients.</summary>
+    /// <summary>The call invoker for the generated gRPC clients.</summary>
     public CallInvoker Invoker { get; internal set; }
 
     /// <summary>False before the first call, and when the peer or the network has ended the connection.</summary>

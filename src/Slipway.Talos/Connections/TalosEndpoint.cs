@@ -29,27 +29,27 @@ public sealed record TalosEndpoint(string Host, int Port = TalosTarget.DefaultPo
             : ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var given) ? given
             : 0;
         var isHost = IsAddress(host) || Uri.CheckHostName(host) == UriHostNameType.Dns;
-        // A mistyped https would silently mean another port.
+        // Reject unknown schemes, because a mistyped https would silently select another port.
         var isScheme = scheme.ToUpperInvariant() is "" or "HTTPS" or "HTTP" or "GRPC" or "GRPCS" or "TCP";
         return isScheme && isHost && found > 0 ? new TalosEndpoint(Canonical(host), found) : null;
     }
 
-    /// <summary>Without the default port.</summary>
+    /// <summary>Formats the endpoint, omitting the default port.</summary>
     public override string ToString() =>
         Port == TalosTarget.DefaultPort ? Host
         : Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}"
         : $"{Host}:{Port}";
 
-    /// <summary>One spelling for each address and name, to compare them.</summary>
+    /// <summary>Returns the canonical form of an address or DNS name, for comparisons.</summary>
     public static string Canonical(string host) => IsAddress(host) ? IPAddress.Parse(host).ToString() : host.ToLowerInvariant();
 
-    // .NET would also take 1.2.3 for an IPv4 address.
+    // Check the round trip, because .NET also accepts 1.2.3 as an IPv4 address.
     private static bool IsAddress(string host) =>
         IPAddress.TryParse(host, out var address)
         && (address.AddressFamily == AddressFamily.InterNetworkV6 ? !host.StartsWith('[') : address.ToString() == host);
 }
 
-/// <summary>The endpoints through which a fleet reaches nodes that it cannot connect to.</summary>
+/// <summary>The endpoints through which a fleet reaches nodes that it cannot connect to directly.</summary>
 public sealed record TalosEndpoints(IReadOnlyList<TalosEndpoint> Addresses)
 {
     public static TalosEndpoints None { get; } = new([]);

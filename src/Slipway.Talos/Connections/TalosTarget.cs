@@ -5,7 +5,7 @@ namespace Slipway.Talos.Connections;
 /// <summary>Target of a call.</summary>
 public sealed record TalosTarget
 {
-    /// <summary>Talos' apid.</summary>
+    /// <summary>The port of Talos' apid.</summary>
     public const int DefaultPort = 50000;
 
     /// <summary>The node's name, for messages.</summary>
@@ -45,7 +45,7 @@ public sealed record TalosCredentials
     /// <summary>True for nodes in maintenance mode, which need no client certificate.</summary>
     public bool IsMaintenance => Identity is null;
 
-    /// <summary>True to accept only the first trusted machine again after reconnects.</summary>
+    /// <summary>True to pin the first trusted server key and reject any other key after a reconnect.</summary>
     public bool OnlyFirstKey { get; init; }
 
     /// <summary>Mutual TLS with a configured node.</summary>
@@ -53,6 +53,6 @@ public sealed record TalosCredentials
     public static TalosCredentials Cluster(string caPem, TlsIdentity identity, TimeProvider time) =>
         new(new ClusterCaTrust(caPem, time), identity);
 
-    /// <param name="fingerprint">Fingerprint on the node's console; null to trust the first machine that answers.</param>
+    /// <param name="fingerprint">The fingerprint on the node's console; null to trust the first machine that responds.</param>
     public static TalosCredentials Maintenance(string? fingerprint) => new(new MaintenanceTrust(fingerprint), identity: null);
 }

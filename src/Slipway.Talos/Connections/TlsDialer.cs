@@ -24,7 +24,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
     /// <summary>Fingerprint of the node's last certificate, trusted or not.</summary>
     public string? Fingerprint => Volatile.Read(ref _fingerprint);
 
-    /// <summary>Error that closed a connection after its handshake; null once the node has answered on another.</summary>
+    /// <summary>The error that closed a connection after its handshake; null once the node has responded on a later connection.</summary>
     public TlsFailedException? LateFailure => Volatile.Read(ref _lateFailure);
 
     /// <summary>False before the first connection, and when the last one has ended.</summary>
@@ -36,8 +36,10 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
                 + TcpDialer.DescribeRoute(target.Host, target.Port, proxy)
         );
 
-    /// <param name="timeout">For TCP and TLS together.</param>
-    /// <exception cref="TimeoutException">With a readable message, unlike the HTTP handler's own.</exception>
+    /// <param name="timeout">The timeout for the TCP connection and the TLS handshake together.</param>
+    /// <exception cref="TimeoutException">
+    /// The timeout expired. Unlike the HTTP handler's own exception, this one has a readable message.
+    /// </exception>
     public async ValueTask<Stream> DialAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -15,10 +15,14 @@ public sealed class BootFacts(TalosConnection connection)
     /// </summary>
     private const string SchematicName = "schematic";
 
-    /// <summary>Made when modules of extensions are joined with the kernel's (Talos: internal/pkg/extensions).</summary>
+    /// <summary>
+    /// Pseudo-extension that Talos creates when it merges the kernel modules of extensions with its own (Talos: internal/pkg/extensions).
+    /// </summary>
     private const string ModulesName = "modules.dep";
 
-    /// <summary>An enumeration's zero, which Talos leaves out (pkg/machinery/resources/runtime/unattended_install_status.go).</summary>
+    /// <summary>
+    /// The enum's zero value, which Talos omits from the resource (pkg/machinery/resources/runtime/unattended_install_status.go).
+    /// </summary>
     private const string FirstPhase = "pending";
 
     /// <summary>systemd-boot's variable for the default entry (Talos: bootloader/sdboot/efivars.go).</summary>
@@ -35,7 +39,7 @@ public sealed class BootFacts(TalosConnection connection)
         var entry = _state.FindAsync(CosiKinds.BootedEntry, cancellationToken);
         await Task.WhenAll(extensions, security, cmdline, install, entry);
         var schematic = (await extensions).FirstOrDefault(found => Name(found) == SchematicName);
-        // A blank machine of Talos 1.10 does not report its command line.
+        // An unconfigured Talos 1.10 machine does not report its command line, so read the platform from its metadata.
         var metadata = await cmdline is null ? await _state.FindAsync(CosiKinds.PlatformMetadata, cancellationToken) : null;
         var boot = new BootObservation
         {
@@ -61,7 +65,9 @@ public sealed class BootFacts(TalosConnection connection)
         };
     }
 
-    /// <summary>A variable starts with four bytes of attributes, followed by its value in UTF-16. Entry names are ASCII.</summary>
+    /// <summary>
+    /// Reads systemd-boot's default entry. An EFI variable has four bytes of attributes followed by a UTF-16 value; entry names are ASCII.
+    /// </summary>
     private async Task<string?> ReadDefaultEntryAsync(BootObservation boot, CancellationToken cancellationToken)
     {
         if (boot.Entry is null || connection.IsMaintenance)
@@ -91,7 +97,7 @@ public sealed class BootFacts(TalosConnection connection)
         return table is null ? FirmwareArguments.InferFromOrder(boot.Cmdline) : FirmwareArguments.Parse(table);
     }
 
-    /// <summary>A resource since 1.11; before that a file that needs os:admin.</summary>
+    /// <summary>Reads the kernel command line from its resource, or before Talos 1.11 from a file that requires os:admin.</summary>
     private async Task<string?> CmdlineAsync(CancellationToken cancellationToken) =>
         (await _state.FindAsync(CosiKinds.KernelCmdline, cancellationToken))?.Text("cmdline")?.Trim()
         ?? await new FilesApi(connection).TryReadLineAsync("/proc/cmdline", cancellationToken);

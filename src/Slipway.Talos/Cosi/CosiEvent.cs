@@ -6,7 +6,7 @@ public enum CosiEventKind
     Updated,
     Destroyed,
 
-    /// <summary>All existing resources have been sent; has no resource itself.</summary>
+    /// <summary>Marks that all existing resources have been sent. This event has no resource.</summary>
     Bootstrapped,
 }
 

@@ -3,7 +3,10 @@ namespace Slipway.Talos.Cosi;
 /// <summary>Resource types that Slipway reads (Talos: pkg/machinery/resources).</summary>
 public static class CosiKinds
 {
-    /// <summary>Ids: <c>v1alpha1</c> is active, <c>persistent</c> (since 1.10) is on disk. Administrators only.</summary>
+    /// <summary>
+    /// The machine config, readable only by administrators. The id <c>v1alpha1</c> is the active config, and <c>persistent</c> (since Talos
+    /// 1.10) is the one on disk.
+    /// </summary>
     public static CosiKind MachineConfig { get; } = new("config", "MachineConfigs.config.talos.dev");
 
     public static CosiKind MachineType { get; } = new("config", "MachineTypes.config.talos.dev", "machine-type");
@@ -12,10 +15,10 @@ public static class CosiKinds
 
     public static CosiKind Version { get; } = new("runtime", "Versions.runtime.talos.dev", "version");
 
-    /// <summary>Since 1.14.</summary>
+    /// <summary>The id of the current boot. Since Talos 1.14.</summary>
     public static CosiKind BootId { get; } = new("runtime", "BootIDs.runtime.talos.dev", "boot-id");
 
-    /// <summary>Since 1.14.</summary>
+    /// <summary>The status of the installation to disk. Since Talos 1.14.</summary>
     public static CosiKind UnattendedInstallStatus { get; } =
         new("runtime", "UnattendedInstallStatuses.runtime.talos.dev", "unattended-install");
 
@@ -24,14 +27,14 @@ public static class CosiKinds
 
     public static CosiKind ExtensionStatus { get; } = new("runtime", "ExtensionStatuses.runtime.talos.dev");
 
-    /// <summary>Since 1.11.</summary>
+    /// <summary>The kernel command line. Since Talos 1.11.</summary>
     public static CosiKind KernelCmdline { get; } = new("runtime", "KernelCmdlines.runtime.talos.dev", "cmdline");
 
     internal static CosiKind PlatformMetadata { get; } = new("runtime", "PlatformMetadatas.talos.dev", "platformmetadata");
 
     public static CosiKind SecurityState { get; } = new("runtime", "SecurityStates.talos.dev", "securitystate");
 
-    /// <summary>Since 1.11, and only where a unified kernel image was booted.</summary>
+    /// <summary>The booted entry. Since Talos 1.11, and only if a unified kernel image was booted.</summary>
     public static CosiKind BootedEntry { get; } = new("runtime", "BootedEntries.talos.dev", "bootedentry");
 
     internal static CosiKind ExtraManifestsConfig { get; } =
@@ -60,10 +63,10 @@ public static class CosiKinds
     /// <summary>Talos' own volumes and the user's, with the partition of each that has one.</summary>
     public static CosiKind VolumeStatus { get; } = new("runtime", "VolumeStatuses.block.talos.dev");
 
-    /// <summary>One for each volume that is mounted, by the volume's id. Since 1.10.</summary>
+    /// <summary>The mounted volumes, by volume id. Since Talos 1.10.</summary>
     public static CosiKind MountStatus { get; } = new("runtime", "MountStatuses.block.talos.dev");
 
-    /// <summary>Sockets, by SMBIOS.</summary>
+    /// <summary>The CPU sockets, as reported by SMBIOS.</summary>
     public static CosiKind Processor { get; } = new("hardware", "Processors.hardware.talos.dev");
 
     public static CosiKind MemoryModule { get; } = new("hardware", "MemoryModules.hardware.talos.dev");
@@ -86,7 +89,7 @@ public static class CosiKinds
 
     public static CosiKind Hostname { get; } = new("network", "HostnameStatuses.net.talos.dev", "hostname");
 
-    /// <summary>Since 1.10.</summary>
+    /// <summary>A NIC's rings, channels and features. Since Talos 1.10.</summary>
     public static CosiKind EthernetStatus { get; } = new("network", "EthernetStatuses.net.talos.dev");
 
     internal static CosiKind ClusterMember { get; } = new("cluster", "Members.cluster.talos.dev");
@@ -99,12 +102,16 @@ public static class CosiKinds
 
     public static CosiKind NfTablesChain { get; } = new("network", "NfTablesChains.net.talos.dev");
 
-    /// <summary>Definitions by component; those of users have their namespace in the id.</summary>
+    /// <summary>
+    /// Static pod definitions. Control plane pods have the component name as their id; the ids of user pods include the namespace.
+    /// </summary>
     public static CosiKind StaticPod { get; } = new("k8s", "StaticPods.kubernetes.talos.dev");
 
     public static CosiKind StaticPodStatus { get; } = new("k8s", "StaticPodStatuses.kubernetes.talos.dev");
 }
 
-/// <summary>A resource type and where it lives. Both must be exact: the server knows no short names and no default namespace.</summary>
+/// <summary>
+/// A resource type and its namespace. Both must be exact, because the server supports neither aliases nor a default namespace.
+/// </summary>
 /// <param name="SingletonId">The id of the only resource, where there is just one.</param>
 public sealed record CosiKind(string Namespace, string Type, string? SingletonId = null);

@@ -16,8 +16,8 @@ internal static class FirmwareArguments
         [.. table.Split(Variable).Skip(1).SelectMany(rest => SplitWords(rest.Split('\0')[0]))];
 
     /// <summary>
-    /// Recognizes the arguments without the table, if they start with a console. An image lists all its consoles next to each other
-    /// (siderolabs/go-procfs), so a later console and everything after it were appended.
+    /// Infers the firmware's arguments without the SMBIOS table, provided that they start with a console= argument. An image's console=
+    /// arguments are adjacent (siderolabs/go-procfs), so any later one and everything after it were appended.
     /// </summary>
     public static IReadOnlyList<string> InferFromOrder(string cmdline)
     {

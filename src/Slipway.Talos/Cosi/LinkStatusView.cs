@@ -7,7 +7,7 @@ public sealed record LinkStatusView
 {
     public required string Name { get; init; }
 
-    /// <summary>Lower case with colons; empty for links without one.</summary>
+    /// <summary>The MAC address in lower case with colons; empty if the link has none.</summary>
     public required string Mac { get; init; }
 
     public string? PermanentMac { get; init; }
@@ -24,7 +24,7 @@ public sealed record LinkStatusView
 
     public string? Driver { get; init; }
 
-    /// <summary>0 when unknown.</summary>
+    /// <summary>The link speed in Mbit/s; 0 if unknown.</summary>
     public required int SpeedMbit { get; init; }
 
     /// <summary><c>vlan</c>, <c>bond</c> …; empty for physical links.</summary>
@@ -32,7 +32,7 @@ public sealed record LinkStatusView
 
     public required int Index { get; init; }
 
-    /// <summary>Index of the link beneath, which a VLAN has; else 0.</summary>
+    /// <summary>The index of a VLAN's parent link; 0 for other links.</summary>
     public required int ParentIndex { get; init; }
 
     /// <summary>Index of the bond or bridge that the link is a member of; else 0.</summary>

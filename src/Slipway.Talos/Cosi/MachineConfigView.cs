@@ -14,7 +14,7 @@ public static class MachineConfigView
 {
     private const int YamlMarshalled = 1;
 
-    /// <summary>All documents.</summary>
+    /// <summary>Returns the text of all config documents.</summary>
     /// <exception cref="SlipwayException">Unknown: neither form can be read.</exception>
     public static Sensitive Parse(CosiResource resource)
     {

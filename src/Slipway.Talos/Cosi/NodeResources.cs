@@ -43,7 +43,10 @@ public sealed class NodeResources(ResourceState state)
     public async Task<IReadOnlyList<AddressStatusView>> AddressesAsync(CancellationToken cancellationToken) =>
         [.. (await state.ListAsync(CosiKinds.AddressStatus, cancellationToken)).Select(AddressStatusView.Parse)];
 
-    /// <summary>The layer "operator" is DHCP and virtual IPs (Talos: pkg/machinery/resources/network/configlayer.go).</summary>
+    /// <summary>
+    /// Lists the statically configured addresses. This excludes the "operator" layer, which is DHCP and virtual IPs (Talos:
+    /// pkg/machinery/resources/network/configlayer.go).
+    /// </summary>
     internal async Task<IReadOnlyList<string>> StaticAddressesAsync(CancellationToken cancellationToken) =>
         [
             .. (await state.ListAsync(CosiKinds.AddressSpec, cancellationToken))
@@ -77,7 +80,9 @@ public sealed class NodeResources(ResourceState state)
         };
     }
 
-    /// <summary>Null if the node does not report its routes: every kernel has routes, if only for loopback.</summary>
+    /// <summary>
+    /// Lists the routes, or returns null if the node reports none. An empty list cannot be real, because every kernel has loopback routes.
+    /// </summary>
     internal async Task<IReadOnlyList<RouteObservation>?> RoutesAsync(CancellationToken cancellationToken)
     {
         var routes = await state.ListAsync(CosiKinds.RouteStatus, cancellationToken);
@@ -111,13 +116,13 @@ public sealed class NodeResources(ResourceState state)
             !IsCapped(field) && sockets.Sum(socket => (int)(socket.Number(field) ?? 0)) is > 0 and var number ? number : null;
     }
 
-    /// <summary>MiB of all modules; null when the firmware does not report them.</summary>
+    /// <summary>The total size of all memory modules in MiB; null if the firmware does not report them.</summary>
     public async Task<long?> MemoryAsync(CancellationToken cancellationToken) =>
         (await state.ListAsync(CosiKinds.MemoryModule, cancellationToken)).Sum(module => module.Number("sizeMiB") ?? 0) is > 0 and var size
             ? (long)size
             : null;
 
-    /// <summary>By device: the links to it below /dev/disk.</summary>
+    /// <summary>Returns each disk's symbolic links under /dev/disk, by device path.</summary>
     public async Task<IReadOnlyDictionary<string, IReadOnlyList<string>>> DiskLinksAsync(CancellationToken cancellationToken) =>
         (await DisksAsync(cancellationToken)).ToDictionary(disk => disk.Key, disk => disk.Value.Texts("symlinks"));
 
@@ -125,7 +130,7 @@ public sealed class NodeResources(ResourceState state)
     internal async Task<IReadOnlyDictionary<string, CosiResource>> DisksAsync(CancellationToken cancellationToken) =>
         (await state.ListAsync(CosiKinds.Disk, cancellationToken)).DistinctBy(disk => disk.Id).ToDictionary(disk => $"/dev/{disk.Id}");
 
-    /// <summary>By device: filesystem of the disk and labels of its partitions; empty text for a blank disk.</summary>
+    /// <summary>Returns each disk's file system and partition labels, by device path. The text is empty for a blank disk.</summary>
     public async Task<IReadOnlyDictionary<string, string>> DiskContentsAsync(CancellationToken cancellationToken)
     {
         var volumes = await state.ListAsync(CosiKinds.DiscoveredVolume, cancellationToken);
@@ -133,7 +138,7 @@ public sealed class NodeResources(ResourceState state)
         var contents = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var disk in partitions[""])
         {
-            // A table of partitions without any is as good as nothing.
+            // An empty partition table counts as a blank disk.
             string?[] own = [disk.Text("name") is "gpt" ? null : disk.Text("name")];
             contents[$"/dev/{disk.Id}"] = string.Join(
                 ", ",
@@ -156,8 +161,8 @@ public sealed class NodeResources(ResourceState state)
     }
 
     /// <summary>
-    /// Labels of the partitions with the data of etcd, pods and containers. Since Talos 1.14 a config may take some of these out of
-    /// EPHEMERAL (Talos: PromotableSystemVolumeNames).
+    /// Lists the labels of the partitions with etcd, pod and container data. Since Talos 1.14, a config can move some of this data from
+    /// EPHEMERAL to separate partitions (Talos: PromotableSystemVolumeNames).
     /// </summary>
     public async Task<IReadOnlyList<string>> DataPartitionsAsync(CancellationToken cancellationToken) =>
         [
@@ -167,7 +172,9 @@ public sealed class NodeResources(ResourceState state)
                 .Select(volume => volume.Id),
         ];
 
-    /// <summary>Hostnames without their domains (Talos: pkg/machinery/resources/cluster/member.go).</summary>
+    /// <summary>
+    /// Lists the hostnames of the discovered control planes, without domains (Talos: pkg/machinery/resources/cluster/member.go).
+    /// </summary>
     internal async Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) =>
         [
             .. (await state.ListAsync(CosiKinds.ClusterMember, cancellationToken))
@@ -182,7 +189,10 @@ public sealed class NodeResources(ResourceState state)
                 .SelectMany(member => member.Texts("addresses")),
         ];
 
-    /// <summary>Talos lists an applied manifest by its priority and name (controllers/k8s/extra_manifest.go, process).</summary>
+    /// <summary>
+    /// Lists the extra manifests that are not applied yet. Talos identifies an applied manifest by its priority and name
+    /// (controllers/k8s/extra_manifest.go, process).
+    /// </summary>
     internal async Task<IReadOnlyList<string>> PendingManifestsAsync(CancellationToken cancellationToken)
     {
         var config = await state.FindAsync(CosiKinds.ExtraManifestsConfig, cancellationToken);
@@ -220,11 +230,13 @@ public sealed class NodeResources(ResourceState state)
     public async Task<bool?> TimeSyncedAsync(CancellationToken cancellationToken) =>
         (await state.FindAsync(CosiKinds.TimeStatus, cancellationToken))?.Flag("synced");
 
-    /// <summary>Hexadecimal as etcdctl prints it (Talos pads with zeros), or null when the node is not a member.</summary>
+    /// <summary>
+    /// Returns the etcd member id in hexadecimal as etcdctl prints it, without Talos' leading zeros; null if the node is not a member.
+    /// </summary>
     public async Task<string?> EtcdMemberIdAsync(CancellationToken cancellationToken) =>
         (await state.FindAsync(CosiKinds.EtcdMember, cancellationToken))?.Text("memberID")?.TrimStart('0');
 
-    /// <summary>Null before Talos 1.14.</summary>
+    /// <summary>Returns the boot id, or null before Talos 1.14.</summary>
     public async Task<string?> BootIdAsync(CancellationToken cancellationToken) =>
         (await state.FindAsync(CosiKinds.BootId, cancellationToken))?.Text("bootID");
 
@@ -265,7 +277,7 @@ public sealed class NodeResources(ResourceState state)
             ? new KubePrismObservation(found.Text("host") ?? "", found.Flag("healthy"))
             : null;
 
-    /// <summary>Null while the node has no Node object or cannot reach Kubernetes.</summary>
+    /// <summary>Returns the Node's labels, or null while the node has no Node object or cannot reach Kubernetes.</summary>
     public async Task<IReadOnlyDictionary<string, string>?> KubernetesLabelsAsync(CancellationToken cancellationToken) =>
         (await state.ListAsync(CosiKinds.NodeStatus, cancellationToken)) is [var only] ? only.Pairs("labels") : null;
 
@@ -281,7 +293,7 @@ public sealed class NodeResources(ResourceState state)
             ? new SecurityObservation(found.Flag("secureBoot"), found.Flag("bootedWithUKI"))
             : null;
 
-    /// <summary>The config on disk; the active one on versions with only one; null without os:admin.</summary>
+    /// <summary>Returns the config on disk, or the active config if the node reports no saved one. Returns null without os:admin.</summary>
     public async Task<Sensitive?> ConfigAsync(CancellationToken cancellationToken) =>
         await ConfigAsync("persistent", cancellationToken) ?? await ActiveConfigAsync(cancellationToken);
 

@@ -46,7 +46,9 @@ public sealed class ResourceState(TalosConnection connection)
             cancellationToken
         );
 
-    /// <summary>Also empty when the type is unknown to this Talos version or our role lacks permission.</summary>
+    /// <summary>
+    /// Lists all resources of a type. The list is also empty if this Talos version lacks the type or the client's role lacks permission.
+    /// </summary>
     public async Task<IReadOnlyList<CosiResource>> ListAsync(CosiKind kind, CancellationToken cancellationToken)
     {
         try

@@ -19,7 +19,7 @@ internal sealed class CertificateAuthority : IDisposable
         _key = key;
     }
 
-    /// <summary>How long talosctl lets a CA live: 10 years of 365 days.</summary>
+    /// <summary>The lifetime that talosctl gives a CA: 10 years of 365 days.</summary>
     public static TimeSpan Lifetime { get; } = TimeSpan.FromHours(87600);
 
     public X509Certificate2 Certificate { get; }
@@ -114,7 +114,7 @@ internal sealed class CertificateAuthority : IDisposable
 
     private static byte[] SerialNumber()
     {
-        // Positive and without a leading zero octet: 1 to 127 first (RFC 5280, 4.1.2.2).
+        // Keep the first octet between 1 and 127, so that the number is positive and has no leading zero (RFC 5280, 4.1.2.2).
         var serial = RandomNumberGenerator.GetBytes(16);
         serial[0] = (byte)((serial[0] & 0x7f) | 0x01);
         return serial;

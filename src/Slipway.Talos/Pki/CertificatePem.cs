@@ -36,7 +36,7 @@ public static class PemText
 {
     public const string CertificateLabel = "CERTIFICATE";
 
-    /// <summary>Ends with a newline, as Go writes it.</summary>
+    /// <summary>Encodes a PEM block with a trailing newline, as Go does.</summary>
     public static string Write(string label, ReadOnlySpan<byte> der) => PemEncoding.WriteString(label, der) + "\n";
 
     /// <summary>Returns label and content of the first block; null when there is none.</summary>

@@ -18,7 +18,7 @@ public sealed record ClientIdentity
 
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>Approximate requested lifetime, without the tolerance for wrong clocks.</summary>
+    /// <summary>The approximate lifetime that was requested, without the allowance for clock skew.</summary>
     public TimeSpan Lifetime
     {
         get
@@ -78,7 +78,7 @@ public sealed record ClientIdentity
 
 internal static class ClientIdentityMint
 {
-    /// <summary>Certificates start earlier, because a new machine's clock may be behind.</summary>
+    /// <summary>How far certificates are backdated, because a new machine's clock may be behind.</summary>
     internal static readonly TimeSpan ClockSlack = TimeSpan.FromHours(1);
 
     public static ClientIdentity Issue(

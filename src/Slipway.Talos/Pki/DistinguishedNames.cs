@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Slipway.Talos.Pki;
 
 /// <summary>
-/// Subjects in the shape that Go's crypto/x509 gives them: all organizations in one set, then the common name. Talos reads
-/// roles from the organizations, Kubernetes groups.
+/// Builds subjects as Go's crypto/x509 does: all organizations in one set, then the common name. Talos reads the organizations as roles,
+/// and Kubernetes reads them as groups.
 /// </summary>
 internal static class DistinguishedNames
 {

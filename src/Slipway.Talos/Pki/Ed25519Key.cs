@@ -42,7 +42,9 @@ internal sealed class Ed25519Key(Ed25519PrivateKeyParameters key) : PrivateKey
     public static Ed25519Key Generate() =>
         new(new Ed25519PrivateKeyParameters(RandomNumberGenerator.GetBytes(Ed25519PrivateKeyParameters.KeySize), 0));
 
-    /// <summary>Not by BouncyCastle's key factories: they bring every algorithm that it has into the program.</summary>
+    /// <summary>
+    /// Parses a PKCS#8 key without BouncyCastle's key factories, which would link all of its algorithms into the program.
+    /// </summary>
     public static Ed25519Key FromPkcs8(PrivateKeyInfo info) =>
         new(new Ed25519PrivateKeyParameters(Asn1OctetString.GetInstance(info.ParsePrivateKey()).GetOctets()));
 

@@ -20,13 +20,13 @@ namespace Slipway.Talos.Pki;
 /// </example>
 public static class SecretsFactory
 {
-    /// <summary>CAs start earlier, because a machine's clock may be behind.</summary>
+    /// <summary>How far CAs are backdated, because a machine's clock may be behind.</summary>
     internal static readonly TimeSpan ClockSlack = TimeSpan.FromDays(1);
 
     private const string TokenAlphabet = "abcdefghijklmnopqrstuvwxyz0123456789";
 
     /// <param name="talos">Decides the alphabet of the cluster id: URL-safe base64 before 1.14, standard from then on.</param>
-    /// <param name="now">Every CA's ten years begin a day before.</param>
+    /// <param name="now">The current time. Each CA is valid for ten years, starting one day earlier.</param>
     /// <param name="random">Source of ids, tokens and symmetric secrets; keys come from the system's own generator.</param>
     public static SecretsBundle Create(
         ReleaseVersion talos,
@@ -98,12 +98,15 @@ public sealed record SecretsOptions
 {
     public static SecretsOptions Default { get; } = new();
 
-    /// <summary>For secrets that no real machine gets: spares the search for an RSA key.</summary>
+    /// <summary>Options for secrets that no real machine uses. They avoid the slow generation of an RSA key.</summary>
     public static SecretsOptions ThrowAway { get; } = new() { ServiceAccountKey = KeyAlgorithm.EcdsaP256 };
 
     /// <summary>EcdsaP256 gives certificates that every TLS library can use; needs Talos 1.11 or later on workers.</summary>
     public KeyAlgorithm TalosCa { get; init; } = KeyAlgorithm.Ed25519;
 
-    /// <summary>RSA can take seconds to make; EcdsaP256 is what clusters older than Talos 1.7 have, and still works.</summary>
+    /// <summary>
+    /// The service account key type. Generating an RSA key can take seconds. EcdsaP256, which clusters created before Talos 1.7 use, still
+    /// works.
+    /// </summary>
     public KeyAlgorithm ServiceAccountKey { get; init; } = KeyAlgorithm.Rsa4096;
 }

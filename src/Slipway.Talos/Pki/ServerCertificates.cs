@@ -40,7 +40,7 @@ public static class ServerCertificates
     }
 
     /// <summary>
-    /// The certificate of a machine in maintenance mode: its CA is thrown away and has no subject, so the issuer is empty (Talos:
+    /// Issues the certificate of a machine in maintenance mode. Its temporary CA has no subject, so the issuer is empty (Talos:
     /// internal/app/machined/pkg/controllers/secrets/maintenance_root.go and maintenance_cert_sans.go).
     /// </summary>
     public static PemPair IssueForMaintenance(IPAddress address, DateTimeOffset now, TimeSpan lifetime)
@@ -84,7 +84,7 @@ public static class ServerCertificates
             names.AddDnsName(name);
         }
 
-        // With an empty subject the names are all there is (RFC 5280, 4.1.2.6); strict verifiers insist.
+        // If the subject is empty, the extension must be critical (RFC 5280, 4.1.2.6). Strict verifiers enforce this.
         return names.Build(critical);
     }
 }

@@ -3,11 +3,13 @@ using Slipway.Talos.Pki;
 namespace Slipway.Talos.Talosconfig;
 
 /// <summary>Validity of the client certificate in one context of a talosconfig.</summary>
-/// <param name="Context">Its name.</param>
+/// <param name="Context">The context's name.</param>
 /// <param name="Roles">Such as <c>os:admin</c>.</param>
 public sealed record ClientCertificate(string Context, IReadOnlyList<string> Roles, DateTimeOffset NotBefore, DateTimeOffset NotAfter)
 {
-    /// <summary>Renew this long before expiry; certificates with a short lifetime in their last third.</summary>
+    /// <summary>
+    /// How long before expiry a renewal is due. For short-lived certificates, it is due in the last third of their lifetime.
+    /// </summary>
     private static readonly TimeSpan s_longestNotice = TimeSpan.FromDays(30);
 
     /// <summary>Time from which the certificate should be renewed.</summary>
@@ -32,7 +34,7 @@ public sealed record ClientCertificate(string Context, IReadOnlyList<string> Rol
             : $"expires in {Rough(left)}, on {on}";
     }
 
-    /// <summary>Reads the certificates of all contexts; with a CA only of those in its cluster.</summary>
+    /// <summary>Reads the client certificates of all contexts, or only of the contexts that use the given CA.</summary>
     /// <exception cref="Core.Failures.SlipwayException">A certificate cannot be read.</exception>
     public static IReadOnlyList<ClientCertificate> ReadAll(TalosClientConfig config, string? ca = null) =>
         [

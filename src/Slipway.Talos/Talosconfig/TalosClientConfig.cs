@@ -8,7 +8,7 @@ public sealed record TalosClientConfig
     /// <summary>Name of the current context, or null.</summary>
     public string? Context { get; init; }
 
-    /// <summary>In the order of the file.</summary>
+    /// <summary>The contexts, in file order.</summary>
     public IReadOnlyList<KeyValuePair<string, TalosContext>> Contexts { get; init; } = [];
 
     public TalosContext? Find(string name) => Contexts.FirstOrDefault(pair => pair.Key == name).Value;

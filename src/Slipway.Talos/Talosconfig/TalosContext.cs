@@ -12,7 +12,7 @@ public sealed record TalosContext
     /// <summary>Default target nodes; the endpoints forward calls to them.</summary>
     public IReadOnlyList<string> Nodes { get; init; } = [];
 
-    /// <summary>PEM of the Talos API CA, or null for a public one.</summary>
+    /// <summary>The Talos API CA as PEM, or null if the server uses a public CA.</summary>
     public string? Ca { get; init; }
 
     /// <summary>PEM of the client certificate and its key, usually Ed25519; null for other authentication methods.</summary>
@@ -28,6 +28,6 @@ public sealed record TalosContext
 
     public Sensitive? BasicPassword { get; init; }
 
-    /// <summary>Since 1.14; <c>direct</c> for none.</summary>
+    /// <summary>The proxy URL, or <c>direct</c> for no proxy. Since Talos 1.14.</summary>
     public string? ProxyUrl { get; init; }
 }

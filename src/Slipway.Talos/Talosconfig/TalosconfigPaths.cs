@@ -3,10 +3,10 @@ namespace Slipway.Talos.Talosconfig;
 /// <summary>Paths where talosctl searches its config (Talos: pkg/machinery/client/config/path.go).</summary>
 public static class TalosconfigPaths
 {
-    /// <summary>Inside a pod that has a Talos service account; never written.</summary>
+    /// <summary>The talosconfig path in a pod with a Talos service account. This file is never written.</summary>
     public const string InPod = "/var/run/secrets/talos.dev/config";
 
-    /// <summary>All paths in order of priority. A path given by the user is the only one.</summary>
+    /// <summary>Lists the candidate paths in order of priority. If the user gave a path, it is the only candidate.</summary>
     /// <param name="asked">The value of --talosconfig, or null.</param>
     /// <param name="environment">Reads an environment variable.</param>
     /// <param name="home">The user's home folder.</param>

@@ -11,7 +11,7 @@ namespace Slipway.Talos.Talosconfig;
 public static class TalosconfigText
 {
     /// <param name="file">File name for findings.</param>
-    /// <exception cref="BadInputException">With all findings and their lines. They never contain keys.</exception>
+    /// <exception cref="BadInputException">Lists all findings with their line numbers. The findings never contain private keys.</exception>
     public static TalosClientConfig Parse(string file, string text)
     {
         var findings = new List<Diagnostic>();
@@ -19,7 +19,8 @@ public static class TalosconfigText
         var config = roots.Count > 0 ? new Reading(file, findings).Config(roots[0]) : new TalosClientConfig();
         if (roots.Count > 0)
         {
-            // Names and passwords may be any text. But if something else was found, a look-alike on their lines may be its cause.
+            // Names and passwords may contain any character, so report look-alikes on their lines only if they could explain another
+            // finding.
             var freeTextLines = roots.SelectMany(FreeTextLines).ToHashSet();
             var lookAlikes = FindLookAlikes(file, text, freeTextLines, includeFreeText: findings.Count > 0);
             findings.InsertRange(0, lookAlikes);

@@ -8,7 +8,7 @@ namespace Slipway.Talos.Talosconfig;
 /// <summary>Writes a talosconfig in talosctl's format: PEM texts in standard base64.</summary>
 public static class TalosconfigWriter
 {
-    /// <summary>YAML including private keys.</summary>
+    /// <summary>Returns the YAML text, which includes private keys.</summary>
     public static Sensitive Write(TalosClientConfig config)
     {
         var contexts = new YamlMappingNode();

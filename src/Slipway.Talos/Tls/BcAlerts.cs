@@ -5,7 +5,7 @@ namespace Slipway.Talos.Tls;
 /// <summary>Converts failure reasons to TLS alerts and back.</summary>
 internal static class BcAlerts
 {
-    /// <summary>The alert that tells a peer why it is not trusted, as Go's TLS chooses it.</summary>
+    /// <summary>Returns the TLS alert that Go would send for this trust failure.</summary>
     internal static TlsFatalAlert Refusal(TlsFailedException failure) =>
         new(
             failure.Failure switch
@@ -45,7 +45,9 @@ internal static class BcAlerts
         };
     }
 
-    /// <summary>An alert's own message is only its name, such as <c>bad_certificate(42)</c>.</summary>
+    /// <summary>
+    /// Appends the underlying cause, because an alert's own message is only its name, such as <c>bad_certificate(42)</c>.
+    /// </summary>
     private static string WithCause(Exception error)
     {
         var cause = error.GetBaseException().Message;

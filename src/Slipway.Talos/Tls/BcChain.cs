@@ -8,13 +8,17 @@ using BcCertificate = Org.BouncyCastle.X509.X509Certificate;
 
 namespace Slipway.Talos.Tls;
 
-/// <summary>Builds and verifies a chain with BouncyCastle's implementation of RFC 5280, which reads nothing of the system.</summary>
+/// <summary>
+/// Builds and verifies a chain with BouncyCastle's implementation of RFC 5280, which does not read the system's trust store.
+/// </summary>
 internal static class BcChain
 {
-    /// <summary>The search tries the peer's certificates in every order. Talos sends one.</summary>
+    /// <summary>
+    /// Limits the chain length, because path building tries the peer's certificates in every order. Talos sends only one.
+    /// </summary>
     private const int MaxCertificates = 5;
 
-    /// <returns>Null for a good chain.</returns>
+    /// <returns>Null if the chain is valid.</returns>
     public static X509ChainStatusFlags? FindFaults(
         IReadOnlyList<X509Certificate2> chain,
         X509Certificate2Collection roots,
@@ -40,7 +44,7 @@ internal static class BcChain
         }
     }
 
-    /// <returns>The path from the peer's certificate to a root, with both.</returns>
+    /// <returns>The path from the peer's certificate to a root, including both.</returns>
     private static BcCertificate[] Build(BcCertificate[] sent, IEnumerable<BcCertificate> roots, DateTime now)
     {
         var leaf = sent[0];
@@ -51,7 +55,7 @@ internal static class BcChain
         var parameters = new PkixBuilderParameters(anchors, new X509CertStoreSelector { Certificate = leaf })
         {
             IsRevocationEnabled = false,
-            // At a time when the certificate is valid, so that an expired one of ours is not taken for a stranger's.
+            // Use a date on which the certificate is valid, so that an expired certificate is not reported as coming from another CA.
             Date = leaf.IsValid(now) ? now : leaf.NotBefore,
         };
         parameters.AddStoreCert(CollectionUtilities.CreateStore(sent));
@@ -60,7 +64,8 @@ internal static class BcChain
     }
 
     /// <summary>
-    /// RFC 5280 takes only name and key from a trust anchor. As a part of the path, the root is held to its own constraints.
+    /// Validates the path including the root, so that the root's own constraints are checked. RFC 5280 uses only a trust anchor's name and
+    /// key.
     /// </summary>
     private static void ValidateWithRoot(BcCertificate[] path, DateTime now)
     {
@@ -69,7 +74,10 @@ internal static class BcChain
         new PkixCertPathValidator().Validate(new PkixCertPath(path), parameters);
     }
 
-    /// <summary>A root is left out if the certificate that names it as issuer asks for another key identifier, as OpenSSL does.</summary>
+    /// <summary>
+    /// Returns false if the certificate that names this root as its issuer has a different authority key identifier. OpenSSL also skips
+    /// such roots.
+    /// </summary>
     private static bool HasWantedKeyId(BcCertificate root, BcCertificate[] sent)
     {
         var issued = Array.Find(sent, one => one.IssuerDN.Equivalent(root.SubjectDN));
@@ -81,7 +89,10 @@ internal static class BcChain
     private static bool Allows(BcCertificate certificate, string usage) =>
         certificate.GetExtendedKeyUsage()?.Any(allowed => allowed.Id == usage) ?? true;
 
-    /// <summary>BouncyCastle checks the signature of its own encoding, so that has to be what the peer sent.</summary>
+    /// <summary>
+    /// Parses a certificate and requires DER. BouncyCastle verifies the signature over its own re-encoding, which must equal the bytes that
+    /// the peer sent.
+    /// </summary>
     private static BcCertificate Read(X509Certificate2 certificate)
     {
         var read = new BcCertificate(certificate.RawData);

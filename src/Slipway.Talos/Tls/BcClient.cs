@@ -63,6 +63,9 @@ public sealed record BcTlsClientOptions
 
     public required IPeerTrust Trust { get; init; }
 
-    /// <summary>Sent on request; null makes the handshake fail then with <see cref="TlsFailure.CertificateRequired"/>.</summary>
+    /// <summary>
+    /// The client certificate to send if the server requests one. If null, such a request fails the handshake with
+    /// <see cref="TlsFailure.CertificateRequired"/>.
+    /// </summary>
     public TlsIdentity? Identity { get; init; }
 }

@@ -13,7 +13,7 @@ internal static class BcCredentials
     {
         var list = identity.Chain.Select(certificate => crypto.CreateCertificate(certificate.RawData)).ToArray();
         var certificate = TlsUtilities.IsTlsV13(context)
-            // TLS 1.3 wants a (here empty) request context and room for extensions on each certificate.
+            // TLS 1.3 requires a request context, empty here, and an extensions field for each certificate.
             ? new Certificate(TlsUtilities.EmptyBytes, [.. list.Select(one => new CertificateEntry(one, null))])
             : new Certificate(list);
         return new BcDefaultTlsCredentialedSigner(new TlsCryptoParameters(context), crypto, identity.Key, certificate, Algorithm(identity));

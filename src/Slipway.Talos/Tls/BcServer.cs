@@ -51,10 +51,10 @@ internal sealed class BcServer(BcTlsCrypto crypto, BcTlsServerOptions options) :
         Protocol = m_context.SecurityParameters.ApplicationProtocol?.GetUtf8Decoding();
     }
 
-    // In the order of Go's TLS, which Talos uses. BouncyCastle's own choice costs a second round trip and a slower curve.
+    // Use the order of Go's TLS, as Talos does. BouncyCastle's default costs a second round trip and picks a slower curve.
     public override int[] GetSupportedGroups() => [NamedGroup.x25519, NamedGroup.secp256r1, NamedGroup.secp384r1];
 
-    // In TLS 1.2 the suite names the kind of certificate, and both ECDSA and Ed25519 go by ECDSA (RFC 8422).
+    // In TLS 1.2 the cipher suite names the certificate type, and the ECDSA suites also cover Ed25519 (RFC 8422).
     protected override int[] GetSupportedCipherSuites() =>
         TlsUtilities.GetSupportedCipherSuites(
             Crypto,
@@ -81,6 +81,6 @@ public sealed record BcTlsServerOptions
 {
     public required TlsIdentity Identity { get; init; }
 
-    /// <summary>Checks the required client certificate; null requires none, as in maintenance mode.</summary>
+    /// <summary>Verifies the client certificate. If null, no certificate is required, as in maintenance mode.</summary>
     public IPeerTrust? ClientTrust { get; init; }
 }

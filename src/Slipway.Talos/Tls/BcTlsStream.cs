@@ -11,7 +11,7 @@ namespace Slipway.Talos.Tls;
 /// </summary>
 public sealed partial class BcTlsStream : ConnectionStream
 {
-    // A TLS record holds 16 KiB of text, and some for header and tag.
+    // A TLS record holds 16 KiB of plaintext plus a header and an authentication tag.
     private const int RecordSize = 17 * 1024;
 
     // The engine is not thread-safe: hold this lock for every call, and never await inside it.
@@ -42,7 +42,10 @@ public sealed partial class BcTlsStream : ConnectionStream
     /// <summary><c>h2</c>, or null when the peer does not speak ALPN.</summary>
     public string? ApplicationProtocol => _peer.Protocol;
 
-    /// <summary>Returns 0 at the end. With an empty <paramref name="buffer"/> it waits for data, as SocketsHttpHandler needs it.</summary>
+    /// <summary>
+    /// Returns 0 at the end of the stream. With an empty <paramref name="buffer"/> it waits until data is available, which
+    /// SocketsHttpHandler relies on.
+    /// </summary>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         while (true)
@@ -138,7 +141,7 @@ public sealed partial class BcTlsStream : ConnectionStream
     /// <summary>Passes received bytes to the engine; returns false at the end of the stream.</summary>
     private async ValueTask<bool> FeedEngineAsync(CancellationToken cancellationToken)
     {
-        // Wait without a buffer: an idle connection then costs no 17 KiB.
+        // Wait with a zero-byte read, so that an idle connection does not hold a 17 KiB buffer.
         _ = await _inner.ReadAsync(Memory<byte>.Empty, cancellationToken);
         var rented = ArrayPool<byte>.Shared.Rent(RecordSize);
         try

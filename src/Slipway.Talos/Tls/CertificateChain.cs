@@ -39,8 +39,8 @@ internal static class CertificateChain
         DateTimeOffset now
     )
     {
-        // .NET's verifier reads all the system's CAs first, so it only judges what BouncyCastle refuses: it names a fault more exactly.
-        // Outside Linux it does not know Ed25519.
+        // Try BouncyCastle first, because .NET's verifier loads all system CAs. On failure, .NET gives the more precise error, but it
+        // supports Ed25519 only on Linux.
         var faults = BcChain.FindFaults(chain, roots, usage, now);
         if (faults is not null && OperatingSystem.IsLinux())
         {
@@ -50,7 +50,7 @@ internal static class CertificateChain
         return faults is { } status ? Explain(status, chain[0], now) : null;
     }
 
-    /// <returns>Null for a good chain.</returns>
+    /// <returns>Null if the chain is valid.</returns>
     internal static X509ChainStatusFlags? FindFaults(
         IReadOnlyList<X509Certificate2> chain,
         X509Certificate2Collection roots,

@@ -13,10 +13,10 @@ public interface IPeerTrust
 }
 
 /// <summary>
-/// Trusts a node in maintenance mode, which has a self-signed certificate: by the fingerprint on its console, or without one the first
-/// machine that answers.
+/// Trusts the self-signed certificate of a node in maintenance mode if it matches the fingerprint on the node's console. Without a
+/// fingerprint, any machine is trusted.
 /// </summary>
-/// <param name="fingerprint">Base64 of SHA-256 over the SubjectPublicKeyInfo; null to trust the first certificate.</param>
+/// <param name="fingerprint">Base64 of SHA-256 over the SubjectPublicKeyInfo; null to trust any certificate.</param>
 public sealed class MaintenanceTrust(string? fingerprint) : IPeerTrust
 {
     public TlsFailedException? FindProblem(IReadOnlyList<X509Certificate2> chain, string host)
@@ -63,7 +63,10 @@ public sealed class ClusterCaTrust : IPeerTrust
             : new TlsFailedException(TlsFailure.WrongName, $"the certificate is for {Names(chain[0])}, not for {host}");
     }
 
-    /// <summary>For <see cref="System.Net.Security.SslStream"/>, which builds a chain of its own before it asks anyone.</summary>
+    /// <summary>
+    /// Returns the chain policy for <see cref="System.Net.Security.SslStream"/>, which builds its own chain before it calls the validation
+    /// callback.
+    /// </summary>
     internal X509ChainPolicy Policy() => CertificateChain.Policy(_roots, ServerAuth, _time.GetUtcNow());
 
     private static string Names(X509Certificate2 certificate)

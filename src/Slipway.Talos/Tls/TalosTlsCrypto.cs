@@ -9,8 +9,9 @@ using Slipway.Talos.Pki;
 namespace Slipway.Talos.Tls;
 
 /// <summary>
-/// BouncyCastle's cryptography, extended to certificates with an empty issuer. A machine in maintenance mode shows one, because Talos gives
-/// its maintenance CA no subject (internal/app/machined/pkg/controllers/secrets/maintenance_root.go), and BouncyCastle refuses to parse it.
+/// Extends BouncyCastle's cryptography to certificates with an empty issuer, which it cannot parse. A machine in maintenance mode presents
+/// such a certificate, because Talos gives its maintenance CA no subject
+/// (internal/app/machined/pkg/controllers/secrets/maintenance_root.go).
 /// </summary>
 internal sealed class TalosTlsCrypto() : BcTlsCrypto(new SecureRandom(new CryptoApiRandomGenerator()))
 {
@@ -51,7 +52,7 @@ internal sealed class TalosTlsCrypto() : BcTlsCrypto(new SecureRandom(new Crypto
         }
         catch (AsnContentException)
         {
-            // BouncyCastle reports what is wrong with it.
+            // Let BouncyCastle report the malformed certificate.
             return null;
         }
     }
@@ -64,7 +65,9 @@ internal sealed class TalosTlsCrypto() : BcTlsCrypto(new SecureRandom(new Crypto
         }
     }
 
-    /// <summary>The copy only lends its key to the handshake. Trust and fingerprint are judged on the bytes that the peer sent.</summary>
+    /// <summary>
+    /// Uses the patched copy only for the handshake's public key. Trust and fingerprint are checked against the bytes that the peer sent.
+    /// </summary>
     private sealed class WithoutIssuer(BcTlsCrypto crypto, byte[] parsable, byte[] original) : BcTlsCertificate(crypto, parsable)
     {
         public override byte[] GetEncoded() => [.. original];

@@ -32,15 +32,18 @@ public enum TlsFailure
 }
 
 /// <summary>
-/// A TLS connection could not be made or went on no longer. An <see cref="IOException"/>, because that is what HTTP stacks
-/// expect of a broken stream.
+/// A TLS connection could not be established or was interrupted. Derives from <see cref="IOException"/>, which HTTP stacks expect from a
+/// broken stream.
 /// </summary>
 public sealed class TlsFailedException(TlsFailure failure, string message, Exception? innerException = null)
     : IOException(message, innerException)
 {
     public TlsFailure Failure { get; } = failure;
 
-    /// <summary>Our certificates are made for the moment, so a peer that finds one expired has another time.</summary>
+    /// <summary>
+    /// Creates the error for a certificate_expired alert. Slipway's certificates are freshly issued, so the alert means that the clocks
+    /// differ.
+    /// </summary>
     internal static TlsFailedException OutsidePeersTime(Exception error) =>
         new(
             TlsFailure.OutsideValidity,

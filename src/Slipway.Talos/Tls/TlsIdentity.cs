@@ -33,12 +33,14 @@ public sealed class TlsIdentity
 
     internal AsymmetricKeyParameter Key { get; }
 
-    /// <summary>Only for keys that .NET can load.</summary>
+    /// <summary>The identity for SslStream. Available only for keys that .NET can load.</summary>
     internal SslStreamCertificateContext ForSslStream => _forSslStream.Value;
 
     /// <summary>Reads PEM text: one or more certificates, and a key under any label that Talos writes.</summary>
     /// <param name="what">Name for messages: <c>the talosconfig context 'prod'</c>.</param>
-    /// <exception cref="SlipwayException">BadInput: unreadable, of another kind than Talos uses, or not belonging together.</exception>
+    /// <exception cref="SlipwayException">
+    /// BadInput: the certificate or key is unreadable, the key type is not one that Talos uses, or the two do not match.
+    /// </exception>
     public static TlsIdentity FromPem(PemPair pair, string what)
     {
         // Load verifies that certificate and key are valid and match.

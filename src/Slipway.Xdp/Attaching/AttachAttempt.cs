@@ -2,10 +2,10 @@ using Slipway.Xdp.Loading;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>One way to attach, and why it is tried.</summary>
+/// <summary>A hook and program variant to try attaching, and the reason for trying it.</summary>
 public sealed record AttachAttempt(AttachPlace Place, ProgramVariant Variant, string Why)
 {
-    /// <summary>"driver mode with frags".</summary>
+    /// <summary>A description such as "driver mode with frags".</summary>
     public string Name =>
         (Place, Variant) switch
         {

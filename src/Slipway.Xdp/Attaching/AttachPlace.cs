@@ -1,20 +1,20 @@
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>Where a program stands, the cheapest for a dropped packet first.</summary>
+/// <summary>The hook where the filter is attached, ordered from the lowest to the highest cost of dropping a packet.</summary>
 public enum AttachPlace
 {
-    /// <summary>Nowhere.</summary>
+    /// <summary>The filter is not attached.</summary>
     None,
 
-    /// <summary>XDP in the driver: before a packet buffer is made.</summary>
+    /// <summary>Native XDP in the driver, before a socket buffer is allocated.</summary>
     Driver,
 
-    /// <summary>In front of another owner's program, inside that owner's link.</summary>
+    /// <summary>Chained in front of another application's XDP program, inside that application's link.</summary>
     Followed,
 
-    /// <summary>The head of the tcx ingress chain: about 90 ns a packet later, together with others.</summary>
+    /// <summary>The head of the tcx ingress chain, which can be shared with other programs. Costs about 90 ns more per packet.</summary>
     Tcx,
 
-    /// <summary>XDP in the stack.</summary>
+    /// <summary>Generic XDP in the network stack.</summary>
     Generic,
 }

@@ -4,12 +4,13 @@ using Slipway.Xdp.Network;
 namespace Slipway.Xdp.Attaching;
 
 /// <summary>
-/// Which ways to attach are tried on an interface, in order. Whether one works is known when it was tried: drivers say little.
+/// Lists the attach attempts for an interface, in order. Drivers report little about their XDP support, so only an attempt shows what
+/// works.
 /// </summary>
 public static class AttachPlanner
 {
     /// <param name="owner">The slot's current owner.</param>
-    /// <param name="before">The last foreign owner seen; null when there never was one.</param>
+    /// <param name="before">The last other application seen in the slot; null if there was none.</param>
     public static IReadOnlyList<AttachAttempt> Plan(SlotPolicy policy, Nic nic, SlotOwner owner, SlotOwner? before = null)
     {
         ArgumentNullException.ThrowIfNull(nic);
@@ -23,7 +24,7 @@ public static class AttachPlanner
             [
                 Chain($"the XDP slot belongs to {owner}, and there is one slot"),
             ],
-            // An owner that restarts must find the slot as it left it; EBUSY would keep a validator from starting.
+            // Leave the slot free for a previous owner that may be restarting. EBUSY would keep a validator from starting.
             _ when owner.Kind == SlotOwnerKind.Nobody && before is not null =>
             [
                 Chain($"the XDP slot is free but left to {before}, which may come back; a new agent would take it"),

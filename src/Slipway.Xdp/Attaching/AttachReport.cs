@@ -2,11 +2,11 @@ using Slipway.Xdp.Loading;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>Where the filter stands on an interface, and why not somewhere better.</summary>
+/// <summary>Where the filter is attached on an interface, and why a better hook was not used.</summary>
 /// <param name="Variant">Variant of the filter's program that runs; null where none does.</param>
 /// <param name="Owner">The XDP slot's owner; for a chained filter, the owner of the next program.</param>
-/// <param name="Why">Why it stands there, in plain words; empty where there is no better place.</param>
-/// <param name="Steps">The attempts, one line each, in plain words.</param>
+/// <param name="Why">The human-readable reason for this hook; empty if it is the best one.</param>
+/// <param name="Steps">One human-readable line for each attempt.</param>
 public sealed record AttachReport(AttachPlace Place, ProgramVariant? Variant, SlotOwner Owner, string Why, IReadOnlyList<string> Steps)
 {
     /// <summary>The program's name; empty where none runs.</summary>

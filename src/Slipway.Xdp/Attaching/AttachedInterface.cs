@@ -6,9 +6,9 @@ using Slipway.Xdp.Network;
 namespace Slipway.Xdp.Attaching;
 
 /// <summary>
-/// One interface with the node's filter before it. Its links are pinned: the next agent finds them, and puts its own program in the
-/// place of the old one while packets pass. A new place is taken before an old one is left. So an agent that is killed anywhere
-/// leaves either what was before or what was to be.
+/// An interface that the node's filter is attached to. Its links are pinned, so the next agent can replace the program without interrupting
+/// traffic. The filter is attached to a new hook before it is detached from the old one, so killing the agent at any point leaves either
+/// the old or the new state.
 /// </summary>
 public sealed class AttachedInterface : IDisposable
 {
@@ -32,15 +32,15 @@ public sealed class AttachedInterface : IDisposable
         _pins = pins;
     }
 
-    /// <summary>As it was when it was last looked at.</summary>
+    /// <summary>The interface's state when it was last read.</summary>
     public Nic Nic { get; private set; }
 
     internal string PinPath => _pins.Path;
 
     /// <summary>
-    /// Puts the filter before the interface, in the first place of the plan that the kernel allows, or swaps the program that is there.
+    /// Attaches the filter to the first planned hook that the kernel accepts, or replaces the program that is already attached there.
     /// </summary>
-    /// <exception cref="XdpException">No place was left; the message tells every attempt.</exception>
+    /// <exception cref="XdpException">Every attempt failed; the message lists them.</exception>
     public AttachReport Attach(SlotPolicy policy)
     {
         _settled = null;
@@ -64,16 +64,17 @@ public sealed class AttachedInterface : IDisposable
         var mtu = Nic.Mtu;
         var found = Nic.Program;
         var report = policy == SlotPolicy.Follow ? Follow(plan) : Attach(plan);
-        // By what was looked at before, so that whatever changed meanwhile is another look's.
+        // Record the state that was read before attaching, so that the next check detects any change since then.
         var program = report.Place is AttachPlace.Driver or AttachPlace.Generic ? _standing : _follower?.Running?.Program ?? found;
         _settled = _raced ? null : (policy, mtu, program, report.Place);
         return report;
     }
 
     /// <summary>
-    /// Whether all is as <see cref="Attach(SlotPolicy)"/> left it: same wish, same MTU, same program in the slot, link in place.
+    /// Returns true if nothing has changed since <see cref="Attach(SlotPolicy)"/>: the policy, the MTU and the slot's program are the same,
+    /// and the link is attached.
     /// </summary>
-    /// <param name="nic">As it is now.</param>
+    /// <param name="nic">The interface's current state.</param>
     public bool IsSettled(SlotPolicy policy, Nic nic)
     {
         ArgumentNullException.ThrowIfNull(nic);
@@ -92,7 +93,7 @@ public sealed class AttachedInterface : IDisposable
     }
 
     /// <summary>
-    /// Whether the slot of a followed interface holds what the last look left there; cheap enough for every few milliseconds.
+    /// Returns true if a followed slot still holds the program from the last check. Cheap enough to call every few milliseconds.
     /// </summary>
     /// <param name="program">The id of the program in the slot now, 0 for none.</param>
     public bool IsSettled(uint program) => _settled is { } settled && settled.Program == program;
@@ -121,7 +122,7 @@ public sealed class AttachedInterface : IDisposable
         throw new XdpException(XdpFailureReason.SlotTaken, $"the filter cannot be attached to {Nic.Name}: {string.Join("; ", steps)}");
     }
 
-    /// <summary>Takes the filter away.</summary>
+    /// <summary>Detaches the filter from the interface.</summary>
     public void Detach()
     {
         StopFollowing();
@@ -129,7 +130,7 @@ public sealed class AttachedInterface : IDisposable
         _settled = null;
     }
 
-    /// <summary>Lets go of the interface; programs stay attached.</summary>
+    /// <summary>Stops managing the interface. The programs stay attached.</summary>
     public void Dispose()
     {
         _follower?.Dispose();
@@ -143,7 +144,10 @@ public sealed class AttachedInterface : IDisposable
         return nics.Find(Nic.Index) ?? throw new XdpException(XdpFailureReason.NoSuchNic, $"the interface {Nic.Name} is gone");
     }
 
-    /// <summary>In front of the owner's program where there is one to join; else in the tcx chain, out of the owner's way.</summary>
+    /// <summary>
+    /// Chains the filter in front of the slot owner's program. If that is not possible, attaches to the tcx chain and leaves the slot
+    /// alone.
+    /// </summary>
     private AttachReport Follow(IReadOnlyList<AttachAttempt> chain)
     {
         _node.Begin();
@@ -172,7 +176,7 @@ public sealed class AttachedInterface : IDisposable
             return Attach([.. chain.Select(attempt => attempt with { Why = found.Why })]);
         }
 
-        // Else its packets would be judged twice.
+        // Detach from tcx, or packets would be filtered twice.
         _pins.Drop(AttachPlace.Tcx);
         return new AttachReport(
             AttachPlace.Followed,
@@ -209,7 +213,7 @@ public sealed class AttachedInterface : IDisposable
         Nic = ReadNic();
     }
 
-    /// <summary>The link that stands there gets this agent's program; where none does, one is made.</summary>
+    /// <summary>Puts this agent's program into the hook's existing link, or creates a link if there is none.</summary>
     private bool TryReach(AttachAttempt attempt, List<string> steps)
     {
         var program = _node.Filter.Ensure(attempt.Variant);
@@ -252,7 +256,7 @@ public sealed class AttachedInterface : IDisposable
             return false;
         }
 
-        // Until it is pinned the link ends with us, so a kill here leaves everything as it was.
+        // An unpinned link ends with the process, so a kill before this line changes nothing.
         _pins.Keep(link, attempt.Place);
         steps.Add($"{attempt.Name}: attached{(attempt.Why.Length > 0 ? $" ({attempt.Why})" : "")}");
         return true;
@@ -266,7 +270,7 @@ public sealed class AttachedInterface : IDisposable
     private int TryReplaceOldBuffers(AttachPlace place) =>
         place == AttachPlace.Driver && Nic is { Driver: "virtio_net", Mtu: > OnePageMtu } ? Ethtool.TryRefillRings(Nic.Name) : 0;
 
-    /// <summary>A link stays in the mode in which it was made.</summary>
+    /// <summary>Returns true if the existing link has the hook's XDP mode. A link cannot change its mode.</summary>
     private bool IsInMode(AttachPlace place) =>
         place == AttachPlace.Tcx || (place == AttachPlace.Generic) == (Nic.XdpMode == XdpAttachMode.Generic);
 }

@@ -3,7 +3,7 @@ using Slipway.Xdp.Network;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>The bpf_link that keeps a program of ours attached: as long as this object holds it, or a pin does.</summary>
+/// <summary>A bpf_link that keeps a filter program attached while this object or a pin references it.</summary>
 internal sealed class FilterLink(FileDescriptor link) : IDisposable
 {
     private const uint GenericMode = 2; // XDP_FLAGS_SKB_MODE
@@ -11,7 +11,7 @@ internal sealed class FilterLink(FileDescriptor link) : IDisposable
 
     public FileDescriptor Handle { get; } = link;
 
-    /// <summary>Tries one way; null with the errno when the kernel refuses it.</summary>
+    /// <summary>Makes one attach attempt. Returns null and the errno if the kernel rejects it.</summary>
     public static FilterLink? TryAttach(AttachAttempt attempt, FileDescriptor program, Nic nic, out int errno)
     {
         errno =
@@ -21,7 +21,7 @@ internal sealed class FilterLink(FileDescriptor link) : IDisposable
         return link is null ? null : new FilterLink(link);
     }
 
-    /// <summary>A pinned link of an earlier agent; null where none is, or where its interface is gone.</summary>
+    /// <summary>Opens the pinned link of an earlier agent. Returns null if there is none or its interface is gone.</summary>
     public static FilterLink? Open(string pin)
     {
         var link = Bpf.OpenPin(pin);
@@ -35,16 +35,16 @@ internal sealed class FilterLink(FileDescriptor link) : IDisposable
             return new FilterLink(link);
         }
 
-        // Severed: the device was deleted, and its number may be another's by now.
+        // The link is defunct: its device was deleted, and the interface index may have been reused.
         link.Dispose();
         File.Delete(pin);
         return null;
     }
 
     /// <summary>
-    /// Whether it is on this interface: its number alone could be that of an interface in another network.
+    /// Returns true if the link is attached to this interface. The index alone could match an interface in another network namespace.
     /// </summary>
-    /// <param name="nic">As it is now.</param>
+    /// <param name="nic">The interface's current state.</param>
     public bool IsOn(Nic nic)
     {
         var facts = Bpf.LinkFactsOf(Handle);
@@ -56,7 +56,7 @@ internal sealed class FilterLink(FileDescriptor link) : IDisposable
             );
     }
 
-    /// <summary>Swaps the program without a packet in between that nobody sees; 0, or the errno with which the old one stays.</summary>
+    /// <summary>Replaces the link's program atomically. Returns 0, or the errno if the old program remains.</summary>
     public int TryReplace(FileDescriptor program)
     {
         using var current = Bpf.OpenProgram(Bpf.LinkFactsOf(Handle).ProgramId);

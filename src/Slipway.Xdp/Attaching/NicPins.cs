@@ -4,7 +4,7 @@ using Slipway.Xdp.Network;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>Pinned objects of one interface: the link in the XDP slot, the link in the tcx chain, and what a followed slot needs.</summary>
+/// <summary>The pinned objects of one interface: the XDP link, the tcx link, and the maps for following a slot's owner.</summary>
 internal sealed class NicPins(string path)
 {
     private const string XdpPin = "xdp";
@@ -14,7 +14,9 @@ internal sealed class NicPins(string path)
 
     public NextPins Next { get; } = new(path);
 
-    /// <summary>The link that is pinned for a place (driver and generic mode share one), or null; a severed one is cleared away.</summary>
+    /// <summary>
+    /// Opens the pinned link for a hook, or returns null. Driver and generic mode share one pin. The pin of a defunct link is deleted.
+    /// </summary>
     public FilterLink? Open(AttachPlace place) => FilterLink.Open(PinOf(place));
 
     public void Keep(FilterLink link, AttachPlace place)
@@ -24,7 +26,7 @@ internal sealed class NicPins(string path)
     }
 
     /// <summary>
-    /// Takes the filter out of a place; a link is detached before its pin goes, since the kernel frees a pin's link some time later.
+    /// Detaches the filter from a hook. The link is detached explicitly, because the kernel frees an unpinned link only after a delay.
     /// </summary>
     public bool Drop(AttachPlace place)
     {
@@ -39,7 +41,9 @@ internal sealed class NicPins(string path)
         return true;
     }
 
-    /// <summary>Whether a link of this folder is on that interface, or the program in its slot has its successor pinned here.</summary>
+    /// <summary>
+    /// Returns true if these pins belong to the interface: one of the links is attached to it, or its XDP program uses a map pinned here.
+    /// </summary>
     public bool IsOf(Nic nic)
     {
         using var xdp = Open(AttachPlace.Driver);
@@ -47,7 +51,7 @@ internal sealed class NicPins(string path)
         return xdp?.IsOn(nic) == true || tcx?.IsOn(nic) == true || IsFollowed(nic);
     }
 
-    /// <summary>Whether a filter of this folder stands somewhere, on whichever interface of whichever network namespace.</summary>
+    /// <summary>Returns true if a filter pinned in this folder is attached to any interface in any network namespace.</summary>
     public bool IsAlive()
     {
         using var xdp = Open(AttachPlace.Driver);
@@ -55,7 +59,9 @@ internal sealed class NicPins(string path)
         return xdp is not null || tcx is not null || LinkChainer.IsJoined(Next);
     }
 
-    /// <summary>Lets all of it go, with the folder. A program chained into another owner's link must have left it.</summary>
+    /// <summary>
+    /// Detaches the links and deletes the folder. A filter that is chained into another owner's link must be removed from it first.
+    /// </summary>
     public void Clear()
     {
         if (!Directory.Exists(Path))

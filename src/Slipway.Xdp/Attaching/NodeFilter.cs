@@ -7,9 +7,8 @@ using Slipway.Xdp.Network;
 namespace Slipway.Xdp.Attaching;
 
 /// <summary>
-/// The node's filter: one set of tables, since limits and counters are the node's, before as many interfaces as there are. Tables
-/// and links are pinned, so that the filter stays when the agent goes; the next agent goes on with the same tables where layout
-/// and sizes are the same. Not for several threads at once.
+/// The node's filter: one set of tables shared by all interfaces, because rate limits and counters apply to the whole node. Tables and
+/// links are pinned, so the filter outlives the agent. The next agent reuses the tables if their layout and sizes match. Not thread-safe.
 /// </summary>
 public sealed class NodeFilter : IDisposable
 {
@@ -25,16 +24,16 @@ public sealed class NodeFilter : IDisposable
         _kept = continued;
     }
 
-    /// <summary>Its tables; set them before attaching, for a new filter passes everything.</summary>
+    /// <summary>The loaded filter and its tables. Configure them before attaching, because a new filter passes all packets.</summary>
     public XdpFilter Filter { get; }
 
-    /// <summary>The tables are those of an earlier agent, with its counters and buckets.</summary>
+    /// <summary>True if the tables, including counters and token buckets, were taken over from an earlier agent.</summary>
     public bool Continued { get; }
 
     /// <summary>Loads the filter; nothing is attached or swapped yet.</summary>
     /// <param name="folder">On bpffs, such as /sys/fs/bpf/slipway.</param>
     /// <param name="variants">Variants to load now; the rest are loaded on demand.</param>
-    /// <exception cref="XdpException">Another agent works here, there is no bpffs, or the kernel refuses the filter.</exception>
+    /// <exception cref="XdpException">Another agent holds the lock, bpffs is not mounted, or the kernel rejects the filter.</exception>
     public static NodeFilter Open(
         string folder,
         FilterObject filter,
@@ -73,10 +72,10 @@ public sealed class NodeFilter : IDisposable
     }
 
     /// <summary>
-    /// Takes the filter off everything that was ever attached from this folder, in whichever network namespace it is, and forgets its
-    /// tables; true when there was something.
+    /// Detaches every filter that is pinned in this folder, in any network namespace, and deletes its tables. Returns true if anything was
+    /// attached.
     /// </summary>
-    /// <exception cref="XdpException">An agent is at work, which would attach it again.</exception>
+    /// <exception cref="XdpException">An agent is running and would attach the filter again.</exception>
     public static bool DetachAll(string folder)
     {
         if (!Directory.Exists(folder))
@@ -90,8 +89,8 @@ public sealed class NodeFilter : IDisposable
         return detached;
     }
 
-    /// <summary>An interface to put the filter before. Dispose it when the interface is gone.</summary>
-    /// <param name="nic">As it is now.</param>
+    /// <summary>Starts managing an interface, without attaching the filter yet. Dispose the result when the interface is gone.</summary>
+    /// <param name="nic">The interface's current state.</param>
     public AttachedInterface Guard(Nic nic)
     {
         ArgumentNullException.ThrowIfNull(nic);
@@ -104,14 +103,12 @@ public sealed class NodeFilter : IDisposable
         return guarded;
     }
 
-    /// <summary>
-    /// Takes the filter off interfaces that are not guarded (any more), and clears away what is left of those that are gone.
-    /// </summary>
-    /// <param name="present">All interfaces, as they are now.</param>
+    /// <summary>Detaches the filter from interfaces that are no longer managed, and deletes the pins of interfaces that are gone.</summary>
+    /// <param name="present">The current state of all interfaces.</param>
     public void ReleaseOthers(IReadOnlyList<Nic> present) => _pins.Release([.. _nics.Select(nic => nic.PinPath)], present);
 
-    /// <summary>Takes the filter off everything, and forgets its tables.</summary>
-    /// <exception cref="XdpException">The owner of a followed slot changed its link each time.</exception>
+    /// <summary>Detaches the filter from all interfaces and deletes its tables.</summary>
+    /// <exception cref="XdpException">The owner of a followed slot changed its link during every attempt.</exception>
     public void Detach()
     {
         _pins.ReleaseAll();
@@ -119,7 +116,7 @@ public sealed class NodeFilter : IDisposable
         _kept = false;
     }
 
-    /// <summary>Lets go of everything; programs stay attached.</summary>
+    /// <summary>Closes all handles. The programs stay attached.</summary>
     public void Dispose()
     {
         _nics.ToList().ForEach(nic => nic.Dispose());
@@ -127,7 +124,7 @@ public sealed class NodeFilter : IDisposable
         _pins.Dispose();
     }
 
-    /// <summary>From now on packets are judged by it, and its tables outlive us.</summary>
+    /// <summary>Marks the filter as live and pins its tables, so that they outlive the agent.</summary>
     internal void Begin()
     {
         Filter.IsLive = true;

@@ -8,8 +8,8 @@ using Slipway.Xdp.Network;
 namespace Slipway.Xdp.Attaching;
 
 /// <summary>
-/// Pinned objects that outlive the agent, in a folder of bpffs: one set of tables, and under <c>nics</c> a folder for each interface. It is
-/// empty after a boot and full after a crash. Locked for one agent at a time.
+/// A bpffs folder of pinned objects that outlive the agent: one set of tables, and a folder per interface under <c>nics</c>. The pins
+/// survive an agent crash but not a reboot. Only one agent at a time can lock the folder.
 /// </summary>
 internal sealed class NodePins : IDisposable
 {
@@ -27,8 +27,8 @@ internal sealed class NodePins : IDisposable
 
     public TablePins Tables { get; }
 
-    /// <param name="folder">Below the place where a BPF file system is mounted, such as /sys/fs/bpf/slipway.</param>
-    /// <exception cref="XdpException">It cannot be made, or another agent has it.</exception>
+    /// <param name="folder">A folder on a mounted BPF file system, such as /sys/fs/bpf/slipway.</param>
+    /// <exception cref="XdpException">The folder cannot be created, or another agent has locked it.</exception>
     public static NodePins Open(string folder)
     {
         try
@@ -62,10 +62,10 @@ internal sealed class NodePins : IDisposable
     }
 
     /// <summary>
-    /// The folder of an interface: the one whose link is on it, whatever its name, since a MAC may change and a number may be used
-    /// again; else one that is named after the device.
+    /// Finds an interface's pin folder by its attached link, because MACs can change and interface indexes can be reused. If there is none,
+    /// returns a folder named after the device.
     /// </summary>
-    /// <param name="taken">The folders of other interfaces, in which nothing may be pinned yet.</param>
+    /// <param name="taken">The folders reserved for other interfaces, which may still be empty.</param>
     public NicPins ForNic(Nic nic, IEnumerable<string> taken)
     {
         if (All().FirstOrDefault(pins => pins.IsOf(nic)) is { } found)
@@ -73,7 +73,7 @@ internal sealed class NodePins : IDisposable
             return found;
         }
 
-        // Slaves of a bond may share one MAC, and with a driver that tells no bus the whole key.
+        // Bond members may share a MAC. If the driver reports no bus address either, their keys are identical.
         var named = new NicPins(Path.Combine(_nics, nic.Key));
         return named.IsAlive() || taken.Contains(named.Path)
             ? new NicPins(Path.Combine(_nics, nic.Key + "-" + nic.Index.ToString(CultureInfo.InvariantCulture)))
@@ -83,8 +83,8 @@ internal sealed class NodePins : IDisposable
     public IEnumerable<NicPins> All() => Directory.GetDirectories(_nics).Select(path => new NicPins(path));
 
     /// <summary>
-    /// Takes the filter off all interfaces that are present and not named by their folder's path, and drops what is left of interfaces
-    /// that are gone. One that was moved to another network namespace keeps the filter.
+    /// Detaches the filter from every present interface whose folder is not in the kept list, and deletes the pins of interfaces that are
+    /// gone. An interface that moved to another network namespace keeps the filter.
     /// </summary>
     public void Release(IReadOnlyCollection<string> kept, IReadOnlyList<Nic> present)
     {
@@ -96,10 +96,10 @@ internal sealed class NodePins : IDisposable
     }
 
     /// <summary>
-    /// Takes the filter off everything, in every network namespace: a link is detached by its descriptor, wherever its interface is. True
-    /// when there was something to take off.
+    /// Detaches the filter from all interfaces. Links are detached by descriptor, so this works in every network namespace. Returns true if
+    /// anything was attached.
     /// </summary>
-    /// <exception cref="XdpException">The owner of a followed slot changed its link each time.</exception>
+    /// <exception cref="XdpException">The owner of a followed slot changed its link during every attempt.</exception>
     public bool ReleaseAll()
     {
         var released = false;
@@ -125,7 +125,7 @@ internal sealed class NodePins : IDisposable
 
     public void Dispose()
     {
-        // A process that was begun meanwhile has our descriptors until it runs its own program.
+        // Unlock explicitly, because a forked child shares the descriptor until it calls exec.
         _ = Libc.Flock(_lock.Fd, Libc.LockRelease);
         _lock.Dispose();
     }

@@ -3,7 +3,7 @@ using Slipway.Xdp.Interop;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>Pinning with words that an operator can act on.</summary>
+/// <summary>Pins BPF objects and reports failures with actionable messages.</summary>
 internal static class PinFile
 {
     /// <exception cref="XdpException">The name is taken, or the folder is not on a BPF file system.</exception>
@@ -12,7 +12,7 @@ internal static class PinFile
         var errno = Bpf.TryPin(handle, path);
         if (errno != 0)
         {
-            // The kernel says EPERM of any other file system.
+            // The kernel returns EPERM for a path that is not on bpffs.
             throw errno is Errno.Invalid or Errno.NotPermitted
                 ? new XdpException(
                     XdpFailureReason.PinsUnusable,

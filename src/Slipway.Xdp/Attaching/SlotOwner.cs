@@ -7,7 +7,10 @@ namespace Slipway.Xdp.Attaching;
 /// <summary>The owner of an interface's XDP slot.</summary>
 /// <param name="Program">The program's name, up to 15 characters; empty when the slot is free.</param>
 /// <param name="ProgramId">0 when the slot is free.</param>
-/// <param name="ByLink">Held by a bpf_link, which nobody else can replace; else by netlink, which anybody may.</param>
+/// <param name="ByLink">
+/// True if the program is attached by a bpf_link, which other processes cannot displace. Otherwise it was attached by netlink, and any
+/// process can replace it.
+/// </param>
 public sealed record SlotOwner(SlotOwnerKind Kind, string Program, uint ProgramId, XdpAttachMode Mode, bool ByLink)
 {
     private static readonly (string Prefix, SlotOwnerKind Kind)[] s_names =
@@ -19,7 +22,9 @@ public sealed record SlotOwner(SlotOwnerKind Kind, string Program, uint ProgramI
         ("xdp_dispatcher", SlotOwnerKind.Libxdp),
     ];
 
-    /// <summary>Firedancer gives its program no name; its table of sockets has one (fd_xdp_install in src/waltz/xdp/fd_xdp1.c).</summary>
+    /// <summary>
+    /// The name of Firedancer's socket map, which identifies its unnamed program (fd_xdp_install in src/waltz/xdp/fd_xdp1.c).
+    /// </summary>
     private const string FiredancerSockets = "fd_xdp_xsks";
 
     public static SlotOwner Nobody { get; } = new(SlotOwnerKind.Nobody, "", 0, XdpAttachMode.None, false);
@@ -30,7 +35,7 @@ public sealed record SlotOwner(SlotOwnerKind Kind, string Program, uint ProgramI
             ? known.Kind
             : SlotOwnerKind.Unknown;
 
-    /// <summary>Looks at the slot as it is now.</summary>
+    /// <summary>Identifies the current owner of the interface's XDP slot.</summary>
     public static SlotOwner Find(Nic nic)
     {
         ArgumentNullException.ThrowIfNull(nic);
@@ -43,7 +48,7 @@ public sealed record SlotOwner(SlotOwnerKind Kind, string Program, uint ProgramI
         return Find(nic.Program, nic.XdpMode, link is not null);
     }
 
-    /// <summary>The owner whose program runs behind a filter that follows, in the same link.</summary>
+    /// <summary>Identifies the owner whose program runs after a chained filter in the same link.</summary>
     internal static SlotOwner Behind(Nic nic, uint program) => Find(program, nic.XdpMode, byLink: true);
 
     private static SlotOwner Find(uint id, XdpAttachMode mode, bool byLink)
@@ -64,7 +69,7 @@ public sealed record SlotOwner(SlotOwnerKind Kind, string Program, uint ProgramI
         return new SlotOwner(kind, name, id, mode, byLink);
     }
 
-    /// <summary>As a person says it: "Cilium's cil_xdp_entry (program 12, driver mode, by link)".</summary>
+    /// <summary>Describes the owner, such as "Cilium's cil_xdp_entry (driver mode, by link, program 12)".</summary>
     public override string ToString() =>
         Kind switch
         {

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>Whose program has the XDP slot, told by the program's name.</summary>
+/// <summary>The application that owns the XDP slot, identified by its program's name.</summary>
 public enum SlotOwnerKind
 {
     /// <summary>The slot is free.</summary>
@@ -21,6 +21,6 @@ public enum SlotOwnerKind
     /// <summary>libxdp's dispatcher (xdp-loader, xdp-filter): <c>xdp_dispatcher</c>.</summary>
     Libxdp,
 
-    /// <summary>A program whose name says nothing to us.</summary>
+    /// <summary>A program with an unrecognized name.</summary>
     Unknown,
 }

@@ -3,18 +3,17 @@ namespace Slipway.Xdp.Attaching;
 /// <summary>The filter's policy for an interface's single XDP slot.</summary>
 public enum SlotPolicy
 {
-    /// <summary>Takes the slot when nobody has it; the tcx chain, when somebody has.</summary>
+    /// <summary>Uses the XDP slot if it is free, and otherwise the tcx chain.</summary>
     Own,
 
     /// <summary>
-    /// Leaves the slot to its owner, and runs in front of the owner's program, inside the owner's link; in the tcx chain while there is
-    /// none.
+    /// Runs in front of the slot owner's program, inside the owner's link. Uses the tcx chain while the slot has no owner.
     /// </summary>
     Follow,
 
-    /// <summary>Leaves the slot to others and stands at the head of the tcx chain.</summary>
+    /// <summary>Leaves the XDP slot to other programs and attaches at the head of the tcx chain.</summary>
     Tcx,
 
-    /// <summary>Is not attached.</summary>
+    /// <summary>Does not attach the filter.</summary>
     Off,
 }

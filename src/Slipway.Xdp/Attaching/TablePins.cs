@@ -5,15 +5,15 @@ using Slipway.Xdp.Loading;
 namespace Slipway.Xdp.Attaching;
 
 /// <summary>
-/// The node's tables, pinned as one numbered set. A new set is pinned whole before the old one goes, and only a whole one counts:
-/// an agent that is killed half-way leaves one of the two.
+/// Pins the node's tables as a numbered set. A new set is pinned completely before the old one is deleted, and incomplete sets are ignored,
+/// so a killed agent leaves either the old or the new set.
 /// </summary>
 internal sealed class TablePins(string folder)
 {
     private const string Prefix = "tables-";
 
     /// <summary>
-    /// The newest whole set, by the maps' names in the object; empty when there is none. Other leftovers of a killed agent are removed.
+    /// Opens the newest complete set, by map name, and deletes all other sets. Returns an empty result if no set is complete.
     /// </summary>
     public IReadOnlyDictionary<string, FileDescriptor> Open()
     {
@@ -32,7 +32,7 @@ internal sealed class TablePins(string folder)
         return found;
     }
 
-    /// <summary>Puts these maps in the place of any that are here.</summary>
+    /// <summary>Pins these maps as a new set and deletes the older sets.</summary>
     public void Keep(IReadOnlyDictionary<string, FileDescriptor> maps)
     {
         var old = Sets();

@@ -3,15 +3,13 @@ namespace Slipway.Xdp.Chaining;
 /// <summary>The outcome of checking a followed slot.</summary>
 public enum FollowOutcome
 {
-    /// <summary>
-    /// Nobody has the slot. It is left free, since an owner that comes must find it so; stand in the tcx chain meanwhile.
-    /// </summary>
+    /// <summary>The slot is empty. It stays free for its future owner, and the filter uses the tcx chain meanwhile.</summary>
     Free,
 
-    /// <summary>The filter runs in front of the owner's program, as it did at the last look.</summary>
+    /// <summary>The filter was already running in front of the owner's program.</summary>
     InPlace,
 
-    /// <summary>The filter was put in front of the owner's program just now.</summary>
+    /// <summary>This check put the filter in front of the owner's program.</summary>
     Joined,
 
     /// <summary>The owner attached by netlink: there is no link to join.</summary>
@@ -20,9 +18,11 @@ public enum FollowOutcome
     /// <summary>No variant of the filter fits the owner's program; nothing was changed.</summary>
     Unfit,
 
-    /// <summary>Another filter of this kind is there, and two that follow would fight: this one stands back.</summary>
+    /// <summary>
+    /// Another Slipway filter is in the slot. This filter does not join, because the two would keep displacing each other.
+    /// </summary>
     Contested,
 
-    /// <summary>The owner changed its program between look and act; look again.</summary>
+    /// <summary>The owner changed its program during the check. Check again.</summary>
     Raced,
 }

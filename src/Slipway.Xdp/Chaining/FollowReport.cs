@@ -1,12 +1,12 @@
 namespace Slipway.Xdp.Chaining;
 
-/// <summary>How it stands with a followed slot.</summary>
+/// <summary>The result of checking a followed slot.</summary>
 /// <param name="Outcome">The state found and the action taken.</param>
 /// <param name="Program">The name of the owner's program, cut to 15 characters; empty where there is none.</param>
-/// <param name="ProgramId">Its id, 0 where there is none.</param>
+/// <param name="ProgramId">The id of the owner's program; 0 if there is none.</param>
 public sealed record FollowReport(FollowOutcome Outcome, string Program, uint ProgramId)
 {
-    /// <summary>Why the filter is not in front of an owner's program; empty where it is.</summary>
+    /// <summary>Why the filter is not chained in front of an owner's program; empty if it is.</summary>
     public string Why =>
         Outcome switch
         {

@@ -6,20 +6,20 @@ using Slipway.Xdp.Network;
 namespace Slipway.Xdp.Chaining;
 
 /// <summary>
-/// Puts the filter in front of the program of whoever owns an interface's XDP slot, inside the owner's own link, and follows the
-/// owner's updates. The owner has not agreed to it, so this is for those who ask for it (Firedancer, Agave with zero copy, Cilium
-/// with native acceleration). The kernel tells nobody that a link changed: call <see cref="Check"/> every few milliseconds, and
-/// most often after <see cref="ProgramLoads"/> heard of a program.
+/// Inserts the filter in front of the XDP slot owner's program, inside the owner's link, and reinserts it when the owner updates the link.
+/// The owner does not cooperate, so this is opt-in (for Firedancer, Agave with zero copy, or Cilium with native acceleration). The kernel
+/// does not report link changes: call <see cref="Check"/> every few milliseconds, and more often after <see cref="ProgramLoads"/> reports a
+/// new program.
 /// </summary>
 /// <remarks>
-/// After an update of the owner's the filter is out for a grace period of RCU at the least: the kernel waits for it within the update
-/// (bpf_dispatcher_change_prog, once the new program runs) and holds the lock of network configuration, which looks and ours need.
-/// The swap itself is some fifty system calls and loads nothing, since the variant that fits stays loaded.
-/// The owner's link is opened by its number and closed within each call: held, it would outlive an owner that exits, and keep it
-/// from starting again. The slot behind the filter is filled before the swap and emptied after the owner is gone. The programs
-/// are this interface's own, since there is one successor to a program; which of the four variants fits is the owner's choice.
+/// <para>After the owner updates its link, the filter is bypassed for at least one RCU grace period. The kernel waits for that period
+/// inside the update (bpf_dispatcher_change_prog) while it holds the RTNL lock, which both checking and updating the link need. Reinserting
+/// takes about fifty system calls and loads nothing, because the matching variant stays loaded.</para> <para>The owner's link is opened by
+/// id and closed within each call. An open descriptor would keep the link alive after the owner exits, and prevent the owner from
+/// restarting.</para> <para>The filter's next-program map is filled before the swap and cleared after the owner is gone. Each interface has
+/// its own programs, because a program can have only one successor. The owner's program determines which of the four variants fits.</para>
 /// </remarks>
-/// <param name="filter">Whose tables its programs share.</param>
+/// <param name="filter">The filter whose tables the chained programs share.</param>
 /// <param name="pinFolder">An existing folder of bpffs for this interface.</param>
 public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposable
 {
@@ -27,12 +27,12 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
     private readonly List<Candidate> _loaded = [];
     private Candidate? _running;
 
-    /// <summary>The variant in front of the owner's program, and the id of that program of ours; null where there is none.</summary>
+    /// <summary>The variant and id of the filter program that runs in front of the owner's program; null if none does.</summary>
     internal (ProgramVariant Variant, uint Program)? Running => _running is { } running ? (running.Variant, running.Id) : null;
 
-    /// <summary>Looks at the slot and does what is to be done.</summary>
-    /// <param name="nic">As it is now.</param>
-    /// <exception cref="XdpException">The kernel refused what it should not; nothing of the owner's was changed.</exception>
+    /// <summary>Checks the slot, and inserts the filter in front of the owner's program if necessary.</summary>
+    /// <param name="nic">The interface's current state.</param>
+    /// <exception cref="XdpException">The kernel returned an unexpected error. The owner's link was not changed.</exception>
     public FollowReport Check(Nic nic)
     {
         ArgumentNullException.ThrowIfNull(nic);
@@ -56,17 +56,18 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
             return Join(nic, program, program);
         }
 
-        // Left there by an earlier agent of this folder: what runs behind its program is the owner's. Else it is somebody else's.
+        // The slot holds a Slipway filter. If its map is pinned here, an earlier agent left it and the owner's program is its successor.
+        // Otherwise it belongs to another agent.
         using var earlier = _pins.MapOf(program);
         using var behind = earlier is null ? null : NextSlot.Open(earlier);
         return behind is null ? CreateReport(FollowOutcome.Contested, program) : Join(nic, program, behind);
     }
 
     /// <summary>
-    /// Gives a slot back, whichever agent of this folder joined it, and in whichever network namespace its interface is now: the
-    /// owner's program stands in its link again, as if we had never been there.
+    /// Removes the filter from an owner's link and restores the owner's program. Works for a filter inserted by any agent that used this
+    /// folder, in any network namespace.
     /// </summary>
-    /// <returns>False when the owner changed its link meanwhile, in which the filter is out already: look again.</returns>
+    /// <returns>False if the owner changed its link meanwhile, which also removes the filter. Call again in that case.</returns>
     internal static bool Leave(NextPins pins)
     {
         if (!pins.Any())
@@ -85,7 +86,7 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
                 return false;
             }
 
-            // Packets on their way through the filter still go on to the owner's program.
+            // Wait until packets that are still in the filter have reached the owner's program.
             GracePeriod.Pass();
         }
 
@@ -93,14 +94,14 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
         return true;
     }
 
-    /// <summary>Whether a filter of this folder stands in an owner's link, wherever.</summary>
+    /// <summary>Returns true if a filter pinned in this folder is chained into an owner's link in any network namespace.</summary>
     internal static bool IsJoined(NextPins pins)
     {
         using var link = pins.Any() ? OpenJoined(pins) : null;
         return link is not null;
     }
 
-    /// <summary>Lets go; a filter that stands in front of an owner stays there, and the owner's program behind it.</summary>
+    /// <summary>Closes the program handles. A chained filter stays attached and keeps calling the owner's program.</summary>
     public void Dispose()
     {
         _loaded.ForEach(candidate => filter.Unload(candidate.Programs));
@@ -151,7 +152,7 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
             yield return candidate;
         }
 
-        // Firedancer's program has no name and neither frags nor attach type.
+        // Firedancer's program has no name, no frags flag and no attach type.
         ProgramVariant[] order =
             owner.Length == 0
                 ? [ProgramVariant.PlainUntyped, ProgramVariant.FragsUntyped, ProgramVariant.Frags, ProgramVariant.Plain]
@@ -164,7 +165,7 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
         }
     }
 
-    /// <summary>One variant runs: the others are not needed any more, and hold nothing of the owner's.</summary>
+    /// <summary>Records the running variant and unloads the others, so that they hold no reference to the owner's program.</summary>
     private void Settle(Candidate running)
     {
         _running = running;
@@ -177,7 +178,9 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
         _pins.DropOthers(running.Next);
     }
 
-    /// <summary>The owner is gone: its program and its maps are kept alive by nothing of ours.</summary>
+    /// <summary>
+    /// Drops all references to the program of an owner that is gone, so that the kernel can free the program and its maps.
+    /// </summary>
     private void LetGo()
     {
         _running = null;
@@ -194,8 +197,8 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
         });
 
     /// <summary>
-    /// The link behind the program that rtnetlink names: interface numbers repeat in other network namespaces, so that the number
-    /// alone would find somebody else's link.
+    /// Opens the link that holds the program reported by rtnetlink. The interface index alone could match a link in another network
+    /// namespace.
     /// </summary>
     private static FileDescriptor? LinkOf(Nic nic) => Bpf.OpenXdpLink((uint)nic.Index, nic.Program);
 

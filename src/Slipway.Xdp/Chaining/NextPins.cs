@@ -5,9 +5,9 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Xdp.Chaining;
 
 /// <summary>
-/// Pins of the maps that hold the owner's program. Without a pin such a map is emptied with its last descriptor: the filter would
-/// live on in the owner's link, and skip the owner's program from the moment the agent is gone. A pin is named after its map's
-/// id, so that the program in the link tells which one counts, wherever an agent was killed.
+/// Pins the prog_array maps that hold the slot owner's program. The kernel empties an unpinned prog_array when its last descriptor closes,
+/// so the filter would skip the owner's program once the agent exits. Each pin is named after its map id, so the program in the link
+/// identifies the active pin even after an agent was killed.
 /// </summary>
 internal sealed class NextPins(string folder)
 {
@@ -28,14 +28,14 @@ internal sealed class NextPins(string folder)
         }
     }
 
-    /// <summary>The map that an earlier agent gave to this program, or null when the program is not of this folder.</summary>
+    /// <summary>Opens the program's pinned next-program map, or returns null if the program has none in this folder.</summary>
     public FileDescriptor? MapOf(FileDescriptor program) =>
         Bpf.MapIdsOf(program).Select(id => Bpf.OpenPin(PathOf(id))).FirstOrDefault(map => map is not null);
 
-    /// <summary>Whether anything is pinned: a filter stands, or stood, in front of an owner's program.</summary>
+    /// <summary>Returns true if any map is pinned, which means that a filter is or was chained in front of an owner's program.</summary>
     public bool Any() => Directory.Exists(folder) && Directory.EnumerateFiles(folder, Prefix + "*").Any();
 
-    /// <summary>Lets go of all pins but that of this map.</summary>
+    /// <summary>Deletes all pins except the pin of this map.</summary>
     public void DropOthers(FileDescriptor? kept)
     {
         var name = kept is null ? "" : Path.GetFileName(PathOf(Bpf.MapFactsOf(kept).Id));

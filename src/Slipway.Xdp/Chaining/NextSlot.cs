@@ -4,13 +4,16 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Xdp.Chaining;
 
 /// <summary>
-/// The one entry of a slw_next_* map: the program that runs after the filter. Empty, what the filter passes goes to the stack.
+/// The single entry of a slw_next_* map, which holds the program that runs after the filter. If it is empty, passed packets go to the
+/// network stack.
 /// </summary>
 internal static class NextSlot
 {
     private static ReadOnlySpan<byte> Key => [0, 0, 0, 0];
 
-    /// <summary>EINVAL when the program differs from the filter's variant in frags flag, attach type or kind.</summary>
+    /// <summary>
+    /// Stores the next program. Returns EINVAL if its frags flag, attach type or program type differs from the filter variant's.
+    /// </summary>
     public static int TrySet(FileDescriptor map, FileDescriptor program)
     {
         ReadOnlySpan<int> value = [program.Fd];
@@ -19,7 +22,7 @@ internal static class NextSlot
 
     public static void Clear(FileDescriptor map) => _ = Bpf.TryDelete(map, Key);
 
-    /// <summary>The program in it, or null when it is empty.</summary>
+    /// <summary>Opens the next program, or returns null if the entry is empty.</summary>
     public static FileDescriptor? Open(FileDescriptor map)
     {
         Span<uint> id = [0];

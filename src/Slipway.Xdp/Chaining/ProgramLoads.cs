@@ -5,12 +5,12 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Xdp.Chaining;
 
 /// <summary>
-/// Hears that a BPF program was loaded into the kernel, or left it (PERF_RECORD_BPF_EVENT of linux/perf_event.h, since 5.1). An
-/// owner loads the program with which it then updates its link, and of the update itself the kernel tells nobody. Which program it
-/// was is not looked at: on each one the listener checks the slots that it follows.
+/// Detects when a BPF program is loaded or unloaded (PERF_RECORD_BPF_EVENT in linux/perf_event.h, since Linux 5.1). The kernel does not
+/// report link updates, but a slot's owner loads a program before each update. The event's content is ignored: the caller checks all
+/// followed slots after any event.
 /// </summary>
 /// <remarks>
-/// Costs nothing while no program comes or goes, and a descriptor and two pages a CPU. A CPU that is brought up later is not heard.
+/// Uses one descriptor and two pages per CPU, and no CPU time between events. Events on CPUs that come online later are missed.
 /// </remarks>
 public sealed unsafe class ProgramLoads : IDisposable
 {
@@ -20,7 +20,7 @@ public sealed unsafe class ProgramLoads : IDisposable
     private readonly List<(FileDescriptor Event, MappedMemory Ring)> _cpus = [];
     private readonly Libc.PollEntry[] _polled;
 
-    /// <summary>Begins to hear. A kernel that refuses perf events is no failure: see <see cref="Hears"/>.</summary>
+    /// <summary>Starts listening. Does not throw if the kernel denies perf events; see <see cref="Hears"/>.</summary>
     public ProgramLoads()
     {
         _wake = new FileDescriptor(Libc.EventDescriptor(0, EventDescriptorCloseOnExec));
@@ -43,12 +43,16 @@ public sealed unsafe class ProgramLoads : IDisposable
         ];
     }
 
-    /// <summary>False where the kernel tells nothing (rights, CONFIG_PERF_EVENTS): then <see cref="Wait"/> only waits.</summary>
+    /// <summary>
+    /// False if perf events are unavailable (missing permissions or CONFIG_PERF_EVENTS). <see cref="Wait"/> then only sleeps.
+    /// </summary>
     public bool Hears => _cpus.Count > 0;
 
-    /// <summary>Blocks until a program came or went since the last call, <see cref="Wake"/> was called, or the time is over.</summary>
-    /// <param name="atMost">In whole milliseconds, at most 24 days.</param>
-    /// <returns>True when a program came or went.</returns>
+    /// <summary>
+    /// Blocks until a program has been loaded or unloaded since the last call, <see cref="Wake"/> is called, or the timeout expires.
+    /// </summary>
+    /// <param name="atMost">The timeout, truncated to whole milliseconds and to about 24 days.</param>
+    /// <returns>True if a program was loaded or unloaded.</returns>
     public bool Wait(TimeSpan atMost)
     {
         fixed (Libc.PollEntry* entries = _polled)
@@ -63,7 +67,7 @@ public sealed unsafe class ProgramLoads : IDisposable
         }
     }
 
-    /// <summary>Ends the present <see cref="Wait"/>, and all later ones at once; from any thread.</summary>
+    /// <summary>Makes the current and all later calls of <see cref="Wait"/> return immediately. Thread-safe.</summary>
     public void Wake()
     {
         var one = 1ul;

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Failures;
 
-/// <summary>A failure of the filter that an operator shall read: what failed, what was found, what to try.</summary>
+/// <summary>A filter failure with a message for operators: what failed, what was found and what to try.</summary>
 public sealed class XdpException(XdpFailureReason reason, string message, int errno = 0, Exception? innerException = null)
     : Exception(message, innerException)
 {

@@ -1,9 +1,9 @@
 namespace Slipway.Xdp.Failures;
 
-/// <summary>Why something with the filter did not work; operators and the agent act on it.</summary>
+/// <summary>The reason for a filter failure, which operators and the agent act on.</summary>
 public enum XdpFailureReason
 {
-    /// <summary>An answer of the kernel that nobody foresaw; the errno is in the message.</summary>
+    /// <summary>An unexpected kernel error; the message contains the errno.</summary>
     Kernel,
 
     /// <summary>CAP_BPF and CAP_NET_ADMIN (or root) are missing, or lockdown forbids it.</summary>
@@ -15,36 +15,36 @@ public enum XdpFailureReason
     /// <summary>The driver cannot run a program without multi-buffer support at this MTU.</summary>
     MtuTooLarge,
 
-    /// <summary>Kernel or driver have no such ability.</summary>
+    /// <summary>The kernel or the driver does not support the operation.</summary>
     NotSupported,
 
-    /// <summary>The object file is not one of ours, is damaged, or is of another layout.</summary>
+    /// <summary>The object file is not Slipway's filter, is damaged, or has a different layout.</summary>
     ObjectDamaged,
 
-    /// <summary>The verifier refused the program; the message ends with the end of its log.</summary>
+    /// <summary>The BPF verifier rejected the program. The message includes the last lines of its log.</summary>
     VerifierRefused,
 
-    /// <summary>Program and map do not fit: frags flag or expected attach type differ (C1 of the kernel's owner rules).</summary>
+    /// <summary>A program and a map are incompatible, because their frags flag or expected attach type differ.</summary>
     OwnerMismatch,
 
     /// <summary>The network interface does not exist (any more).</summary>
     NoSuchNic,
 
-    /// <summary>The link lives on, pinned, but its interface is gone (ENOLINK).</summary>
+    /// <summary>The pinned link still exists, but its interface is gone (ENOLINK).</summary>
     LinkSevered,
 
-    /// <summary>Somebody changed the slot between our look and our act; look again.</summary>
+    /// <summary>Another process changed the slot after it was read. Retry the operation.</summary>
     ChangedMeanwhile,
 
-    /// <summary>Another agent works on this interface.</summary>
+    /// <summary>Another agent holds the lock on this node's pins.</summary>
     Locked,
 
-    /// <summary>The pinned objects are unusable: written by another layout, half made, or not bpffs.</summary>
+    /// <summary>The pinned objects are unusable: they have a different layout, are incomplete, or the folder is not on bpffs.</summary>
     PinsUnusable,
 
-    /// <summary>A table has no room for what was given.</summary>
+    /// <summary>A table is too small for the given entries.</summary>
     TableFull,
 
-    /// <summary>A value that no table of ours can hold.</summary>
+    /// <summary>A value is out of range for the filter's tables.</summary>
     BadValue,
 }

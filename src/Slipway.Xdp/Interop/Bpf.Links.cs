@@ -6,10 +6,10 @@ internal static unsafe partial class Bpf
 {
     public const uint XdpLinkType = 6;
 
-    /// <summary>With BPF_F_REPLACE the kernel compares before it swaps.</summary>
+    /// <summary>BPF_F_REPLACE: the kernel swaps the program only if the expected one is attached.</summary>
     private const uint Replace = 4;
 
-    /// <summary>Before all others when nothing relative is named (mprog).</summary>
+    /// <summary>BPF_F_BEFORE: without a relative program, attaches before all others (mprog).</summary>
     private const uint Before = 8;
 
     /// <summary>Attaches by a link that ends with its last descriptor or pin. <paramref name="mode"/> holds XDP_FLAGS_*.</summary>
@@ -21,8 +21,8 @@ internal static unsafe partial class Bpf
         TryLink(program, nic, BpfAttachType.TcxIngress, Before, out link);
 
     /// <summary>
-    /// Swaps the program of a link if it is still <paramref name="expected"/>: EPERM (or EINVAL from tcx) when it is not, ENOLINK
-    /// when the interface is gone, EINVAL when the two programs do not fit the same place.
+    /// Replaces a link's program if it is still <paramref name="expected"/>. Returns EPERM (EINVAL for tcx) if it is not, ENOLINK if the
+    /// interface is gone, and EINVAL if the two programs are incompatible.
     /// </summary>
     public static int TryLinkReplace(FileDescriptor link, FileDescriptor program, FileDescriptor expected)
     {
@@ -42,7 +42,9 @@ internal static unsafe partial class Bpf
         return TryCall(BpfCommand.LinkDetach, &fd, sizeof(uint), out _);
     }
 
-    /// <summary>The link with this id, or null when it is gone. An owner's link must be closed at once: a held one outlives it.</summary>
+    /// <summary>
+    /// Opens the link with this id, or returns null if it is gone. Close another owner's link promptly, or it would outlive that owner.
+    /// </summary>
     public static FileDescriptor? OpenLink(uint id) => OpenById(BpfCommand.LinkFdById, id, "link");
 
     public static LinkFacts LinkFactsOf(FileDescriptor link)
@@ -52,11 +54,14 @@ internal static unsafe partial class Bpf
         return new LinkFacts(info.Id, info.Type, info.ProgramId, info.Interface);
     }
 
-    /// <summary>The XDP link of an interface that holds this program: interface numbers repeat in other network namespaces.</summary>
+    /// <summary>
+    /// Opens the interface's XDP link that holds this program. The program id is needed because interface indexes repeat across network
+    /// namespaces.
+    /// </summary>
     public static FileDescriptor? OpenXdpLink(uint nic, uint program) =>
         OpenXdpLink(facts => facts.Interface == nic && facts.ProgramId == program);
 
-    /// <summary>The first XDP link of the machine, in whichever network namespace, that is wanted; null when none is.</summary>
+    /// <summary>Opens the first XDP link in any network namespace that matches the predicate, or returns null.</summary>
     public static FileDescriptor? OpenXdpLink(Func<LinkFacts, bool> wanted)
     {
         for (uint id = 0; NextLinkId(id) is { } next; id = next)
@@ -99,5 +104,5 @@ internal static unsafe partial class Bpf
     }
 }
 
-/// <summary>A bpf_link: its id and type, the program in it, and the interface that it is on (0 when that is gone).</summary>
+/// <summary>A bpf_link's id, type, program and interface index. The index is 0 if the interface is gone.</summary>
 internal sealed record LinkFacts(uint Id, uint Type, uint ProgramId, uint Interface);

@@ -28,7 +28,7 @@ internal static unsafe partial class Bpf
         return new MapFacts((BpfMapType)info.Type, info.Id, NameOf(info.Name), info.KeySize, info.ValueSize, info.MaxEntries, info.Flags);
     }
 
-    /// <summary>0, or the errno: ENOENT where the key is not there.</summary>
+    /// <summary>Looks up a key. Returns 0 or the errno, which is ENOENT for a missing key.</summary>
     public static int TryLookup(FileDescriptor map, ReadOnlySpan<byte> key, Span<byte> value)
     {
         fixed (byte* keyBytes = key)
@@ -55,7 +55,9 @@ internal static unsafe partial class Bpf
         }
     }
 
-    /// <summary>The key after <paramref name="key"/>, or the first one when it is empty or not there; ENOENT at the end.</summary>
+    /// <summary>
+    /// Gets the key after <paramref name="key"/>, or the first key if that one is empty or missing. Returns ENOENT at the end.
+    /// </summary>
     public static int TryNextKey(FileDescriptor map, ReadOnlySpan<byte> key, Span<byte> next)
     {
         fixed (byte* keyBytes = key)
@@ -90,5 +92,5 @@ internal static unsafe partial class Bpf
     }
 }
 
-/// <summary>A map's properties: the part of bpf_map_info that tells whether two maps can stand for each other. Sizes in bytes.</summary>
+/// <summary>The fields of bpf_map_info that determine whether two maps are interchangeable. Sizes are in bytes.</summary>
 internal sealed record MapFacts(BpfMapType Type, uint Id, string Name, uint KeySize, uint ValueSize, uint MaxEntries, uint Flags);

@@ -6,7 +6,7 @@ internal static unsafe partial class Bpf
     public static FileDescriptor? OpenProgram(uint id) => OpenById(BpfCommand.ProgramFdById, id, "program");
 
     /// <summary>Whether the kernel refuses an XDP program that only calls <c>function(context, 0)</c>.</summary>
-    /// <param name="function">Its number in <c>enum bpf_func_id</c>.</param>
+    /// <param name="function">The helper's number in <c>enum bpf_func_id</c>.</param>
     public static bool RefusesXdpCall(uint function)
     {
         const uint XdpType = 6; // BPF_PROG_TYPE_XDP
@@ -40,7 +40,9 @@ internal static unsafe partial class Bpf
         );
     }
 
-    /// <summary>The names of the maps that a program uses, cut to 15 characters; maps that are going away meanwhile are left out.</summary>
+    /// <summary>
+    /// Lists the names of a program's maps, truncated to 15 characters. Maps that are deleted during the call are omitted.
+    /// </summary>
     public static IReadOnlyList<string> MapNamesOf(FileDescriptor program)
     {
         var names = new List<string>();
@@ -67,8 +69,8 @@ internal static unsafe partial class Bpf
     }
 
     /// <summary>
-    /// BPF_PROG_TEST_RUN. <paramref name="duration"/> is the mean of one run in whole nanoseconds, which is the only clock to trust
-    /// here.
+    /// Runs BPF_PROG_TEST_RUN. <paramref name="duration"/> is the kernel's mean time per run in whole nanoseconds, the only reliable timing
+    /// for such runs.
     /// </summary>
     public static int TryTestRun(
         FileDescriptor program,
@@ -131,6 +133,7 @@ internal static unsafe partial class Bpf
 }
 
 /// <summary>A loaded program: its id, its name cut to 15 characters, the hash of its instructions (hex), its type (6 is XDP).</summary>
-/// <param name="Verified">Instructions that the verifier walked through, each as often as it met it: what loading takes; 0 before Linux
-/// 5.16.</param>
+/// <param name="Verified">
+/// The number of instructions that the verifier processed, including repeats, which indicates the load time. 0 before Linux 5.16.
+/// </param>
 internal sealed record ProgramFacts(uint Id, string Name, string Tag, uint Type, uint Verified);

@@ -4,7 +4,7 @@ using Slipway.Xdp.Failures;
 
 namespace Slipway.Xdp.Interop;
 
-/// <summary>bpf(2), one method a command. A method whose name begins with Try gives the errno back; all others throw.</summary>
+/// <summary>Wraps bpf(2), with one method per command. Methods named Try* return the errno; all others throw.</summary>
 internal static unsafe partial class Bpf
 {
     // linux/unistd.h of the two architectures that Talos runs on.
@@ -40,7 +40,7 @@ internal static unsafe partial class Bpf
         }
     }
 
-    /// <summary>Null when it is gone, or not there yet.</summary>
+    /// <summary>Opens a BPF object by id. Returns null if it is gone or is still being created.</summary>
     private static FileDescriptor? OpenById(BpfCommand command, uint id, string what)
     {
         const int MaxWaits = 100;
@@ -51,7 +51,7 @@ internal static unsafe partial class Bpf
             {
                 case 0:
                     return new FileDescriptor(fd);
-                // A link that anybody on this machine is just making. Its program may be in the slot already, so it is worth a wait.
+                // EAGAIN means that some process is still creating the link. Its program may already be in the slot, so wait for it.
                 case Errno.Again when waits < MaxWaits:
                     Thread.Sleep(1);
                     break;
@@ -98,7 +98,7 @@ internal static unsafe partial class Bpf
 
     private static byte[] Utf8(string text) => [.. Encoding.UTF8.GetBytes(text), 0];
 
-    /// <summary>A name as the kernel keeps it: up to 15 bytes, ended by zero.</summary>
+    /// <summary>Decodes a BPF object name, which has up to 15 bytes and a terminating zero.</summary>
     private static string NameOf(byte* bytes)
     {
         var name = new ReadOnlySpan<byte>(bytes, 16);

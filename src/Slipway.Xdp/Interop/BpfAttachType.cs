@@ -3,7 +3,7 @@ namespace Slipway.Xdp.Interop;
 /// <summary>Attach types that we use; values from linux/bpf.h.</summary>
 internal enum BpfAttachType : uint
 {
-    /// <summary>Left by loaders that do not set an attach type (Firedancer).</summary>
+    /// <summary>The type of programs whose loader sets none, such as Firedancer's.</summary>
     None = 0,
 
     Xdp = 37,

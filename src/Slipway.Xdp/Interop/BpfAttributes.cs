@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Slipway.Xdp.Interop;
 
 /// <summary>
-/// The arms of union bpf_attr (linux/bpf.h) that we use. The kernel takes shorter ones than its own and reads the rest as zero.
+/// The members of union bpf_attr (linux/bpf.h) that Slipway uses. The kernel accepts truncated structs and treats the rest as zero.
 /// </summary>
 internal static class BpfAttributes
 {
@@ -116,7 +116,7 @@ internal static class BpfAttributes
         public uint OldProgramFd;
     }
 
-    /// <summary>bpf_prog_info up to what the verifier says; fields that nobody asks for are one.</summary>
+    /// <summary>bpf_prog_info up to verified_insns. Unused fields are merged into one array.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public unsafe struct ProgramInfo
     {

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Interop;
 
-/// <summary>Kinds of maps that we meet; values from linux/bpf.h.</summary>
+/// <summary>The BPF map types that Slipway uses; values from linux/bpf.h.</summary>
 internal enum BpfMapType : uint
 {
     Hash = 1,

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Slipway.Xdp.Interop;
 
-/// <summary>Error numbers of Linux (x86-64 and arm64 alike) that we decide on, and their names for people.</summary>
+/// <summary>The Linux error numbers that Slipway handles, and their names. They are the same on x86-64 and arm64.</summary>
 internal static class Errno
 {
     public const int NotPermitted = 1; // EPERM
@@ -26,7 +26,7 @@ internal static class Errno
     public const int NotSupported = 95; // EOPNOTSUPP, ENOTSUP
     public const int NotSupportedInKernel = 524; // ENOTSUPP, which leaks out of some drivers
 
-    /// <summary>"EBUSY (Device or resource busy)".</summary>
+    /// <summary>Formats an errno, such as "EBUSY (Device or resource busy)".</summary>
     public static string Describe(int errno) => $"{NameOf(errno)} ({Marshal.GetPInvokeErrorMessage(errno)})";
 
     private static string NameOf(int errno) =>

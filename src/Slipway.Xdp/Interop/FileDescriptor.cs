@@ -3,7 +3,9 @@ using Slipway.Xdp.Failures;
 
 namespace Slipway.Xdp.Interop;
 
-/// <summary>A file descriptor of a map, program, link or socket: closed once, also when its owner is forgotten.</summary>
+/// <summary>
+/// A file descriptor of a map, program, link or socket. It is closed exactly once, by the finalizer if it is not disposed.
+/// </summary>
 internal sealed class FileDescriptor : SafeHandle
 {
     public FileDescriptor(int fd)
@@ -11,10 +13,10 @@ internal sealed class FileDescriptor : SafeHandle
 
     public override bool IsInvalid => handle < 0;
 
-    /// <summary>The number itself. The caller keeps the handle alive while the number is in use.</summary>
+    /// <summary>The raw descriptor. The caller must keep the handle alive while using it.</summary>
     public int Fd => IsClosed ? throw new ObjectDisposedException(nameof(FileDescriptor)) : (int)handle;
 
-    /// <summary>A second descriptor of what <paramref name="fd"/> stands for, which stays with its first owner.</summary>
+    /// <summary>Duplicates <paramref name="fd"/>. The caller still owns the original descriptor.</summary>
     public static FileDescriptor Duplicate(int fd)
     {
         var copy = Libc.FileControl(fd, Libc.DuplicateCloseOnExec, 0);

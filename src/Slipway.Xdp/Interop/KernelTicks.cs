@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Interop;
 
-/// <summary>The kernel's tick (a jiffy), in which the program reads the clock.</summary>
+/// <summary>The kernel's tick (a jiffy), which is the filter's unit of time.</summary>
 public static unsafe class KernelTicks
 {
     private const int CoarseMonotonic = 6; // CLOCK_MONOTONIC_COARSE: advances once a tick

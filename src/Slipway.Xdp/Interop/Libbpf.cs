@@ -3,9 +3,8 @@ using System.Runtime.InteropServices;
 namespace Slipway.Xdp.Interop;
 
 /// <summary>
-/// libbpf 1.1 and later, as far as we need it: opening an object, choosing programs and maps, loading. Anything attached, pinned
-/// and looked up goes through bpf(2) itself (<see cref="Bpf"/>), since Debian 12's libbpf knows no tcx. Names are C's.
-/// See: https://docs.kernel.org/bpf/libbpf/ and bpf/libbpf.h.
+/// Bindings for opening and loading an object with libbpf 1.1 or later. Attaching, pinning and lookups call bpf(2) directly
+/// (<see cref="Bpf"/>), because Debian 12's libbpf does not support tcx. See https://docs.kernel.org/bpf/libbpf/ and bpf/libbpf.h.
 /// </summary>
 internal static unsafe partial class Libbpf
 {
@@ -62,7 +61,7 @@ internal static unsafe partial class Libbpf
     [LibraryImport(Library, EntryPoint = "bpf_map__reuse_fd", SetLastError = true)]
     public static partial int MapReuseFd(nint map, int fd);
 
-    /// <summary>The head of bpf_object_open_opts; the size tells libbpf how much of it we know.</summary>
+    /// <summary>The first fields of bpf_object_open_opts. Size tells libbpf how many bytes are present.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public struct OpenOptions
     {

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Slipway.Xdp.Interop;
 
-/// <summary>Collects what libbpf says on this thread, instead of letting it write to standard error.</summary>
+/// <summary>Collects libbpf's warnings per thread, instead of letting libbpf write to standard error.</summary>
 internal static unsafe class LibbpfMessages
 {
     private const int Longest = 2048;
@@ -15,10 +15,10 @@ internal static unsafe class LibbpfMessages
 
     static LibbpfMessages() => Libbpf.SetPrint(&Collect);
 
-    /// <summary>Begins anew on this thread; the last lines are read with <see cref="Last"/>.</summary>
+    /// <summary>Clears this thread's messages and starts collecting. Read them with <see cref="Last"/>.</summary>
     public static void Start() => (s_messages ??= []).Clear();
 
-    /// <summary>The last few warnings since <see cref="Start"/>, one a line.</summary>
+    /// <summary>Returns the last few warnings since <see cref="Start"/>, one per line.</summary>
     public static string Last() => string.Join('\n', (s_messages ?? []).TakeLast(5));
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]

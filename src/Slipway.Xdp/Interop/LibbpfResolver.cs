@@ -5,12 +5,12 @@ using System.Runtime.InteropServices;
 namespace Slipway.Xdp.Interop;
 
 /// <summary>
-/// Under the JIT (tests, developers) libbpf is the distribution's shared library, whose file carries its major version.
-/// In the agent it is linked in, and this resolver is never asked.
+/// Loads the distribution's libbpf.so.1 when running under the JIT, as in tests. The agent links libbpf statically and never uses this
+/// resolver.
 /// </summary>
 internal static class LibbpfResolver
 {
-    // A module initializer is what runs before the first P/Invoke of this assembly, whoever makes it.
+    // Only a module initializer is guaranteed to run before the first P/Invoke in this assembly.
 #pragma warning disable CA2255
     [ModuleInitializer]
     internal static void Register() => NativeLibrary.SetDllImportResolver(typeof(LibbpfResolver).Assembly, Resolve);

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Slipway.Xdp.Interop;
 
 /// <summary>
-/// The system calls that .NET has no type for. Names and parameters are C's; see the section 2 manual page of each.
-/// Under NativeAOT the symbols are bound when linking (DirectPInvoke), so that no library is looked for at run time.
+/// Bindings for system calls that .NET does not expose; see their manual pages in section 2. Under NativeAOT the symbols are bound at link
+/// time (DirectPInvoke), so no library is loaded at run time.
 /// </summary>
 internal static unsafe partial class Libc
 {
@@ -28,11 +28,11 @@ internal static unsafe partial class Libc
 
     public const short PollIn = 1;
 
-    /// <summary>syscall(2) takes variable arguments; for integers and pointers the calling convention is that of fixed ones.</summary>
+    /// <summary>Calls syscall(2). It is variadic, but integers and pointers are passed like fixed arguments.</summary>
     [LibraryImport(Library, EntryPoint = "syscall", SetLastError = true)]
     public static partial nint Syscall(nint number, nint first, nint second, nint third);
 
-    /// <summary>The same for calls that take more.</summary>
+    /// <summary>Calls syscall(2) with five arguments.</summary>
     [LibraryImport(Library, EntryPoint = "syscall", SetLastError = true)]
     public static partial nint Syscall(nint number, nint first, nint second, nint third, nint fourth, nint fifth);
 
@@ -81,7 +81,7 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "ioctl", SetLastError = true)]
     public static partial int Ioctl(int fd, nuint request, void* argument);
 
-    /// <summary>glibc's own: gives free pages of the heap back to the system.</summary>
+    /// <summary>Returns free heap pages to the operating system. Specific to glibc.</summary>
     [LibraryImport(Library, EntryPoint = "malloc_trim")]
     public static partial int TrimHeap(nuint keep);
 

@@ -3,7 +3,9 @@ using Slipway.Xdp.Failures;
 
 namespace Slipway.Xdp.Interop;
 
-/// <summary>A map's memory in ours, shared with the programs that run; or memory that is the system's again when we are done.</summary>
+/// <summary>
+/// An mmap region that is unmapped on disposal: a BPF map's memory shared with the running programs, or anonymous memory.
+/// </summary>
 internal sealed unsafe class MappedMemory : SafeHandle
 {
     private readonly nuint _length;
@@ -17,17 +19,17 @@ internal sealed unsafe class MappedMemory : SafeHandle
 
     public override bool IsInvalid => handle == 0;
 
-    /// <summary>Where it begins. The caller keeps this object alive while it uses the pointer.</summary>
+    /// <summary>The start address. The caller must keep this object alive while using the pointer.</summary>
     public byte* Pointer => IsClosed ? throw new ObjectDisposedException(nameof(MappedMemory)) : (byte*)handle;
 
-    /// <summary>The kernel maps whole pages.</summary>
+    /// <summary>Maps a BPF map's memory, with the length rounded up to whole pages.</summary>
     public static MappedMemory Map(FileDescriptor map, long length, bool writable = true, long offset = 0)
     {
         var pages = (nuint)((length + Environment.SystemPageSize - 1) / Environment.SystemPageSize * Environment.SystemPageSize);
         return new MappedMemory(Bpf.MapMemory(map, pages, writable, (nint)offset), pages);
     }
 
-    /// <summary>Zeros that belong to nobody else.</summary>
+    /// <summary>Allocates private, zero-filled memory.</summary>
     public static MappedMemory Anonymous(long length)
     {
         var memory = Libc.Mmap(null, (nuint)length, Libc.ProtRead | Libc.ProtWrite, Libc.MapPrivate | Libc.MapAnonymous, -1, 0);
@@ -36,7 +38,7 @@ internal sealed unsafe class MappedMemory : SafeHandle
             : throw XdpException.FromErrno(Marshal.GetLastPInvokeError(), $"taking {length} bytes of memory");
     }
 
-    /// <summary>The first pages of a descriptor, to read; null where the kernel refuses.</summary>
+    /// <summary>Maps the start of a descriptor read-only. Returns null if the kernel refuses.</summary>
     public static MappedMemory? TryRead(int fd, nuint length)
     {
         var memory = Libc.Mmap(null, length, Libc.ProtRead, Libc.MapShared, fd, 0);

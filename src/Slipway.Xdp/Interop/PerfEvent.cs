@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Slipway.Xdp.Interop;
 
-/// <summary>perf_event_open(2), for the one event of it that is of use here.</summary>
+/// <summary>Wraps perf_event_open(2) for BPF program load events.</summary>
 internal static unsafe class PerfEvent
 {
     private const uint Software = 1; // PERF_TYPE_SOFTWARE
@@ -11,8 +11,8 @@ internal static unsafe class PerfEvent
     private const int NoGroup = -1;
     private const int CloseOnExec = 8; // PERF_FLAG_FD_CLOEXEC
 
-    // Bits of struct perf_event_attr. A kernel locked down for confidentiality refuses events of the kernel, and these are not: the
-    // records that come along with an event are told whatever it excludes.
+    // Flags of struct perf_event_attr. Kernel events are excluded because lockdown in confidentiality mode forbids them. Side-band records,
+    // such as BPF events, are delivered regardless.
     private const ulong ExcludeKernel = 1ul << 5;
     private const ulong ExcludeHypervisor = 1ul << 6;
     private const ulong ByWatermark = 1ul << 14;
@@ -21,8 +21,8 @@ internal static unsafe class PerfEvent
     private static readonly nint s_callNumber = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 241 : 298;
 
     /// <summary>
-    /// An event of a CPU that is readable (poll) after a program came or went there; null when the CPU is not up or the kernel refuses.
-    /// Its ring is mapped to be read only: so the kernel writes over the oldest records, and nobody has to take them out.
+    /// Opens an event that becomes readable when a BPF program is loaded or unloaded on this CPU. Returns null if the CPU is offline or the
+    /// kernel refuses. The ring is mapped read-only, so the kernel overwrites old records and they need not be consumed.
     /// </summary>
     public static (FileDescriptor Event, MappedMemory Ring)? TryOpenOfPrograms(int cpu)
     {

@@ -5,7 +5,7 @@ internal static class PossibleCpus
 {
     public static int Count { get; } = Parse(File.ReadAllText("/sys/devices/system/cpu/possible"));
 
-    /// <summary>"0-3,8-11" counts up to the last: 12.</summary>
+    /// <summary>Returns the highest CPU number plus one, such as 12 for "0-3,8-11".</summary>
     public static int Parse(string list)
     {
         var last = list.Trim().Split(',', '-')[^1];

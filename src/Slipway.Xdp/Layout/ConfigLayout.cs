@@ -6,7 +6,7 @@ namespace Slipway.Xdp.Layout;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ConfigLayout
 {
-    /// <summary>SLW_LAYOUT: magic and version of everything in that header.</summary>
+    /// <summary>SLW_LAYOUT: the magic number and version of the structs in that header.</summary>
     public const ulong Expected = 0x534c5758_0000000a;
 
     public ulong Layout;

@@ -1,10 +1,10 @@
 namespace Slipway.Xdp.Layout;
 
 /// <summary>
-/// slw_config.peers: which peer table the program reads, and how large it is. One word, so that a table is swapped whole.
+/// slw_config.peers: the location and size of the active peer table. It is a single word, so that tables are swapped atomically.
 /// </summary>
-/// <param name="Bank">0 or 1: part of the keys of overflow, prefixes and hints.</param>
-/// <param name="SetsLog2">The number of sets, as a power of two.</param>
+/// <param name="Bank">The active bank, 0 or 1. It is part of the keys in the overflow, prefix and hint maps.</param>
+/// <param name="SetsLog2">The base-2 logarithm of the number of sets.</param>
 /// <param name="First">The table's first set in slw_peers.</param>
 internal readonly record struct PeersWord(int Bank, int SetsLog2, uint First)
 {

@@ -24,8 +24,8 @@ internal unsafe struct PolicyLayout
     public fixed ulong Reserved[8];
 
     /// <summary>
-    /// By role: for each of three groups the words source, total, reserves and least reserve; then the words newcomers, flat, soft
-    /// and quiet_ports.
+    /// The rate limits by role. Each of the three groups has four words: source, total, reserves and minimum reserve. Four more words
+    /// follow: newcomers, flat, soft and quiet_ports.
     /// </summary>
     public fixed ulong Limits[Roles * Groups * WordsOfGroup];
 }

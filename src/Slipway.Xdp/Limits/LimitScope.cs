@@ -1,14 +1,16 @@
 namespace Slipway.Xdp.Limits;
 
-/// <summary>Whose packets a limit counts.</summary>
+/// <summary>Which packets a rate limit counts.</summary>
 public enum LimitScope
 {
-    /// <summary>Those of one sender.</summary>
+    /// <summary>The packets of one sender.</summary>
     Source,
 
-    /// <summary>Those of all senders of a group together.</summary>
+    /// <summary>The packets of all senders in a group.</summary>
     Total,
 
-    /// <summary>The first packets of all strangers together. Sources that are forged at random send no others.</summary>
+    /// <summary>
+    /// The first packets of all unknown senders together. A flood from randomly spoofed addresses consists only of first packets.
+    /// </summary>
     Newcomers,
 }

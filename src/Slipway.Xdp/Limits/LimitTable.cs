@@ -6,7 +6,7 @@ public static class LimitTable
     /// <summary>A default limit is this many times the protocol's rate.</summary>
     public const int Headroom = 2;
 
-    /// <summary>The burst of newcomers that admits a whole Solana cluster at once, as in a validator's first seconds.</summary>
+    /// <summary>The newcomer burst that admits a whole Solana cluster at once, as needed when a validator starts.</summary>
     internal const int ClusterBurst = Headroom * ProtocolRates.ClusterNodes;
 
     /// <summary>The roles that have limits.</summary>
@@ -19,13 +19,15 @@ public static class LimitTable
     public static IReadOnlyList<PortRole> LearntRoles { get; } =
     [PortRole.Gossip, PortRole.Tvu, PortRole.TpuQuic, PortRole.Vote, PortRole.ServeRepair];
 
-    /// <summary>The limits that a group has.</summary>
+    /// <summary>Returns the scopes in which a group has rate limits.</summary>
     public static IReadOnlyList<LimitScope> Scopes(PeerGroup group) =>
         group == PeerGroup.Unknown ? [LimitScope.Source, LimitScope.Total, LimitScope.Newcomers] : [LimitScope.Source, LimitScope.Total];
 
     /// <summary>Lists the limits by role, group and scope.</summary>
-    /// <param name="overrides">Replace defaults; one with a role goes before one without.</param>
-    /// <param name="rolesWithPorts">The traffic of other roles arrives on ports that are only guarded, which need room for it.</param>
+    /// <param name="overrides">Limits that replace the defaults. An override with a role takes precedence over one without.</param>
+    /// <param name="rolesWithPorts">
+    /// The roles whose ports are known. The traffic of the other roles arrives on Guarded ports, whose limits must include it.
+    /// </param>
     public static IReadOnlyList<LimitEntry> Create(IReadOnlyList<LimitOverride> overrides, IEnumerable<PortRole> rolesWithPorts)
     {
         ArgumentNullException.ThrowIfNull(overrides);
@@ -39,11 +41,14 @@ public static class LimitTable
         ];
     }
 
-    /// <summary>The most that honest senders send, while no port's role is learnt.</summary>
+    /// <summary>Returns the highest rate of legitimate senders, assuming that no port's role is known yet.</summary>
     internal static int HonestRate(PortRole role, PeerGroup group, LimitScope scope) =>
         RateOf(role, group, scope, CarriedBeside([])).PerSecond;
 
-    /// <summary>getClusterNodes never names the ports of repair answers, or of QUIC for votes and clients.</summary>
+    /// <summary>
+    /// Lists the roles whose traffic arrives on Guarded ports. getClusterNodes never reports the ports for repair responses, or the QUIC
+    /// ports for votes and clients.
+    /// </summary>
     private static List<PortRole> CarriedBeside(IEnumerable<PortRole> rolesWithPorts) =>
         [.. LearntRoles.Except(rolesWithPorts), PortRole.Repair, PortRole.Quic];
 
@@ -81,7 +86,10 @@ public static class LimitTable
     private static ProtocolRate RateOf(PortRole role, PeerGroup group, LimitScope scope, List<PortRole> carried) =>
         role == PortRole.Guarded ? Combined(carried, group, scope) : ProtocolRates.ByRole[role].For(group, scope);
 
-    /// <summary>Rates add up, since nothing tells which of these roles a port carries. A sender is new only once, though.</summary>
+    /// <summary>
+    /// Sums the rates of the roles, because a Guarded port could carry any of them. The newcomer rate is the maximum instead, because a
+    /// sender is new only once.
+    /// </summary>
     private static ProtocolRate Combined(List<PortRole> roles, PeerGroup group, LimitScope scope)
     {
         var rates = roles.Select(role => ProtocolRates.ByRole[role].For(group, scope)).ToList();

@@ -1,9 +1,9 @@
 namespace Slipway.Xdp.Limits;
 
-/// <summary>The most that honest senders send, or that the validator accepts of them.</summary>
-/// <param name="PerSecond">Packets, sustained.</param>
-/// <param name="Burst">Packets at once.</param>
-/// <param name="Basis">The constants, and the file of Agave that has them.</param>
+/// <summary>The highest rate that legitimate senders send, or that the validator accepts from them.</summary>
+/// <param name="PerSecond">The sustained rate in packets per second.</param>
+/// <param name="Burst">The burst size in packets.</param>
+/// <param name="Basis">The Agave constants behind the rate, and their source file.</param>
 internal sealed record ProtocolRate(int PerSecond, int Burst, string Basis);
 
 /// <summary>The rates on the ports of one role. Peers are the senders in the stake table, with stake or without, and named feeds.</summary>

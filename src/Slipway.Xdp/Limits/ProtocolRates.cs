@@ -1,17 +1,20 @@
 namespace Slipway.Xdp.Limits;
 
-/// <summary>The protocol's rates by the constants of Agave 4.2.1. Every default limit is made of these.</summary>
+/// <summary>The protocol's rates, derived from the constants of Agave 4.2.1. All default rate limits are based on them.</summary>
 internal static class ProtocolRates
 {
     /// <summary>CRDS_UNIQUE_PUBKEY_CAPACITY (gossip/src/cluster_info.rs).</summary>
     public const int ClusterNodes = 8192;
 
-    /// <summary>The largest payload of the protocol, and a shred with its nonce as the repair server counts it.</summary>
+    /// <summary>
+    /// The sizes of the protocol's largest payload, and of a repair response (a shred and its nonce) as the repair server counts it.
+    /// </summary>
     private const int PacketBytes = 1232,
         RepairAnswerBytes = 1236;
 
     /// <summary>
-    /// Peers are charged in batches, and thousands may begin one in the same slot: the limit holds SLW_BATCH times SLW_BATCH_PEERS.
+    /// Peers take tokens in batches, and thousands may start a batch in the same slot. The limit's burst must therefore hold SLW_BATCH
+    /// times SLW_BATCH_PEERS.
     /// </summary>
     private const int PeersBurst = 32 * 4096 / LimitTable.Headroom;
 
@@ -129,7 +132,7 @@ internal static class ProtocolRates
 
     private static string NoConstant => "new TCP connections, for which Agave has no constant: Slipway's choice";
 
-    /// <summary>Every role but <see cref="PortRole.Guarded"/>, which carries the traffic of others.</summary>
+    /// <summary>The rates of every role except <see cref="PortRole.Guarded"/>, whose rates are combined from other roles.</summary>
     public static IReadOnlyDictionary<PortRole, RoleRates> ByRole { get; } =
         new Dictionary<PortRole, RoleRates>
         {
@@ -157,6 +160,8 @@ internal static class ProtocolRates
     private static ProtocolRate Times(int senders, ProtocolRate rate) =>
         new(senders * rate.PerSecond, senders * rate.Burst, $"{senders} senders of: {rate.Basis}");
 
-    /// <summary>Where Agave has no figure for strangers, they get the share that it keeps for unstaked transactions.</summary>
+    /// <summary>
+    /// Where Agave has no figure for unknown senders, they get one fifth, the share that Agave reserves for unstaked transactions.
+    /// </summary>
     private static ProtocolRate Fifth(ProtocolRate rate) => new(rate.PerSecond / 5, rate.Burst / 5, $"a fifth of: {rate.Basis}");
 }

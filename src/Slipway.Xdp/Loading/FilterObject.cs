@@ -4,8 +4,8 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Xdp.Loading;
 
 /// <summary>
-/// The compiled filter (bpf/solana_xdp.bpf.c): an ELF file. It is read for each load and not kept, since it is larger than all that
-/// an agent remembers.
+/// The compiled filter (bpf/solana_xdp.bpf.c) as an ELF file. It is reread for each load instead of cached, because it is larger than all
+/// of the agent's state.
 /// </summary>
 public sealed class FilterObject
 {
@@ -31,12 +31,12 @@ public sealed class FilterObject
         _path = path;
     }
 
-    /// <summary>The object in a file, not yet looked into.</summary>
+    /// <summary>Creates an object for a file, without reading the file yet.</summary>
     public static FilterObject FromFile(string path) => new(path);
 
     /// <summary>
-    /// Lets the kernel verify and take what is asked for: some 30 ms a variant. Where it refuses the whole program, optional features
-    /// are left out, one at a time and then all of them.
+    /// Loads the requested variants, which takes about 30 ms each. If the verifier rejects the program, retries without each optional
+    /// feature in turn, and finally without all of them.
     /// </summary>
     /// <exception cref="XdpException">There is no such file, it cannot be read, or the kernel refused it.</exception>
     internal LoadedFilter Load(LoadRequest request)
@@ -44,9 +44,9 @@ public sealed class FilterObject
         request.Sizes.Check();
         LibbpfMessages.Start();
         XdpException? refusal = null;
-        // Asked first, because the verifier can take five times as long to refuse the whole program as to accept it.
+        // Probe for the helper first, because the verifier can take five times as long to reject the full program as to accept it.
         _missing ??= Bpf.RefusesXdpCall(AdjustMeta) ? OptionalFeatures.Metadata : OptionalFeatures.None;
-        // Features missing for one variant are missing for the next too.
+        // Start with the features that were unavailable in the previous load, because that applies to all variants.
         foreach (var without in s_attempts.Prepend(_missing.Value).Select(attempt => attempt | request.Without).Distinct())
         {
             try
@@ -77,7 +77,7 @@ public sealed class FilterObject
         {
             using var file = File.OpenHandle(_path);
             var length = (int)Math.Min(RandomAccess.GetLength(file), LargestFile);
-            // libbpf makes a copy of its own; ours is gone with this call.
+            // libbpf copies the file, so this buffer can be freed when the method returns.
             using var memory = MappedMemory.Anonymous(Math.Max(length, 1));
             var bytes = new Span<byte>(memory.Pointer, length);
             for (var held = 0; held < length; )

@@ -4,25 +4,26 @@ using Slipway.Xdp.Layout;
 
 namespace Slipway.Xdp.Loading;
 
-/// <summary>How large the tables are made; memory of the kernel that is taken at once. The defaults hold 100,000 peers in 11 MB.</summary>
+/// <summary>
+/// The sizes of the filter's tables, whose kernel memory is allocated up front. The defaults hold 100,000 peers in 11 MB.
+/// </summary>
 public sealed record FilterSizes
 {
-    /// <summary>The default.</summary>
     public static FilterSizes Default { get; } = new();
 
     /// <summary>Sets of 8 peers in each of the two peer tables: a power of two from 16 to 65536; 64 bytes each.</summary>
     public int PeerSets { get; init; } = 1 << 15;
 
-    /// <summary>Peers beyond their set in each of the two tables.</summary>
+    /// <summary>The capacity, in each of the two tables, for peers whose set is full.</summary>
     public int Overflow { get; init; } = 1 << 13;
 
     /// <summary>Prefix rules in each of the two tables.</summary>
     public int Prefixes { get; init; } = 1 << 12;
 
-    /// <summary>Buckets for unknown sources, and as many for peers: a power of two; 8 bytes each.</summary>
+    /// <summary>The number of token buckets for unknown senders; peers get the same number. A power of two; 8 bytes each.</summary>
     public int SourceBuckets { get; init; } = 1 << 16;
 
-    /// <summary>Bytes of the ring of dropped packets' samples: a power of two, at least a page.</summary>
+    /// <summary>The size in bytes of the ring buffer for samples of dropped packets: a power of two, at least a page.</summary>
     public int EventBytes { get; init; } = 1 << 18;
 
     internal void Check()
@@ -43,7 +44,7 @@ public sealed record FilterSizes
         Require(Prefixes is >= 1 and <= 1 << 20, $"prefix rules must be 1 to 2^20, not {Prefixes}");
     }
 
-    /// <summary>Entries of each map whose size is ours to say.</summary>
+    /// <summary>Returns max_entries for each map whose size is set at load time.</summary>
     internal IReadOnlyDictionary<string, uint> MaxEntries(int possibleCpus)
     {
         var entries = new Dictionary<string, uint>(StringComparer.Ordinal)

@@ -5,7 +5,7 @@ namespace Slipway.Xdp.Loading;
 /// <summary>The parts of a BPF object to load.</summary>
 internal sealed record LoadRequest
 {
-    /// <summary>Entries to load, and with them the maps that are theirs.</summary>
+    /// <summary>The program variants to load, together with their own maps.</summary>
     public required IReadOnlyCollection<ProgramVariant> Variants { get; init; }
 
     public FilterSizes Sizes { get; init; } = FilterSizes.Default;
@@ -14,13 +14,13 @@ internal sealed record LoadRequest
     public IReadOnlyDictionary<string, FileDescriptor> Reuse { get; init; } = new Dictionary<string, FileDescriptor>();
 
     /// <summary>
-    /// Lets the program leave its last judgement in the configuration; for tests, since it costs a shared write a packet.
+    /// Makes the program write its last verdict to the config map. Only for tests, because it costs a shared memory write per packet.
     /// </summary>
     public bool Trace { get; init; }
 
-    /// <summary>Lets the program hand packets to another one in its slot. Trying that costs time even while there is none.</summary>
+    /// <summary>Enables the tail call to the next program. The attempt costs time even if there is no next program.</summary>
     public bool HasNext { get; init; }
 
-    /// <summary>Features whose code the verifier shall not look at, since this kernel would refuse it.</summary>
+    /// <summary>Features whose code is disabled before verification, because this kernel would reject it.</summary>
     public OptionalFeatures Without { get; init; }
 }

@@ -2,20 +2,20 @@ using Slipway.Xdp.Interop;
 
 namespace Slipway.Xdp.Loading;
 
-/// <summary>Programs and maps that are in the kernel as long as this holds them, or a pin or link does.</summary>
+/// <summary>Loaded programs and maps. They stay in the kernel while this object, a pin or a link references them.</summary>
 internal sealed class LoadedFilter(
     IReadOnlyDictionary<string, FileDescriptor> programs,
     IReadOnlyDictionary<string, FileDescriptor> maps,
     OptionalFeatures without
 ) : IDisposable
 {
-    /// <summary>Features that were left out to have it loaded.</summary>
+    /// <summary>The features that were disabled so that the filter could load.</summary>
     public OptionalFeatures Without { get; } = without;
 
-    /// <summary>By their names in the object.</summary>
+    /// <summary>The programs, by their names in the BPF object.</summary>
     public IReadOnlyDictionary<string, FileDescriptor> Programs { get; } = programs;
 
-    /// <summary>By their names in the object.</summary>
+    /// <summary>The maps, by their names in the BPF object.</summary>
     public IReadOnlyDictionary<string, FileDescriptor> Maps { get; } = maps;
 
     public FileDescriptor Program(ProgramVariant variant) => Programs[ProgramNames.ForVariant(variant)];

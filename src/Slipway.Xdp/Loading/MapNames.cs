@@ -16,10 +16,10 @@ internal static class MapNames
     public const string Counters = "slw_counters";
     public const string Events = "slw_events";
 
-    /// <summary>Maps that all variants share and that outlive a program: pinned together, used again together.</summary>
+    /// <summary>The maps that all variants share and that outlive a program. They are pinned and reused as one set.</summary>
     public static IReadOnlyList<string> Shared { get; } =
     [Config, Ports, Peers, Overflow, Cidrs, CidrHint, Sources, Reserves, Totals, Credits, Counters, Events];
 
-    /// <summary>The name of a map's pin: bpffs keeps names with dots for itself.</summary>
+    /// <summary>Returns a map's pin name. bpffs does not allow dots in names.</summary>
     public static string PinName(string map) => map.TrimStart('.').Replace('.', '-');
 }

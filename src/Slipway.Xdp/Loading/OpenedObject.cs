@@ -4,10 +4,10 @@ using Slipway.Xdp.Interop;
 
 namespace Slipway.Xdp.Loading;
 
-/// <summary>libbpf's view of the object between opening and loading; gone after it, since it is some MB of memory.</summary>
+/// <summary>A BPF object that libbpf has opened. Dispose it after loading, because it uses several MB of memory.</summary>
 internal sealed unsafe class OpenedObject : IDisposable
 {
-    // Only touched when a program is refused; until then it is but a number of pages that could be.
+    // The verifier log's pages are touched only when a program is rejected, so they normally use no physical memory.
     private const int LogBytes = 16 << 20;
 
     private const ulong TraceFlag = 1; // SLW_LOAD_TRACE
@@ -50,7 +50,7 @@ internal sealed unsafe class OpenedObject : IDisposable
         }
     }
 
-    /// <summary>Says which programs and maps are wanted, how large, and which maps are there already.</summary>
+    /// <summary>Selects the programs and maps to load, and sets the map sizes and the existing maps to reuse.</summary>
     public void Choose(LoadRequest request)
     {
         var wanted = WantedPrograms(request).ToHashSet(StringComparer.Ordinal);
@@ -123,7 +123,7 @@ internal sealed unsafe class OpenedObject : IDisposable
     private void SetConstants(ulong flags)
     {
         nuint size = 0;
-        // libbpf puts the object's name before the names of the sections that every object may have.
+        // libbpf prefixes standard sections such as .rodata with the object's name.
         var map = _maps.FirstOrDefault(entry => entry.Key.EndsWith(".rodata", StringComparison.Ordinal)).Value;
         var constants = map == 0 ? null : Libbpf.MapInitialValue(map, &size);
         if (constants == null || size != sizeof(ulong))

@@ -12,7 +12,7 @@ public enum OptionalFeatures
     /// <summary>Copies a part of the dropped packets to the agent (bpf_ringbuf_reserve).</summary>
     Samples = 4,
 
-    /// <summary>Hands strangers that are over their limit to another CPU (bpf_redirect_map to a cpumap).</summary>
+    /// <summary>Redirects packets of unknown senders that exceed their rate limit to another CPU (bpf_redirect_map to a cpumap).</summary>
     Quarantine = 8,
 
     All = Metadata | Samples | Quarantine,

@@ -1,8 +1,8 @@
 namespace Slipway.Xdp.Loading;
 
 /// <summary>
-/// The filter's entries: the same body, compiled for each place it can stand in. Frags flag and expected attach type of a program
-/// must equal those of the program it shares a prog_array or a link with.
+/// The filter's entry points: the same code compiled for each hook. A program's frags flag and expected attach type must match those of any
+/// program that it shares a prog_array or a link with.
 /// </summary>
 public enum ProgramVariant
 {
@@ -12,10 +12,13 @@ public enum ProgramVariant
     /// <summary>XDP for frames in one buffer; loaded with expected attach type 37.</summary>
     Plain,
 
-    /// <summary>As <see cref="Frags"/> without expected attach type, to stand before programs loaded that way.</summary>
+    /// <summary>Like <see cref="Frags"/> but without an expected attach type, for chaining in front of programs that have none.</summary>
     FragsUntyped,
 
-    /// <summary>As <see cref="Plain"/> without expected attach type, to stand before programs loaded that way (Firedancer's).</summary>
+    /// <summary>
+    /// Like <see cref="Plain"/> but without an expected attach type, for chaining in front of programs that have none, such as
+    /// Firedancer's.
+    /// </summary>
     PlainUntyped,
 
     /// <summary>For the tcx ingress chain.</summary>

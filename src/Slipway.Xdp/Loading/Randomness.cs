@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Slipway.Xdp.Loading;
 
-/// <summary>Random words from the kernel itself: a static executable has no cryptography library to ask.</summary>
+/// <summary>Reads random numbers from /dev/urandom, because the static executable has no cryptography library.</summary>
 internal static class Randomness
 {
     public static ulong NextWord()

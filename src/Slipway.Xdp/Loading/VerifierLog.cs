@@ -5,7 +5,7 @@ internal static class VerifierLog
 {
     private const int Lines = 10;
 
-    /// <summary>The last lines that say something, without the statistics that follow the complaint.</summary>
+    /// <summary>Returns the last non-empty lines, without the statistics that follow the error.</summary>
     public static IReadOnlyList<string> Tail(string log)
     {
         ArgumentNullException.ThrowIfNull(log);

@@ -7,9 +7,9 @@ using Slipway.Xdp.Maps;
 namespace Slipway.Xdp.Loading;
 
 /// <summary>
-/// The filter in the kernel: its programs, and the tables that it goes by. It judges nothing before it is attached, and passes
-/// everything before <see cref="Mode"/> is set. It leaves the kernel with this object, unless links and maps are pinned.
-/// Not for several threads at once, but for <see cref="Counters"/> and <see cref="Samples"/>.
+/// The loaded filter: its programs and their tables. It sees no packets until it is attached, and passes all packets until
+/// <see cref="Mode"/> is set. Disposing it unloads the filter, unless its links and maps are pinned. Not thread-safe, except for
+/// <see cref="Counters"/> and <see cref="Samples"/>.
 /// </summary>
 public sealed class XdpFilter : IDisposable
 {
@@ -39,7 +39,7 @@ public sealed class XdpFilter : IDisposable
         var buckets = Bpf.MapFactsOf(sources).MaxEntries / 2;
         if (!_config.IsBegun)
         {
-            // Maps that were pinned by an earlier agent keep their salt: peers and buckets lie where it put them.
+            // Generate a salt only for new maps. In reused maps, the existing salt determines where peers and buckets are stored.
             var hash = PeerHash.Draw(Randomness.NextWord);
             _config.Begin(hash.Salt, hash.Factor, buckets);
         }
@@ -59,7 +59,8 @@ public sealed class XdpFilter : IDisposable
     }
 
     /// <summary>
-    /// How long after the last <see cref="Beat"/> limits and content rules stand back; zero: never. Rounded up to kernel ticks.
+    /// How long after the last <see cref="Beat"/> the rate limits and content checks are suspended; zero means never. Rounded up to kernel
+    /// ticks.
     /// </summary>
     public TimeSpan HeartbeatLimit
     {
@@ -67,7 +68,9 @@ public sealed class XdpFilter : IDisposable
         set => _config.HeartbeatTicks = (ulong)Math.Ceiling(value.TotalSeconds * KernelTicks.PerSecond);
     }
 
-    /// <summary>One drop in this many is put into the ring of samples; a power of two, or 0 for none.</summary>
+    /// <summary>
+    /// The sampling interval: one in this many dropped packets is copied to the ring buffer. A power of two, or 0 to disable sampling.
+    /// </summary>
     public ulong SampleEvery
     {
         get => _config.Sample;
@@ -81,25 +84,26 @@ public sealed class XdpFilter : IDisposable
     /// <summary>Optional features that this kernel refuses; their policy settings have no effect.</summary>
     public OptionalFeatures Unsupported => _later.Concat(_beside).Aggregate(_loaded.Without, (all, loaded) => all | loaded.Without);
 
-    /// <summary>The number that came with the policy in force.</summary>
+    /// <summary>The generation number of the active policy.</summary>
     public ulong Generation => _config.Generation;
 
     /// <summary>
-    /// Whether packets may be judged by it, now or soon: then each change of a table waits until no packet reads the one that was
-    /// left. A filter that nobody has attached yet need not wait.
+    /// Whether the filter may be processing packets. If so, each table change waits until no packet reads the old table. An unattached
+    /// filter skips that wait.
     /// </summary>
     internal bool IsLive { get; set; } = true;
 
-    /// <summary>The last judgement, for programs that were loaded to leave it.</summary>
+    /// <summary>The last verdict. Written only by programs that were loaded with tracing.</summary>
     internal ulong Last => _config.Last;
 
     internal PeerHash Hash => _config.Hash;
 
     internal IReadOnlyDictionary<string, FileDescriptor> Maps => _loaded.Maps;
 
-    /// <summary>Loads the filter; some 30 ms a variant, nearly all of them the verifier's.</summary>
-    /// <exception cref="XdpException">The kernel refused it, or the object is of another build; the message says which rule or right is
-    /// missing.</exception>
+    /// <summary>Loads the filter. Each variant takes about 30 ms, nearly all of it in the verifier.</summary>
+    /// <exception cref="XdpException">
+    /// The kernel rejected the filter, or the object is from another build. The message names the failed check or missing permission.
+    /// </exception>
     public static XdpFilter Load(FilterObject filter, IReadOnlyCollection<ProgramVariant> variants, FilterSizes sizes) =>
         Load(filter, new LoadRequest { Variants = variants, Sizes = sizes });
 
@@ -117,7 +121,7 @@ public sealed class XdpFilter : IDisposable
         }
     }
 
-    /// <summary>Swaps own addresses, limits, identity and marks, all at once. Takes some milliseconds.</summary>
+    /// <summary>Atomically replaces the node's addresses, rate limits, identity and marks. Takes a few milliseconds.</summary>
     public void SetPolicy(FilterPolicy policy)
     {
         _quarantineCpus = policy.QuarantineCpus;
@@ -131,7 +135,7 @@ public sealed class XdpFilter : IDisposable
 
     public void SetPorts(PortRoles roles) => _ports.Replace(roles);
 
-    /// <summary>Lets all packets of these pools pass in mode enforce too, except those of banned senders.</summary>
+    /// <summary>Passes all packets of these pools even in enforce mode, except those from banned senders.</summary>
     internal void SparePools(IEnumerable<PoolId> pools) => _config.SetSpared(pools);
 
     /// <summary>
@@ -153,11 +157,11 @@ public sealed class XdpFilter : IDisposable
         }
     }
 
-    /// <summary>Replaces all peers at once. Takes some milliseconds, and for 100,000 peers some ten.</summary>
-    /// <exception cref="XdpException">They do not fit; the table in use stays.</exception>
+    /// <summary>Atomically replaces all peers. Takes a few milliseconds, or tens of milliseconds for 100,000 peers.</summary>
+    /// <exception cref="XdpException">The peers do not fit. The active table is unchanged.</exception>
     public PeerTableFill SetPeers(IEnumerable<Peer> peers) => _peers.Replace(peers, IsLive);
 
-    /// <summary>The agent's sign of life.</summary>
+    /// <summary>Sends the agent's heartbeat to the filter.</summary>
     public void Beat()
     {
         var errno = Bpf.TryTestRun(_loaded.Programs[ProgramNames.Beat], [], 0, out _, out _);
@@ -171,21 +175,24 @@ public sealed class XdpFilter : IDisposable
     public IReadOnlyList<CounterCell> Counters() => _counters.Read();
 
     /// <summary>
-    /// Part of the strangers' buckets that were charged in the second before the last <see cref="Beat"/>, 0 to 1. Near 1, sources
-    /// share buckets, as they do when they are forged at random: then it is the limit of the whole class that protects.
+    /// Returns the fraction, 0 to 1, of unknown senders' buckets that were charged in the second before the last <see cref="Beat"/>. Near
+    /// 1, senders share buckets, as in a flood from spoofed addresses, and only the group's shared rate limit protects the node.
     /// </summary>
     public double BucketPressure() => _sources.Pressure((uint)_config.Heartbeat);
 
-    /// <summary>Sampled drops since the last call, at most so many; the rest waits.</summary>
+    /// <summary>Returns up to the given number of drop samples. The remaining samples stay queued for the next call.</summary>
     public IReadOnlyList<DropSample> Samples(int most) => _events.Drain(most);
 
-    /// <summary>Instructions that the verifier walked through, each as often as it met it; 0 before Linux 5.16.</summary>
+    /// <summary>Returns the number of instructions that the verifier processed, including repeats; 0 before Linux 5.16.</summary>
     public uint VerifiedInstructions(ProgramVariant variant) => Bpf.ProgramFactsOf(Program(variant)).Verified;
 
     internal FileDescriptor Program(ProgramVariant variant) =>
         _later.Prepend(_loaded).First(loaded => loaded.Programs.ContainsKey(ProgramNames.ForVariant(variant))).Program(variant);
 
-    /// <summary>Loads another variant over the same tables, unless it is loaded: verifying one takes longer than all the rest.</summary>
+    /// <summary>
+    /// Returns a variant's program, and loads it with the same tables on first use. Loading is deferred because verification is by far the
+    /// slowest step.
+    /// </summary>
     internal FileDescriptor Ensure(ProgramVariant variant)
     {
         if (!_later.Prepend(_loaded).Any(loaded => loaded.Programs.ContainsKey(ProgramNames.ForVariant(variant))))
@@ -197,7 +204,7 @@ public sealed class XdpFilter : IDisposable
     }
 
     /// <summary>
-    /// A program over the same tables with its own successor and quarantine, for one interface whose slot is followed.
+    /// Loads a program for one interface whose slot is followed. It shares the tables, but has its own next-program and quarantine maps.
     /// </summary>
     internal LoadedFilter LoadBeside(ProgramVariant variant)
     {
@@ -213,8 +220,8 @@ public sealed class XdpFilter : IDisposable
     }
 
     /// <summary>
-    /// Judges one frame as if it had come in (BPF_PROG_TEST_RUN): counters and buckets count it. Returns XDP_* (or TC_ACT_*
-    /// for <see cref="ProgramVariant.Tcx"/>).
+    /// Runs the filter on one frame with BPF_PROG_TEST_RUN, which updates counters and buckets. Returns XDP_* (or TC_ACT_* for
+    /// <see cref="ProgramVariant.Tcx"/>).
     /// </summary>
     internal uint Run(ProgramVariant variant, ReadOnlySpan<byte> frame)
     {

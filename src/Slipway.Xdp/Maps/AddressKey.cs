@@ -28,15 +28,15 @@ internal readonly record struct AddressKey(UInt128 Bits)
         return new AddressKey(BinaryPrimitives.ReadUInt128BigEndian(bytes));
     }
 
-    /// <summary>The prefix' length among 128 bits.</summary>
+    /// <summary>Returns the prefix length in the 128-bit address space.</summary>
     public static int LengthOf(IPNetwork network) =>
         network.PrefixLength + (network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? MappedPrefix : 0);
 
-    /// <summary>The address with all bits behind <paramref name="length"/> cleared.</summary>
+    /// <summary>Returns the address with all bits after the first <paramref name="length"/> cleared.</summary>
     public AddressKey Masked(int length) => length == 0 ? default : new AddressKey(Bits & (UInt128.MaxValue << (128 - length)));
 
     /// <summary>
-    /// By all bits and a seed of the process: an attacker who spoofs addresses could give all of them the same UInt128 hash.
+    /// Hashes all bits with a per-process seed. With UInt128's own hash, an attacker could spoof addresses that all collide.
     /// </summary>
     public override int GetHashCode() => HashCode.Combine((uint)Bits, (uint)(Bits >> 32), (uint)(Bits >> 64), (uint)(Bits >> 96));
 

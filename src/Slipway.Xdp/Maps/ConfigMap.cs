@@ -6,7 +6,7 @@ using Slipway.Xdp.Limits;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>The program's configuration in our memory: words that it reads while packets pass. Not for several threads at once.</summary>
+/// <summary>The filter's config map, mapped into this process. The program reads it while processing packets. Not thread-safe.</summary>
 internal sealed unsafe class ConfigMap : IDisposable
 {
     private readonly MappedMemory _memory;
@@ -45,7 +45,7 @@ internal sealed unsafe class ConfigMap : IDisposable
 
     public PeerHash Hash => new(Layout->Salt[0], Layout->Salt[1]);
 
-    /// <summary>In kernel ticks, as <see cref="KernelTicks"/>; 0: an agent's silence changes nothing.</summary>
+    /// <summary>The heartbeat timeout in kernel ticks (see <see cref="KernelTicks"/>); 0 disables the timeout.</summary>
     public ulong HeartbeatTicks
     {
         get => Volatile.Read(ref Layout->HeartbeatTicks);
@@ -59,17 +59,17 @@ internal sealed unsafe class ConfigMap : IDisposable
         set => Volatile.Write(ref Layout->Heartbeat, value);
     }
 
-    /// <summary>One drop in this many goes to the ring; a power of two, or 0 for none.</summary>
+    /// <summary>One in this many dropped packets is copied to the ring buffer. A power of two, or 0 to disable sampling.</summary>
     public ulong Sample
     {
         get => Volatile.Read(ref Layout->Sample);
         set => Volatile.Write(ref Layout->Sample, value);
     }
 
-    /// <summary>SLW_LAST of the last packet, where the program was loaded to leave it.</summary>
+    /// <summary>SLW_LAST of the last packet. Written only by programs that were loaded with tracing.</summary>
     public ulong Last => Volatile.Read(ref Layout->Last);
 
-    /// <summary>Counts the replacements of the peers, over all agents that used these maps; for people and metrics.</summary>
+    /// <summary>Counts peer table replacements across all agents that used these maps. Used only for status and metrics.</summary>
     public ulong PeersGeneration
     {
         get => Volatile.Read(ref Layout->PeersGeneration);
@@ -78,25 +78,29 @@ internal sealed unsafe class ConfigMap : IDisposable
 
     public ulong Generation => ActivePolicy->Generation;
 
-    /// <summary>Whether somebody has set this configuration up: only then is the salt there.</summary>
+    /// <summary>Whether the config has been initialized with a salt.</summary>
     public bool IsBegun => Layout->Salt[1] != 0;
 
     private ConfigLayout* Layout => (ConfigLayout*)_memory.Pointer;
 
     private PolicyLayout* ActivePolicy => (Volatile.Read(ref Layout->Active) & 1) == 0 ? &Layout->Bank0 : &Layout->Bank1;
 
-    /// <summary>Once, before the first packet: the salt must never change while sources have buckets.</summary>
+    /// <summary>
+    /// Initializes the config. Call this once, before the first packet, because the salt must not change while senders have buckets.
+    /// </summary>
     public void Begin(ulong salt, ulong factor, uint sourceBuckets)
     {
         Layout->Salt[0] = salt;
         Layout->SourceMask = sourceBuckets - 1;
         Layout->CreditShift = (ulong)CreditShift(PossibleCpus.Count);
-        // Odd, so that the multiplication loses nothing; written last, since it says that all is there.
+        // The factor is odd so that the multiplication loses no bits. It is written last because it marks the config as initialized.
         Volatile.Write(ref Layout->Salt[1], factor | 1);
     }
 
-    /// <summary>Swaps the policy whole.</summary>
-    /// <param name="wait">Takes some milliseconds, so that the bank which was left is free for the next.</param>
+    /// <summary>Replaces the policy atomically.</summary>
+    /// <param name="wait">
+    /// True to wait a few milliseconds until no packet reads the old bank, so that the next call can overwrite it.
+    /// </param>
     public void SetPolicy(FilterPolicy policy, bool wait)
     {
         var next = (Volatile.Read(ref Layout->Active) & 1) ^ 1;
@@ -128,6 +132,6 @@ internal sealed unsafe class ConfigMap : IDisposable
 
     public void Dispose() => _memory.Dispose();
 
-    /// <summary>Credits of all CPUs together are an eighth of a burst.</summary>
+    /// <summary>Returns the shift that limits the credits of all CPUs together to an eighth of a burst.</summary>
     internal static int CreditShift(int cpus) => 3 + BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)cpus));
 }

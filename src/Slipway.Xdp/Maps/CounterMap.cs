@@ -6,7 +6,7 @@ using Slipway.Xdp.Layout;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>Reads the counters: a copy for each CPU, added up here so that the program never has to share a cache line.</summary>
+/// <summary>Reads and sums the per-CPU counters. They are per CPU so that the program never shares a cache line.</summary>
 internal sealed unsafe class CounterMap(FileDescriptor map)
 {
     private const int ReasonCount = 40;
@@ -15,14 +15,14 @@ internal sealed unsafe class CounterMap(FileDescriptor map)
     private const int Done = 0;
     private const int WouldHaveDone = 1;
 
-    /// <summary>All cells that are not zero, since the maps were made.</summary>
+    /// <summary>Returns all nonzero counters, accumulated since the maps were created.</summary>
     public IReadOnlyList<CounterCell> Read() => [.. Entry(Done, would: false), .. Entry(WouldHaveDone, would: true)];
 
     private List<CounterCell> Entry(int entry, bool would)
     {
         Span<byte> key = stackalloc byte[sizeof(int)];
         BinaryPrimitives.WriteInt32LittleEndian(key, entry);
-        // 30 KB a CPU, several times a second: on a machine with a hundred CPUs no work for the garbage collector.
+        // Use unmanaged memory to spare the garbage collector: this reads 30 KB per CPU several times a second.
         using var memory = MappedMemory.Anonymous((long)ValueBytes * PossibleCpus.Count);
         var bytes = new Span<byte>(memory.Pointer, ValueBytes * PossibleCpus.Count);
         var errno = Bpf.TryLookup(map, key, bytes);

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>One dropped packet of many, as the program saw it (struct slw_event in bpf/solana_xdp.h).</summary>
+/// <summary>A sampled dropped packet (struct slw_event in bpf/solana_xdp.h).</summary>
 /// <param name="Ticks">The kernel's tick at that moment, see <see cref="Interop.KernelTicks"/>.</param>
 /// <param name="Interface">Index of the interface.</param>
 /// <param name="SourcePort">0 where there is none.</param>

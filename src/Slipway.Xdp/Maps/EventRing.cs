@@ -5,8 +5,8 @@ using Slipway.Xdp.Layout;
 namespace Slipway.Xdp.Maps;
 
 /// <summary>
-/// Takes samples out of the ring buffer: one page with our position, one with the kernel's, then the data twice in a row, so
-/// that no record is broken at the end (kernel: Documentation/bpf/ringbuf.rst). One reader at a time.
+/// Reads samples from the BPF ring buffer. Its layout is a consumer page, a producer page, then the data mapped twice so that no record
+/// wraps around (kernel: Documentation/bpf/ringbuf.rst). Supports one reader at a time.
 /// </summary>
 internal sealed unsafe class EventRing : IDisposable
 {
@@ -27,7 +27,7 @@ internal sealed unsafe class EventRing : IDisposable
         _producer = MappedMemory.Map(map, Environment.SystemPageSize, writable: false, Environment.SystemPageSize);
     }
 
-    /// <summary>Reads samples since the last call, up to the limit; the rest waits.</summary>
+    /// <summary>Reads up to the given number of new samples. The remaining samples stay queued.</summary>
     public IReadOnlyList<DropSample> Drain(int most)
     {
         var position = Volatile.Read(ref *(ulong*)_consumer.Pointer);
@@ -37,7 +37,7 @@ internal sealed unsafe class EventRing : IDisposable
         }
 
         var taken = new List<DropSample>();
-        // Only while there is something to read: the kernel counts the data twice as our memory, as often as it is mapped.
+        // Map the data only while reading, because the kernel counts both copies toward the process's memory.
         using var data = MappedMemory.Map(_map, 2L * _size, writable: false, 2L * Environment.SystemPageSize);
         while (taken.Count < most && position < Volatile.Read(ref *(ulong*)_producer.Pointer))
         {

@@ -4,25 +4,28 @@ using Slipway.Xdp.Reference;
 namespace Slipway.Xdp.Maps;
 
 /// <summary>
-/// The program's hash of a source (bpf/README.md, "The hash"). The salt is random a boot, so that nobody can aim at a set.
+/// The program's hash of a source address (bpf/README.md, "The hash"). The salt is random for each boot, so an attacker cannot target a
+/// specific set.
 /// </summary>
 internal readonly record struct PeerHash(ulong Salt, ulong Factor)
 {
     private const int Candidates = 32;
 
-    /// <summary>A block of addresses that follow each other, and the sets of a table that they fill by half.</summary>
+    /// <summary>The size of a test block of consecutive addresses, and the number of sets in a table that it half fills.</summary>
     private const uint Neighbours = 4096,
         Sets = 1024;
 
-    /// <summary>A block that fills the default table by half, and how many of its addresses may find their set full.</summary>
+    /// <summary>
+    /// The size of a test block that half fills the default table, that table's sets, and how many addresses may overflow their set.
+    /// </summary>
     private const uint LargeBlock = 1 << 17,
         LargeSets = 1 << 15,
         MaxOverflow = 256;
 
     /// <summary>
-    /// Draws several factors, and keeps the one that spreads neighbouring addresses best. One multiplication lays them on a lattice, and
-    /// one random factor in ten crowds them so much that each packet costs up to three times as much. A second multiplication would
-    /// slow every packet down; this costs five bits of the secret.
+    /// Generates several random factors and keeps the one that spreads consecutive addresses best. A single multiplication maps them onto a
+    /// lattice, and one random factor in ten clusters them enough to make each packet up to three times as expensive. A second
+    /// multiplication would slow every packet; selecting a factor costs only five bits of the secret.
     /// </summary>
     public static PeerHash Draw(Func<ulong> random)
     {
@@ -32,7 +35,7 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
             .Select(_ => new PeerHash(salt, random() | 1))
             .OrderBy(hash => hash.CountCollisions())
             .ToList();
-        // A factor that spreads a small block well can still crowd a large one so much that it does not fit.
+        // A factor that spreads a small block well can still make a large block overflow the table.
         return ranked.FirstOrDefault(hash => hash.CountOverflow() <= MaxOverflow, ranked[0]);
     }
 
@@ -47,7 +50,9 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
         return Fold(Fold(near ^ BinaryPrimitives.ReverseEndianness((ulong)address.Bits)));
     }
 
-    /// <summary>Neighbours that find their first way in the table of peers taken, or the place of their credit.</summary>
+    /// <summary>
+    /// Counts the consecutive addresses that collide in their first-choice way of the peer table or in their credit slot.
+    /// </summary>
     private int CountCollisions()
     {
         Span<bool> ways = stackalloc bool[(int)Sets * PeerImage.Ways];
@@ -70,7 +75,7 @@ internal readonly record struct PeerHash(ulong Salt, ulong Factor)
         }
     }
 
-    /// <summary>Addresses of the large block that find their set full.</summary>
+    /// <summary>Counts the addresses of the large block that overflow their set.</summary>
     private int CountOverflow()
     {
         Span<byte> filled = stackalloc byte[(int)LargeSets];

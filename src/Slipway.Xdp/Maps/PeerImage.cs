@@ -10,13 +10,15 @@ internal sealed class PeerImage
     public const int Ways = 8;
     public const int HintWords = 1024;
 
-    /// <summary>Peers a set on average; with it, hardly one in a hundred peers finds its set full.</summary>
+    /// <summary>The target average number of peers per set. At this load, at most about 1% of peers overflow their set.</summary>
     private const int Load = 3;
 
     /// <summary>SLW_PEER_WAY_SHIFT: the highest bits of a hash choose the way that is tried first.</summary>
     public const int WayShift = 61;
 
-    /// <summary>SLW_META_DISPLACED: without it, a search ends at its first way.</summary>
+    /// <summary>
+    /// SLW_META_DISPLACED: marks a way whose first-choice peer was stored elsewhere. Without this flag, a lookup stops at the first way.
+    /// </summary>
     private const ulong Displaced = 1 << 29;
 
     /// <summary>SLW_PEER_META_MASK.</summary>
@@ -33,18 +35,21 @@ internal sealed class PeerImage
 
     public int SetsLog2 { get; }
 
-    /// <summary>Set by set, way by way.</summary>
+    /// <summary>The table's slots, ordered by set and then by way.</summary>
     public ulong[] Slots { get; }
 
     public List<(AddressKey Address, uint Meta)> Overflow { get; } = [];
 
     public List<(AddressKey Network, int Length, uint Meta)> Prefixes { get; } = [];
 
-    /// <summary>First the words of IPv4, then those of IPv6: a bit for each first 16 (folded 32) bits that a prefix touches.</summary>
+    /// <summary>
+    /// Bitmaps, first for IPv4 and then for IPv6, of the address ranges that contain a prefix rule. The index is the first 16 address bits,
+    /// or for IPv6 the first 32 bits folded to 16.
+    /// </summary>
     public ulong[] Hints { get; } = new ulong[2 * HintWords];
 
-    /// <summary>Builds the smallest table that holds the plan well.</summary>
-    /// <exception cref="XdpException">No table of this capacity holds it; nothing was written.</exception>
+    /// <summary>Builds the smallest table that holds the plan at the target load.</summary>
+    /// <exception cref="XdpException">The plan exceeds the given capacity. Nothing was written.</exception>
     public static PeerImage Build(PeerPlan plan, PeerHash hash, int mostSets, int mostOverflow, int mostPrefixes)
     {
         if (plan.Prefixes.Count > mostPrefixes)
@@ -82,7 +87,7 @@ internal sealed class PeerImage
         var numbers = NumberReserves(plan, hash);
         foreach (var (address, peer) in plan.Singles)
         {
-            // The program spares peers the check for a source that cannot exist, so none may have one.
+            // The program skips the martian check for listed peers, so do not list a peer with a martian address.
             if (peer.Class > PeerClass.Staked || !IsMartian(address))
             {
                 Place(hash.Compute(address), address, MetaOf(peer, address, SingleLength));
@@ -100,8 +105,8 @@ internal sealed class PeerImage
     }
 
     /// <summary>
-    /// Gives each address or network with a part a reserve of its own, while there are any. Each takes the first free one from its hash on,
-    /// and the largest choose first: so a stakeholder rarely gets another's used reserve when others come or go.
+    /// Assigns a reserve to each address or network that has a share, until none is left. Peers with the largest shares go first and take
+    /// the first free index from their hash. A staked peer therefore rarely inherits another's depleted reserve when the peer list changes.
     /// </summary>
     private static Dictionary<(AddressKey, int), int> NumberReserves(PeerPlan plan, PeerHash hash)
     {
@@ -150,7 +155,7 @@ internal sealed class PeerImage
 
     private void Hint(AddressKey network, int length)
     {
-        // Both families: 16 bits of index; a shorter rule touches several of them, IPv6 below /32 all.
+        // The index has 16 bits for both families. A short prefix covers several indexes, and an IPv6 prefix shorter than /32 covers all.
         var ipv4 = length >= 96 && network.IsIpv4;
         var offset = ipv4 ? 0 : HintWords;
         var bits =

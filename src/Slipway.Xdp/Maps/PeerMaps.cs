@@ -8,7 +8,7 @@ using Slipway.Xdp.Loading;
 namespace Slipway.Xdp.Maps;
 
 /// <summary>
-/// The tables of peers: the one that is not in use is filled, then one word switches all (bpf/README.md, "How the loader writes").
+/// The double-buffered peer tables. The inactive bank is filled, then one write activates it (bpf/README.md, "How the loader writes").
 /// </summary>
 internal sealed unsafe class PeerMaps : IDisposable
 {
@@ -40,8 +40,8 @@ internal sealed unsafe class PeerMaps : IDisposable
     }
 
     /// <summary>Replaces all peers at once.</summary>
-    /// <param name="wait">Until no packet reads the table that was left.</param>
-    /// <exception cref="XdpException">There are too many, or one is not fit to be listed; the table in use stays.</exception>
+    /// <param name="wait">True to wait until no packet reads the old table.</param>
+    /// <exception cref="XdpException">There are too many peers, or a peer is invalid. The active table is unchanged.</exception>
     public PeerTableFill Replace(IEnumerable<Peer> peers, bool wait)
     {
         var plan = PeerPlan.Create(peers);
@@ -91,7 +91,7 @@ internal sealed unsafe class PeerMaps : IDisposable
     }
 
     /// <summary>
-    /// Mapped for as long as it takes: the kernel counts all pages of a mapping as our memory, and the whole table is 4 MB.
+    /// Copies the sets into a bank. The 4 MB table is mapped only for the copy, because mapped pages count toward the process's memory.
     /// </summary>
     private void FillSets(int bank, PeerImage image)
     {
@@ -118,7 +118,7 @@ internal sealed unsafe class PeerMaps : IDisposable
         }
     }
 
-    /// <summary>Deleting while walking starts the walk anew, so the keys are gathered first.</summary>
+    /// <summary>Deletes a bank's keys. They are collected first, because deleting a key restarts the map iteration.</summary>
     private static void DeleteKeys(FileDescriptor map, int keyBytes, int bankAt, int bank)
     {
         var keys = new List<byte[]>();
@@ -139,9 +139,9 @@ internal sealed unsafe class PeerMaps : IDisposable
 }
 
 /// <summary>How full the peer table is.</summary>
-/// <param name="Peers">Addresses listed by themselves.</param>
-/// <param name="Overflow">Those of them that found their set full: a hash lookup each.</param>
-/// <param name="Prefixes">Networks.</param>
-/// <param name="Capacity">Slots of the largest table there is room for.</param>
-/// <param name="Generation">Counts the replacements.</param>
+/// <param name="Peers">The number of individually listed addresses.</param>
+/// <param name="Overflow">How many of those addresses overflowed their set. Each costs an extra hash map lookup.</param>
+/// <param name="Prefixes">The number of prefix rules.</param>
+/// <param name="Capacity">The number of slots in the largest possible table.</param>
+/// <param name="Generation">How many times the table has been replaced.</param>
 public sealed record PeerTableFill(int Peers, int Overflow, int Prefixes, int Capacity, ulong Generation);

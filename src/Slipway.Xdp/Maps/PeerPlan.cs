@@ -2,7 +2,7 @@ using Slipway.Xdp.Failures;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>A list of peers made free of contradictions: one word an address, one a network.</summary>
+/// <summary>A list of peers with conflicts resolved, so that each address and each network has one entry.</summary>
 internal sealed class PeerPlan
 {
     private PeerPlan(IReadOnlyDictionary<AddressKey, Peer> singles, IReadOnlyDictionary<(AddressKey Network, int Length), Peer> prefixes)
@@ -40,8 +40,8 @@ internal sealed class PeerPlan
     }
 
     /// <summary>
-    /// The program asks for prefixes only where no single address is found, so that an address which is listed as something else
-    /// would lose the shelter of an operator's or node's network.
+    /// Applies the class of operator and node networks to the individually listed addresses inside them. The program checks prefixes only
+    /// for unlisted addresses, so those addresses would otherwise lose their exemption.
     /// </summary>
     private static void Shield(Dictionary<AddressKey, Peer> singles, Dictionary<(AddressKey Network, int Length), Peer> prefixes)
     {
@@ -53,7 +53,7 @@ internal sealed class PeerPlan
             {
                 if (shelters.TryGetValue((address.Masked(length), length), out var shelter))
                 {
-                    // The network has one reserve. With a copy for each address in it, their sum would have no bound.
+                    // Do not copy the network's reserve to each address, or the total of all reserves would be unbounded.
                     singles[address] = PeerRanks.Stronger(singles[address], shelter with { Part = 0 });
                 }
             }

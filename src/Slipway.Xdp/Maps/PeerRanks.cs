@@ -1,6 +1,8 @@
 namespace Slipway.Xdp.Maps;
 
-/// <summary>Which of several words about one address counts: the one that can do least harm by being right.</summary>
+/// <summary>
+/// Decides which entry wins when an address is listed with several classes. Operator and node entries rank highest, above bans.
+/// </summary>
 internal static class PeerRanks
 {
     public static int RankOf(PeerClass peerClass) =>
@@ -15,7 +17,10 @@ internal static class PeerRanks
             _ => 0,
         };
 
-    /// <summary>An operator's or a node's address keeps its stake, since it is a peer on the validator's UDP ports.</summary>
+    /// <summary>
+    /// Merges two entries for one address. An operator or node address keeps its stake, because it is treated as a peer on the validator's
+    /// UDP ports.
+    /// </summary>
     public static Peer Stronger(Peer left, Peer right)
     {
         var stronger = RankOf(right.Class) > RankOf(left.Class) ? right : left;

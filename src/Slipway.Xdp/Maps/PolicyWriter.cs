@@ -7,7 +7,7 @@ using Slipway.Xdp.Limits;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>Writes a policy in the program's own layout. Refuses what does not fit before anything is written.</summary>
+/// <summary>Converts a policy to the program's memory layout. Invalid values are rejected before anything is written to the map.</summary>
 internal static unsafe class PolicyWriter
 {
     private const ulong MarkMetadata = 1;
@@ -86,7 +86,7 @@ internal static unsafe class PolicyWriter
     {
         Require(cpus.Count <= PolicyLayout.QuarantineCpus, $"quarantine supports at most {PolicyLayout.QuarantineCpus} CPUs");
         layout.QuarantineCpuCount = (ulong)cpus.Count;
-        // The program takes one of all entries, whatever the count.
+        // Fill every entry, because the program picks any of them regardless of the CPU count.
         for (var i = 0; i < PolicyLayout.QuarantineCpus && cpus.Count > 0; i++)
         {
             layout.QuarantineCpu[i] = (uint)cpus[i % cpus.Count];

@@ -4,8 +4,8 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Xdp.Maps;
 
 /// <summary>
-/// Which local port has which role: a byte a port and protocol, each by itself, in the order of the ports as a little-endian machine
-/// reads them from a packet (struct slw_ports).
+/// The port table (struct slw_ports), with one role byte per port and protocol. It is indexed by the byte-swapped port number, as a
+/// little-endian CPU reads it from a packet.
 /// </summary>
 internal sealed unsafe class PortMap(FileDescriptor map) : IDisposable
 {
@@ -13,7 +13,7 @@ internal sealed unsafe class PortMap(FileDescriptor map) : IDisposable
 
     private readonly MappedMemory _memory = MappedMemory.Map(map, 2 * Ports);
 
-    /// <summary>Ports that are not named lose their role. A packet sees each port's old role or its new one.</summary>
+    /// <summary>Replaces all roles; unlisted ports lose theirs. Each port is updated atomically, but the table as a whole is not.</summary>
     public void Replace(PortRoles roles)
     {
         Write(_memory.Pointer, roles.Udp);

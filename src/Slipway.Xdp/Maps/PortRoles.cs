@@ -2,14 +2,14 @@ using Slipway.Xdp.Status;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>The roles of local ports, by protocol. A port that is not named is not guarded.</summary>
+/// <summary>The roles of local ports, by protocol. Unlisted ports are not filtered.</summary>
 public sealed record PortRoles
 {
     public IReadOnlyDictionary<ushort, PortRole> Udp { get; init; } = new Dictionary<ushort, PortRole>();
 
     public IReadOnlyDictionary<ushort, PortRole> Tcp { get; init; } = new Dictionary<ushort, PortRole>();
 
-    /// <summary>Ranges by port; of ranges that overlap the first counts.</summary>
+    /// <summary>Expands port ranges into roles by port. Where ranges overlap, the first one wins.</summary>
     public static PortRoles Create(IEnumerable<PortStatus> ranges)
     {
         ArgumentNullException.ThrowIfNull(ranges);
@@ -17,7 +17,10 @@ public sealed record PortRoles
         return new PortRoles { Udp = Expand(byProtocol[true]), Tcp = Expand(byProtocol[false]) };
     }
 
-    /// <summary>The ranges may come from a file that a node sent: clamps them, and skips taken ports in bulk.</summary>
+    /// <summary>
+    /// Expands the ranges of one protocol. They may come from an untrusted node, so they are clamped and assigned ports are skipped in
+    /// bulk.
+    /// </summary>
     private static Dictionary<ushort, PortRole> Expand(IEnumerable<PortStatus> ranges)
     {
         var roles = new Dictionary<ushort, PortRole>();

@@ -2,15 +2,15 @@ using Slipway.Xdp.Interop;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>The buckets of sources, of which the first half is the strangers' (bpf/README.md, Limits).</summary>
-/// <param name="buckets">How many one half has.</param>
+/// <summary>The per-source token buckets. The first half belongs to unknown senders (bpf/README.md, Limits).</summary>
+/// <param name="buckets">The number of buckets in each half.</param>
 internal sealed unsafe class SourceMap(FileDescriptor map, uint buckets)
 {
-    /// <summary>A secret salt chose a source's bucket, so that any part speaks for the whole: 32 KiB are enough.</summary>
+    /// <summary>The number of buckets to sample (32 KiB). A secret salt spreads sources evenly, so any subset is representative.</summary>
     private const uint Sampled = 4096;
 
-    /// <summary>Part of the strangers' buckets that were charged in the last second, 0 to 1.</summary>
-    /// <param name="tick">The kernel's tick now, or some moments ago.</param>
+    /// <summary>Returns the fraction, 0 to 1, of unknown senders' buckets that were charged in the last second.</summary>
+    /// <param name="tick">The current or a recent kernel tick.</param>
     public double Pressure(uint tick)
     {
         var looked = Math.Min(buckets, Sampled);
@@ -20,7 +20,7 @@ internal sealed unsafe class SourceMap(FileDescriptor map, uint buckets)
         for (var at = 0; at < looked; at++)
         {
             var bucket = Volatile.Read(ref words[at]);
-            // Stamps may be younger than the tick that we were told; zero was never charged.
+            // Compare as signed, because a bucket's timestamp may be newer than the given tick. A zero bucket was never charged.
             if (bucket != 0 && unchecked((int)(tick - (uint)bucket)) < KernelTicks.PerSecond)
             {
                 charged++;

@@ -22,12 +22,12 @@ internal static unsafe class Ethtool
     private const int TextLength = 32;
 
     /// <summary>
-    /// Room for the names of 65,000 counters. The kernel writes as many as the driver has at that moment, a few for each queue, whatever
-    /// the buffer's size. Pages that it does not reach cost no memory.
+    /// The buffer size, enough for 65,000 counter names. The kernel writes all of the driver's counters, several per queue, regardless of
+    /// the buffer size. Untouched pages use no memory.
     /// </summary>
     private const nuint CounterRoom = 2 << 20;
 
-    /// <summary>Empty texts where the driver does not say.</summary>
+    /// <summary>Returns the driver name and bus address. Each is empty if the driver does not report it.</summary>
     public static (string Driver, string Bus) DriverOf(string nic)
     {
         var info = stackalloc byte[DriverInfoLength];
@@ -85,7 +85,7 @@ internal static unsafe class Ethtool
         var size = rings[ReceiveRing];
         rings[ReceiveRing] = size / 2;
         var halved = TryCall(nic, SetRings, rings);
-        // Also after a failure, since some of the queues may have shrunk.
+        // Restore the size even after a failure, because some queues may have shrunk.
         rings[ReceiveRing] = size;
         var restored = TryCall(nic, SetRings, rings);
         return halved != 0 ? halved : restored;

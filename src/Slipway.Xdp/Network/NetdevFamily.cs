@@ -47,7 +47,7 @@ internal static class NetdevFamily
             features[index] = value;
         });
 
-        // A list that changed while it was read lacks at most the newest interface, which the next look has.
+        // Accept an interrupted dump. It lacks at most the newest interface, which the next call returns.
         return errno is 0 or Errno.Again ? features : throw XdpException.FromErrno(errno, "asking what the drivers can do with XDP");
     }
 

@@ -1,9 +1,9 @@
 namespace Slipway.Xdp.Network;
 
-/// <summary>A network interface as it is now: what attaching is decided on, and what an operator reads.</summary>
+/// <summary>A snapshot of a network interface, used for attach decisions and status output.</summary>
 public sealed record Nic
 {
-    /// <summary>The kernel's number; given to another interface after this one is gone.</summary>
+    /// <summary>The interface index. The kernel may reuse it after this interface is deleted.</summary>
     public required int Index { get; init; }
 
     public required string Name { get; init; }
@@ -11,10 +11,10 @@ public sealed record Nic
     /// <summary>The MAC address in use, six bytes as <c>02:00:5e:10:00:01</c>; empty where there is none.</summary>
     public required string Mac { get; init; }
 
-    /// <summary>The MAC address that the hardware came with; equal to <see cref="Mac"/> where the driver tells none.</summary>
+    /// <summary>The permanent hardware MAC address; equal to <see cref="Mac"/> if the driver reports none.</summary>
     public required string PermanentMac { get; init; }
 
-    /// <summary>Octets of payload of a frame.</summary>
+    /// <summary>The maximum frame payload in bytes.</summary>
     public required int Mtu { get; init; }
 
     public required bool Up { get; init; }
@@ -22,13 +22,13 @@ public sealed record Nic
     /// <summary>The kind of virtual interface (veth, bond, vlan, ...); empty for hardware.</summary>
     public required string Kind { get; init; }
 
-    /// <summary>The kernel module that drives it, as ethtool says; empty when it does not say.</summary>
+    /// <summary>The driver name that ethtool reports; empty if unknown.</summary>
     public required string Driver { get; init; }
 
-    /// <summary>Where the device sits (a PCI address); empty for virtual ones.</summary>
+    /// <summary>The device's bus address, such as a PCI address; empty for virtual interfaces.</summary>
     public required string Bus { get; init; }
 
-    /// <summary>The bond or bridge that it belongs to, 0 for none.</summary>
+    /// <summary>The interface index of the bond or bridge that this interface belongs to; 0 for none.</summary>
     public required int Master { get; init; }
 
     public required XdpAttachMode XdpMode { get; init; }
@@ -39,7 +39,7 @@ public sealed record Nic
     /// <summary>Id of the program in generic mode, 0 for none.</summary>
     public required uint GenericProgram { get; init; }
 
-    /// <summary>Null where the kernel is older than 6.3 and cannot say.</summary>
+    /// <summary>The driver's XDP features; null before Linux 6.3, which does not report them.</summary>
     public required XdpFeatures? Features { get; init; }
 
     public required NicTraffic Traffic { get; init; }
@@ -48,8 +48,8 @@ public sealed record Nic
     public uint Program => DriverProgram != 0 ? DriverProgram : GenericProgram;
 
     /// <summary>
-    /// A name that stays with the device when it is renamed or gets another number: MAC, driver and bus. Letters, digits and
-    /// hyphens only, since bpffs takes no dots.
+    /// An identifier that survives renaming and index changes, built from the MAC, driver and bus. It has only letters, digits and hyphens,
+    /// because bpffs does not allow dots.
     /// </summary>
     public string Key
     {

@@ -1,8 +1,6 @@
 namespace Slipway.Xdp.Network;
 
-/// <summary>
-/// An interface's counters since its creation (rtnl_link_stats64). Packets that XDP dropped are not in it on every driver.
-/// </summary>
+/// <summary>An interface's counters since its creation (rtnl_link_stats64). Not every driver includes packets that XDP dropped.</summary>
 public sealed record NicTraffic
 {
     public required ulong RxPackets { get; init; }
@@ -21,6 +19,6 @@ public sealed record NicTraffic
 
     public required ulong TxDropped { get; init; }
 
-    /// <summary>Lost before any program ran: the ring was full.</summary>
+    /// <summary>Packets lost because the receive ring was full, before any program ran.</summary>
     public required ulong RxMissed { get; init; }
 }

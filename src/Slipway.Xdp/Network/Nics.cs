@@ -4,8 +4,8 @@ using Slipway.Xdp.Network.Netlink;
 namespace Slipway.Xdp.Network;
 
 /// <summary>
-/// Looks at the interfaces of the network namespace in which it was made. Not for several threads at once. A look takes some
-/// hundred microseconds and the kernel's lock of network configuration: once a second is fine, once a packet is not.
+/// Queries the interfaces of the network namespace in which it was created. Not thread-safe. A query takes a few hundred microseconds and
+/// holds the kernel's RTNL lock, so once per second is fine, but once per packet is not.
 /// </summary>
 public sealed class Nics : IDisposable
 {
@@ -22,26 +22,28 @@ public sealed class Nics : IDisposable
     /// <summary>The interface of that name, or null.</summary>
     public Nic? Find(string name) => List().FirstOrDefault(nic => nic.Name == name);
 
-    /// <summary>The interface of that number without its traffic, or null; however many others there are.</summary>
+    /// <summary>
+    /// Returns the interface with this index, without traffic counters, or null. Unlike a search by name, this does not list all links.
+    /// </summary>
     public Nic? Find(int index) => RouteLinks.Find(_route, index) is { } nic ? Complete(nic, NetdevFamily.List(_generic)) : null;
 
     /// <summary>
-    /// The program in the XDP slot of an interface, 0 for none, null when the interface is gone: some microseconds, and what the
-    /// kernel tells of a swap within a link only to those who ask.
+    /// Returns the id of the program in an interface's XDP slot, 0 for none, or null if the interface is gone. Takes a few microseconds.
+    /// Polling this is the only way to detect a program swap within a link.
     /// </summary>
     public uint? ProgramOf(int index) => RouteLinks.Find(_route, index)?.Program;
 
     /// <summary>The counters of one interface; null when it is gone.</summary>
     public NicTraffic? ReadTraffic(int index) => RouteLinks.Find(_route, index, withTraffic: true)?.Traffic;
 
-    /// <summary>The frames that found a receive ring of the interface full; null when it is gone.</summary>
+    /// <summary>Returns the number of frames lost to a full receive ring, or null if the interface is gone.</summary>
     internal ulong? ReadRingLoss(int index) =>
         RouteLinks.Find(_route, index, withTraffic: true) is { } nic
             ? RingLoss.Count(Ethtool.DriverOf(nic.Name).Driver, nic.Traffic, name => Ethtool.ReadCounter(nic.Name, name))
             : null;
 
-    /// <summary>All addresses, but for those of the loopback interface.</summary>
-    /// <exception cref="Failures.XdpException">They changed while they were listed, or netlink is not to be had.</exception>
+    /// <summary>Lists all addresses except those of the loopback interface.</summary>
+    /// <exception cref="Failures.XdpException">The addresses changed during the dump, or netlink is unavailable.</exception>
     public IReadOnlyList<IPAddress> Addresses() => RouteAddresses.List(_route);
 
     public void Dispose()

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Network;
 
-/// <summary>Counts the frames that found a NIC's receive ring full, where its driver counts them (read in Linux 6.12).</summary>
+/// <summary>Counts frames lost to a full receive ring, using the counter in which each driver reports them (as of Linux 6.12).</summary>
 internal static class RingLoss
 {
     /// <param name="link">The interface's standard counters.</param>
@@ -8,10 +8,10 @@ internal static class RingLoss
     public static ulong Count(string driver, NicTraffic link, Func<string, ulong> readCounter) =>
         driver switch
         {
-            // These also add it to the link's rx_dropped, but so does the kernel for each frame of an unknown protocol, such as LLDP.
+            // These drivers also add the loss to the link's rx_dropped, but that includes frames of unknown protocols, such as LLDP.
             "ice" => readCounter("rx_dropped"),
             "iavf" => readCounter("rx_discards"),
-            // Without pause frames each queue drops for itself, which these do not call missed (ixgbe_set_rx_drop_en, igb_setup_srrctl).
+            // Without pause frames, these drivers drop per queue and do not count that as missed (ixgbe_set_rx_drop_en, igb_setup_srrctl).
             "ixgbe" => link.RxMissed + readCounter("rx_no_dma_resources"),
             "igb" or "igc" => readCounter("rx_fifo_errors"),
             _ => link.RxMissed,

@@ -6,18 +6,18 @@ using Slipway.Xdp.Network.Netlink;
 namespace Slipway.Xdp.Network;
 
 /// <summary>
-/// Addresses of interfaces by rtnetlink (man 7 rtnetlink, linux/if_addr.h). .NET's own list reads /etc/resolv.conf with it, which is not
-/// there in a container that holds only the agent.
+/// Lists interface addresses through rtnetlink (man 7 rtnetlink, linux/if_addr.h). .NET's own API also reads /etc/resolv.conf, which the
+/// agent's container lacks.
 /// </summary>
 internal static class RouteAddresses
 {
     private const ushort GetAddress = 22;
     private const int InfoLength = 8; // struct ifaddrmsg
-    private const ushort Address = 1; // IFA_ADDRESS: of the other end where there is one
+    private const ushort Address = 1; // IFA_ADDRESS: the peer's address on a point-to-point link
     private const ushort Local = 2; // IFA_LOCAL
     private const int Loopback = 1; // LOOPBACK_IFINDEX: the same in each network namespace
 
-    /// <summary>The addresses of the namespace, but for those of the loopback interface.</summary>
+    /// <summary>Lists the namespace's addresses, except those of the loopback interface.</summary>
     public static IReadOnlyList<IPAddress> List(NetlinkSocket route)
     {
         var found = new List<IPAddress>();

@@ -33,7 +33,9 @@ internal static class RouteLinks
     private const ushort IflaXdpDrvProgId = 5;
     private const ushort IflaXdpSkbProgId = 6;
 
-    /// <summary>All interfaces of the namespace, without what rtnetlink does not know (driver, bus, features).</summary>
+    /// <summary>
+    /// Lists all interfaces in the namespace, without the driver details and XDP features that rtnetlink does not report.
+    /// </summary>
     public static IReadOnlyList<Nic> List(NetlinkSocket route)
     {
         // Repeat a dump that a change interrupted. The limit turns constant changes into an error instead of an endless loop.

@@ -8,12 +8,12 @@ public enum XdpAttachMode
     /// <summary>In the driver, before a packet buffer is made.</summary>
     Driver = 1,
 
-    /// <summary>In the stack, for drivers that cannot: some 60 ns a packet dearer.</summary>
+    /// <summary>In the network stack, for drivers without XDP support. Costs about 60 ns more per packet.</summary>
     Generic = 2,
 
     /// <summary>In the NIC itself.</summary>
     Hardware = 3,
 
-    /// <summary>More than one of them.</summary>
+    /// <summary>Programs are attached in more than one mode.</summary>
     Several = 4,
 }

@@ -14,7 +14,7 @@ public enum XdpFeatures : ulong
     ZeroCopySockets = 8,
     HardwareOffload = 16,
 
-    /// <summary>Frames in several buffers: what driver mode needs at MTU 9000 (program with frags).</summary>
+    /// <summary>Supports multi-buffer frames, which driver mode needs at MTU 9000 (with a frags program).</summary>
     Fragments = 32,
 
     FragmentsTarget = 64,

@@ -20,10 +20,10 @@ public sealed class Buckets
         PortBuckets = 64,
         HeardSets = 65536;
 
-    /// <summary>SLW_NEWCOMERS: their pool has the place of the group that has none.</summary>
+    /// <summary>SLW_NEWCOMERS: the newcomers' pool uses the index of the Special group, which has no pool.</summary>
     private const PeerGroup Newcomers = PeerGroup.Special;
 
-    /// <summary>How many owners a place of 16 bits tells apart.</summary>
+    /// <summary>The number of owners that a 16-bit credit slot can distinguish.</summary>
     private const uint Owners = 65536 / Batch;
 
     private readonly Dictionary<ulong, Bucket> _sources = [];
@@ -34,15 +34,15 @@ public sealed class Buckets
     private readonly Dictionary<ulong, (ulong Owner, ulong Packets)> _credits = [];
     private readonly Dictionary<ulong, ushort[]> _heard = [];
 
-    /// <summary>Takes room for a packet from its source's bucket and from its group's.</summary>
-    /// <param name="tables">For the sources that share a bucket, and the maximum credit.</param>
-    /// <param name="source">The packet's.</param>
-    /// <param name="role">Role of the port that it is for.</param>
-    /// <param name="group">Group of its source.</param>
-    /// <param name="limits">With the source's weight in them.</param>
+    /// <summary>Takes tokens for a packet from its source's bucket and its group's bucket.</summary>
+    /// <param name="tables">Provides the hash that selects the bucket, and the maximum credit.</param>
+    /// <param name="source">The packet's source address.</param>
+    /// <param name="role">The role of the destination port.</param>
+    /// <param name="group">The source's group.</param>
+    /// <param name="limits">The rate limits, already scaled by the source's weight.</param>
     /// <param name="packets">The cost in packets.</param>
     /// <param name="tick">The clock, in jiffies; counts modulo 2^32.</param>
-    /// <returns>Which limit it is over; null when there was room in all.</returns>
+    /// <returns>The limit that the packet exceeds, or null if it is within all limits.</returns>
     public Reason? TakeTokens(
         FilterTables tables,
         PacketAddress source,
@@ -143,7 +143,7 @@ public sealed class Buckets
         _sources[index] = bucket with { Credit = Math.Min(bucket.Credit + credit.Packets, Batch - 1) };
     }
 
-    /// <summary>Takes room for a packet from the quarantine's cap; false when there is none.</summary>
+    /// <summary>Takes a token from the quarantine's rate limit. Returns false if the limit is exhausted.</summary>
     internal bool TryQuarantine(FilterTables tables, uint tick)
     {
         var cap = tables.Limits.GetValueOrDefault((PortRole.None, PeerGroup.Unknown)).Total;
@@ -194,7 +194,9 @@ public sealed class Buckets
         return true;
     }
 
-    /// <summary>Admits a packet that found its pool empty, if few packets of its port and of all such ports did.</summary>
+    /// <summary>
+    /// Admits a packet despite an exhausted pool if both its port and all such ports together have little traffic over the limit.
+    /// </summary>
     private bool TryQuietPort(PoolId pool, ushort udpPort, Limit total, uint cost, uint tick)
     {
         // SLW_QUIET_LIMIT
@@ -206,7 +208,7 @@ public sealed class Buckets
     private static bool ChargeAndCheckQuiet<TKey>(Dictionary<TKey, Bucket> buckets, TKey key, Limit limit, uint cost, uint tick)
         where TKey : notnull => TryCharge(buckets, key, limit, cost, tick) && buckets[key].Debt <= limit.Burst / 2;
 
-    /// <summary>Charges an empty pool for a packet that passes nevertheless, up to twice its burst.</summary>
+    /// <summary>Charges an exhausted pool for a packet that passes anyway, up to twice the pool's burst.</summary>
     private void Overdraw(PoolId pool, Limit total, uint cost)
     {
         var bucket = _totals.GetValueOrDefault(pool);
@@ -237,8 +239,8 @@ public sealed class Buckets
         return true;
     }
 
-    /// <summary>In whole packets.</summary>
-    /// <param name="debt">That of the source's bucket.</param>
+    /// <summary>Returns the largest batch that may be charged at once, rounded down to whole packets.</summary>
+    /// <param name="debt">The debt of the source's bucket.</param>
     private static ulong LargestBatch(LimitPair limits, ulong debt, int creditShift)
     {
         var (cap, pool) = limits;
@@ -284,7 +286,7 @@ public sealed class Buckets
 
     /// <param name="Stamp">The tick of its last charge.</param>
     /// <param name="Debt">In 1/4096 packets, at that tick.</param>
-    /// <param name="Credit">Packets that a peer has paid for, and that had to leave their place to another's.</param>
+    /// <param name="Credit">Prepaid packets that were evicted from a credit slot by another peer.</param>
     private readonly record struct Bucket(uint Stamp, ulong Debt, ulong Credit = 0)
     {
         public ulong DebtAt(uint tick, Limit limit) => Debt - Math.Min(Debt, (ulong)unchecked(tick - Stamp) * limit.Drain);
@@ -292,5 +294,5 @@ public sealed class Buckets
 }
 
 /// <summary>The destination of a packet, as the rate limits see it.</summary>
-/// <param name="UdpPort">0 for TCP and later fragments.</param>
+/// <param name="UdpPort">0 for TCP and for non-initial fragments.</param>
 internal readonly record struct Service(PortRole Role, ushort UdpPort = 0);

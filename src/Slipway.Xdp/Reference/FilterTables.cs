@@ -3,15 +3,15 @@ using Slipway.Xdp.Limits;
 namespace Slipway.Xdp.Reference;
 
 /// <summary>
-/// All that a verdict rests on apart from the packet and the buckets: what the loader writes into the program's maps, in the
-/// shapes that a person would write it down in.
+/// All inputs to a verdict other than the packet and the buckets. This is a readable form of what the loader writes into the program's
+/// maps.
 /// </summary>
 public sealed record FilterTables
 {
     /// <summary>Selects how drops are handled.</summary>
     public required FilterMode Mode { get; init; }
 
-    /// <summary>The node's own addresses: everything else is none of the filter's business.</summary>
+    /// <summary>The node's own addresses. Traffic to other addresses is not filtered.</summary>
     public required IReadOnlySet<PacketAddress> Own { get; init; }
 
     /// <summary>Roles of the node's UDP ports; ports that are not named have no role.</summary>
@@ -20,10 +20,10 @@ public sealed record FilterTables
     /// <summary>Roles of the node's TCP ports; ports that are not named have no role.</summary>
     public IReadOnlyDictionary<ushort, PortRole> TcpRoles { get; init; } = new Dictionary<ushort, PortRole>();
 
-    /// <summary>Addresses that are listed by themselves, the node's own among them.</summary>
+    /// <summary>The individually listed addresses, including the node's own.</summary>
     public IReadOnlyDictionary<PacketAddress, PeerMeta> Peers { get; init; } = new Dictionary<PacketAddress, PeerMeta>();
 
-    /// <summary>Networks, in any order: the longest that fits counts.</summary>
+    /// <summary>The prefix rules, in any order. The longest matching prefix wins.</summary>
     public IReadOnlyList<PrefixRule> Prefixes { get; init; } = [];
 
     /// <summary>The cluster's shred version (getClusterNodes); 0 when it is not to be checked.</summary>
@@ -36,24 +36,25 @@ public sealed record FilterTables
     public IReadOnlyDictionary<(PortRole Role, PeerGroup Group), LimitPair> Limits { get; init; } =
         new Dictionary<(PortRole, PeerGroup), LimitPair>();
 
-    /// <summary>CPUs that take what unknown sources send beyond their limits; empty when it is dropped.</summary>
+    /// <summary>The CPUs that process packets from unknown senders over their rate limits. If empty, those packets are dropped.</summary>
     public IReadOnlyList<uint> QuarantineCpus { get; init; } = [];
 
-    /// <summary>The agent's last sign of life is older than allowed: drops that depend on its tables are suspended.</summary>
+    /// <summary>True if the agent's heartbeat has expired, which suspends the drops that depend on the agent's data.</summary>
     public bool AgentIsSilent { get; init; }
 
-    /// <summary>The pools whose packets pass in mode enforce too, unless their sender is banned.</summary>
+    /// <summary>The pools whose packets pass even in enforce mode, unless their sender is banned.</summary>
     internal IReadOnlyList<PoolId> Spared { get; init; } = [];
 
-    /// <summary>By which sources share buckets; of no matter when no buckets are given.</summary>
+    /// <summary>The hash that assigns sources to buckets. Unused if no buckets are given.</summary>
     public SourceHash Hash { get; init; }
 
     /// <summary>
-    /// A CPU pays at most burst >> this ahead into a peer's bucket: 3 + log2 of the CPUs, so that all of them pay an eighth.
+    /// Limits a CPU's prepaid credit for a peer to the burst shifted right by this value. It is 3 + log2(CPUs), so all CPUs together prepay
+    /// at most an eighth of the burst.
     /// </summary>
     public int CreditShift { get; init; } = 3;
 
-    /// <summary>Classifies an address: listed by itself, or by the longest prefix, or unknown.</summary>
+    /// <summary>Classifies an address by its own entry, else by the longest matching prefix, else as unknown.</summary>
     public PeerMeta Find(PacketAddress address)
     {
         if (Peers.TryGetValue(address, out var listed))
@@ -81,27 +82,32 @@ public sealed record FilterTables
 /// <param name="Total">Limit for all sources of the group together.</param>
 public readonly record struct LimitPair(Limit Source, Limit Total)
 {
-    /// <summary>Group unknown only: limit for all strangers together that were not heard before.</summary>
+    /// <summary>The shared limit for senders that have not been seen before. Applies only to the Unknown group.</summary>
     public Limit Newcomers { get; init; }
 
-    /// <summary>Group staked only: weight does not count.</summary>
+    /// <summary>True to ignore peers' weights. Applies only to the Staked group.</summary>
     public bool IsFlat { get; init; }
 
-    /// <summary>Group unknown only: a stranger may exceed <see cref="Source"/> while half of <see cref="Total"/> is left.</summary>
+    /// <summary>
+    /// True if a sender may exceed <see cref="Source"/> while at least half of the burst of <see cref="Total"/> remains. Applies only to
+    /// the Unknown group.
+    /// </summary>
     internal bool IsSourceSoft { get; init; }
 
-    /// <summary>What the peers may send beside an exhausted <see cref="Total"/>. Each has its part of it.</summary>
+    /// <summary>The extra rate that peers may send after <see cref="Total"/> is exhausted. Each peer has a share of it.</summary>
     internal Limit Reserves { get; init; }
 
-    /// <summary>The least reserve of a peer that has a part.</summary>
+    /// <summary>The minimum reserve of a peer that has a share.</summary>
     internal Limit LeastReserve { get; init; }
 
-    /// <summary>A quiet port may overdraw an exhausted <see cref="Total"/>. All groups of a role must agree on this.</summary>
+    /// <summary>
+    /// True if a port with little traffic may exceed an exhausted <see cref="Total"/>. Must be the same for all groups of a role.
+    /// </summary>
     internal bool ProtectsQuietPorts { get; init; }
 }
 
-/// <summary>A network of the operator's list; asked only for addresses that are not listed by themselves.</summary>
-/// <param name="Network">Its bits beyond the length do not matter.</param>
-/// <param name="Length">0 to 32, or to 128.</param>
+/// <summary>A network from the operator's list. It applies only to addresses that are not listed individually.</summary>
+/// <param name="Network">The network address. Bits beyond the prefix length are ignored.</param>
+/// <param name="Length">The prefix length: up to 32 for IPv4 and 128 for IPv6.</param>
 /// <param name="Meta">The classification of its addresses.</param>
 public sealed record PrefixRule(PacketAddress Network, int Length, PeerMeta Meta);

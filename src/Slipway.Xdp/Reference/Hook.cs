@@ -1,11 +1,13 @@
 namespace Slipway.Xdp.Reference;
 
-/// <summary>Where the program hangs; the two differ in few things, which bpf/README.md names.</summary>
+/// <summary>The kernel hook that the program is attached to. bpf/README.md lists the few differences between the hooks.</summary>
 public enum Hook
 {
     /// <summary>In the driver, or in front of another owner's program there.</summary>
     Xdp,
 
-    /// <summary>At the head of the chain of traffic control: after the kernel has taken the packet up, without quarantine.</summary>
+    /// <summary>
+    /// At the head of the tcx ingress chain, after the kernel has allocated a socket buffer. Quarantine is not available there.
+    /// </summary>
     Tcx,
 }

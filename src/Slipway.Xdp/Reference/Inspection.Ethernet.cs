@@ -9,7 +9,7 @@ internal sealed partial class Inspection
     private const int MaxTags = 2;
     private const int EthernetHeader = 14;
 
-    /// <summary>Rules 1 and 2: the mode, and what lies under Ethernet and at most two VLAN tags.</summary>
+    /// <summary>Rules 1 and 2: checks the mode, then parses the Ethernet header and up to two VLAN tags.</summary>
     public Judgement Run()
     {
         if (!Is(tables.Mode is FilterMode.Observe or FilterMode.Enforce, null, "mode", $"{tables.Mode}", $"Observe or Enforce"))

@@ -37,7 +37,10 @@ internal sealed partial class Inspection
         };
     }
 
-    /// <summary>Tag, sender's key, count at 36, values of at least 68 bytes from 44.</summary>
+    /// <summary>
+    /// Checks a message with values. Its layout is the tag, the sender's key, the count at offset 36, and values of at least 68 bytes from
+    /// offset 44.
+    /// </summary>
     private Reason? GossipValues(int at, int length, int shortest)
     {
         if (!Is(length >= shortest, at, "gossip message with values", $"{length} bytes", $"at least {shortest}"))
@@ -57,7 +60,10 @@ internal sealed partial class Inspection
             : Reason.GossipSize;
     }
 
-    /// <summary>Tag, sender's key, the same key as it is signed, count at 68, keys; signature, destination, wall clock.</summary>
+    /// <summary>
+    /// Checks a prune message. Its layout is the tag, the sender's key, the same key in the signed part, the count at offset 68, the pruned
+    /// keys, the signature, the destination and the wall clock.
+    /// </summary>
     private Reason? GossipPrune(int at, int length)
     {
         if (!Is(length >= 180, at, "prune", $"{length} bytes", $"at least 180"))

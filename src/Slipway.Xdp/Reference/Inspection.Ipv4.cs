@@ -5,7 +5,7 @@ internal sealed partial class Inspection
     private const int ProtocolTcp = 6,
         ProtocolUdp = 17;
 
-    /// <summary>Rule 3.</summary>
+    /// <summary>Rule 3: checks the IPv4 header.</summary>
     private Judgement Ipv4(int at)
     {
         if (!Is(Left(at) >= 20, at, "IPv4 header", $"{Left(at)} bytes", $"at least 20"))

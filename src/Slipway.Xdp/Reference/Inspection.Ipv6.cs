@@ -10,7 +10,7 @@ internal sealed partial class Inspection
         Mobility = 135;
     private const int MaxExtensions = 8;
 
-    /// <summary>Rule 4.</summary>
+    /// <summary>Rule 4: checks the IPv6 header.</summary>
     private Judgement Ipv6(int at)
     {
         if (!Is(Left(at) >= 40, at, "IPv6 header", $"{Left(at)} bytes", $"at least 40"))
@@ -46,7 +46,7 @@ internal sealed partial class Inspection
         return Extensions(at + 40, rest, Byte(at + 6), destination);
     }
 
-    /// <summary>The walk over extension headers to TCP or UDP.</summary>
+    /// <summary>Walks the extension headers to the TCP or UDP header.</summary>
     private Judgement Extensions(int at, int rest, int protocol, PacketAddress destination)
     {
         var isFirstFragment = false;

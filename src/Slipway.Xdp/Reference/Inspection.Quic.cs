@@ -33,7 +33,7 @@ internal sealed partial class Inspection
         var version = DoubleWord(at + 1);
         if (version == 0)
         {
-            // Only servers send it, and the node is never a client here.
+            // Only servers send version negotiation, so it is invalid on a port where the node is never a client.
             return Is(!isServerOnly, at + 1, "QUIC version", $"0 (negotiation)", $"not 0 at a server")
                 ? Reason.Established
                 : Reason.QuicHeader;

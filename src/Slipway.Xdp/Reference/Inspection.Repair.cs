@@ -6,7 +6,9 @@ internal sealed partial class Inspection
         FirstRepairRequest = 8,
         LastRepairRequest = 14;
 
-    /// <summary>To the repair client: a shred with a nonce, or the ping of a server that wants to know who asks.</summary>
+    /// <summary>
+    /// Checks a packet for the repair client: a shred with a nonce, or a ping with which a server verifies the requester.
+    /// </summary>
     private Reason? RepairResponse(int at, int length)
     {
         if (length != PingLength)
@@ -17,7 +19,7 @@ internal sealed partial class Inspection
         return Is(LittleDoubleWord(at) == 0, at, "repair ping", $"tag {LittleDoubleWord(at)}", $"0") ? null : Reason.RepairTag;
     }
 
-    /// <summary>To the repair server. Layout: Agave, core/src/repair/serve_repair.rs.</summary>
+    /// <summary>Checks a packet for the repair server. Layout: Agave, core/src/repair/serve_repair.rs.</summary>
     private Reason? RepairRequest(int at, int length)
     {
         if (!Is(length >= 4, at, "repair request", $"{length} bytes", $"at least 4"))
@@ -36,7 +38,7 @@ internal sealed partial class Inspection
             RepairPong => (PingLength, PingLength),
             8 or 9 => (160, 160), // WindowIndex, HighestWindowIndex
             10 or 11 => (152, 152), // Orphan, AncestorHashes
-            _ => (144, LongestDatagram), // newer ones: the common header at least
+            _ => (144, LongestDatagram), // newer request types have at least the common header
         };
         if (!Is(length >= shortest && length <= longest, at, "repair request", $"{length} bytes", $"{shortest} to {longest}"))
         {

@@ -10,10 +10,10 @@ internal sealed partial class Inspection
     /// <summary>VXLAN, Geneve, Cilium's WireGuard and KubeSpan, by which nodes reach each other.</summary>
     private static readonly FrozenSet<int> s_tunnelPorts = FrozenSet.Create(8472, 6081, 51871, 51820);
 
-    /// <summary>Counters and limits have room for so many roles.</summary>
+    /// <summary>The number of roles that counters and rate limits support.</summary>
     private const int RolesThatCount = 12;
 
-    /// <summary>Rule 5: what the port is for.</summary>
+    /// <summary>Rule 5: looks up the role of the destination port.</summary>
     private Judgement Ports(int at, int rest, int protocol, PacketAddress destination, bool isFirstFragment)
     {
         if (!Is(rest >= 4, at, "ports", $"{rest} bytes", $"at least 4"))

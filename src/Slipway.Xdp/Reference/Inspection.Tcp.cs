@@ -7,7 +7,7 @@ internal sealed partial class Inspection
         Rst = 4,
         Ack = 16;
 
-    /// <summary>Rule 8. Content of TCP is never looked at: only how connections begin.</summary>
+    /// <summary>Rule 8: checks the TCP header and rate limits new connections. The payload is never inspected.</summary>
     private Judgement Tcp(int at, int rest)
     {
         if (!Is(rest >= 20, at, "TCP header", $"{rest} bytes", $"at least 20"))
@@ -40,7 +40,7 @@ internal sealed partial class Inspection
             return Pass(Reason.Established);
         }
 
-        // Data in a SYN is fast open, or a flood that wants the node to carry it about.
+        // A SYN with data costs more tokens, because it is either TCP Fast Open or part of a flood.
         return Limits(cost: rest > header ? 4u : 1u);
     }
 }

@@ -16,7 +16,7 @@ internal sealed partial class Inspection
             return Reason.Transaction;
         }
 
-        // From 128 on it is a format to come, whose lengths nobody knows yet.
+        // A first byte of 128 or more indicates a future transaction format, whose minimum length is unknown.
         var shortest = signatures < 128 ? 36 + 64 * signatures : 1;
         return Is(length >= shortest, at, "transaction", $"{length} bytes", $"at least {shortest} for {signatures} signatures")
             ? null

@@ -4,7 +4,7 @@ internal sealed partial class Inspection
 {
     private const int LowestPortOfPeers = 1024;
 
-    /// <summary>Rule 9.</summary>
+    /// <summary>Rule 9: checks the UDP header.</summary>
     private Judgement Udp(int at, int rest, bool isFirstFragment)
     {
         if (!Is(!isFirstFragment, null, "fragment", $"{(isFirstFragment ? "the first" : "none")}", $"none: Solana never fragments"))
@@ -43,7 +43,8 @@ internal sealed partial class Inspection
     }
 
     /// <summary>
-    /// Rule 10: what the payload may be, by role. Null: no objection; or why it is dropped, or that it is an established connection's.
+    /// Rule 10: checks the payload for the port's role. Returns null if it is valid, Established for an existing connection, or else the
+    /// drop reason.
     /// </summary>
     private Reason? Content(int at, int length) =>
         _role switch

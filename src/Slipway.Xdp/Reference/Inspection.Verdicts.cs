@@ -4,10 +4,10 @@ namespace Slipway.Xdp.Reference;
 
 internal sealed partial class Inspection
 {
-    /// <summary>Rule 11: whether there is room for one more from this source, and from its group.</summary>
+    /// <summary>Rule 11: applies the rate limits of the source and its group.</summary>
     private Judgement Limits(uint cost, Reason within = Reason.Accepted) => Exceeded(cost) is { } over ? Drop(over) : Pass(within);
 
-    /// <summary>A later fragment names no port: within its limits it counts as not judged.</summary>
+    /// <summary>Rate limits a non-initial fragment, which has no port. Within the limits, it is counted without a role or class.</summary>
     private Judgement LaterFragment()
     {
         _role = PortRole.Fragment;
@@ -19,7 +19,7 @@ internal sealed partial class Inspection
 
     private Reason? Exceeded(uint cost)
     {
-        // Only fragments of banned and own addresses come here as special.
+        // The Special group reaches this point only with fragments from banned addresses or the node's own.
         var group = _peer.Group == PeerGroup.Special ? PeerGroup.Unknown : _peer.Group;
         var limits = tables.Limits.GetValueOrDefault((_role, group));
         if (group == PeerGroup.Staked && !limits.IsFlat)
@@ -35,7 +35,7 @@ internal sealed partial class Inspection
     /// <summary>Decides a drop's final verdict from the source, the mode and the agent's heartbeat.</summary>
     private Judgement Drop(Reason reason)
     {
-        // An impossible IP header is found before the source is looked up.
+        // An invalid IP header is detected before the source is looked up, so look it up here.
         if (_role == PortRole.None)
         {
             _peer = tables.Find(_source);

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Slipway.Xdp.Reference;
 
 /// <summary>
-/// One frame on its way through the rules of bpf/README.md, whose numbers stand at the methods. Offsets count from the
-/// start of the frame. This part knows how to read and to note; the rules are in the other parts, in order.
+/// Evaluates one frame against the rules in bpf/README.md, whose numbers appear in the method summaries. Offsets are relative to the start
+/// of the frame. This file reads fields and records steps; the other files of the class contain the rules.
 /// </summary>
 internal sealed partial class Inspection(
     FilterTables tables,
@@ -17,7 +17,7 @@ internal sealed partial class Inspection(
     List<ExplainStep>? steps
 )
 {
-    // Facts found so far; drops of the first rules look the source up although nothing else is known yet.
+    // What the rules have determined so far.
     private PortRole _role;
     private ushort? _udpPort;
     private PacketAddress _source;
@@ -27,7 +27,7 @@ internal sealed partial class Inspection(
 
     private int Length => frame.Length;
 
-    /// <summary>Bytes from an offset to the frame's end, as the headers may claim them.</summary>
+    /// <summary>Returns the number of bytes from an offset to the end of the frame.</summary>
     private int Left(int at) => Length - at;
 
     private byte Byte(int at) => frame.Span[at];
@@ -44,7 +44,7 @@ internal sealed partial class Inspection(
 
     private ulong LittleQuadWord(int at) => BinaryPrimitives.ReadUInt64LittleEndian(Bytes(at, 8));
 
-    /// <summary>Notes what was looked at, and says whether it was as expected.</summary>
+    /// <summary>Records a check as an explain step, and returns whether it passed.</summary>
     private bool Is(
         bool holds,
         int? offset,
@@ -57,7 +57,7 @@ internal sealed partial class Inspection(
         return holds;
     }
 
-    /// <summary>Notes something that may have any value.</summary>
+    /// <summary>Records a field that may have any value as an explain step.</summary>
     private void Note(int? offset, string field, [InterpolatedStringHandlerArgument("")] StepText found) =>
         steps?.Add(new ExplainStep(offset, field, found.Finish(), "", Holds: true));
 

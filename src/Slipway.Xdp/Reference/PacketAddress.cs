@@ -6,7 +6,7 @@ namespace Slipway.Xdp.Reference;
 
 /// <summary>An address as a packet holds it.</summary>
 /// <param name="Bits">The bytes as one big-endian number; an IPv4 address has the low 32 bits.</param>
-/// <param name="IsIpv6">Tells an IPv4 address from the IPv6 address of the same number.</param>
+/// <param name="IsIpv6">Distinguishes an IPv4 address from the IPv6 address with the same numeric value.</param>
 public readonly record struct PacketAddress(UInt128 Bits, bool IsIpv6)
 {
     /// <summary>32 or 128.</summary>
@@ -27,7 +27,7 @@ public readonly record struct PacketAddress(UInt128 Bits, bool IsIpv6)
     public bool IsIn(PacketAddress prefix, int length) =>
         IsIpv6 == prefix.IsIpv6 && (length == 0 || (Bits ^ prefix.Bits) >> (Width - length) == 0);
 
-    /// <summary>As people write it.</summary>
+    /// <summary>Formats the address in standard notation.</summary>
     public override string ToString()
     {
         Span<byte> bytes = stackalloc byte[16];

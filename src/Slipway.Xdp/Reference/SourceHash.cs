@@ -2,13 +2,15 @@ using System.Buffers.Binary;
 
 namespace Slipway.Xdp.Reference;
 
-/// <summary>By which sources share buckets: random numbers of this boot, so that nobody outside can aim at a peer's bucket.</summary>
+/// <summary>
+/// The hash that assigns sources to buckets. Its parameters are random for each boot, so an attacker cannot target a peer's bucket.
+/// </summary>
 /// <param name="Salt">Any number.</param>
 /// <param name="Factor">An odd number.</param>
-/// <param name="SourceMask">The number of buckets in each half of the table, a power of two, less one.</param>
+/// <param name="SourceMask">The number of buckets in each half of the table, which is a power of two, minus one.</param>
 public readonly record struct SourceHash(ulong Salt, ulong Factor, ulong SourceMask)
 {
-    /// <summary>The hash of an IPv4 address or of the first 64 bits of an IPv6 one, whose owner has all of the other 64.</summary>
+    /// <summary>Hashes an IPv4 address, or the /64 prefix of an IPv6 address, because one sender controls a whole /64.</summary>
     public ulong Near(PacketAddress address)
     {
         // The program loads the packet's bytes as little-endian words.
@@ -19,13 +21,13 @@ public readonly record struct SourceHash(ulong Salt, ulong Factor, ulong SourceM
         return mixed ^ mixed >> 32;
     }
 
-    /// <summary>The bucket of a source: peers have a half of the table that strangers cannot fill.</summary>
+    /// <summary>Returns a source's bucket index. Peers use their own half of the table, which unknown senders cannot fill.</summary>
     public ulong Bucket(PacketAddress source, PortRole role, PeerGroup group)
     {
         var index = Key(source, role) & SourceMask;
         return group == PeerGroup.Unknown ? index : index + SourceMask + 1;
     }
 
-    /// <summary>Its low bits choose a source's bucket and its credit.</summary>
+    /// <summary>Returns the key whose low bits select a source's bucket and credit slot.</summary>
     internal ulong Key(PacketAddress source, PortRole role) => (Near(source) >> 16) + (uint)role;
 }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Slipway.Xdp.Reference;
 
-/// <summary>An interpolated string that is only put together when somebody wants the steps: a verdict alone costs no text.</summary>
+/// <summary>An interpolated string that is formatted only when steps are recorded, so that a plain evaluation builds no strings.</summary>
 [InterpolatedStringHandler]
 internal ref struct StepText
 {

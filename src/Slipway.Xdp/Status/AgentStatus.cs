@@ -3,12 +3,12 @@ using System.Text.Json.Serialization;
 namespace Slipway.Xdp.Status;
 
 /// <summary>
-/// The node agent's status, as it writes it to <c>/run/slipway/xdp/status.json</c> every few seconds and after changes. Written
-/// by the agent, read on the node and through the Talos API. A reader must bear fields that it does not know.
+/// The node agent's status, which it writes to <c>/run/slipway/xdp/status.json</c> every few seconds and after changes. The file is read on
+/// the node and through the Talos API. Readers must ignore unknown fields.
 /// </summary>
 public sealed record AgentStatus
 {
-    /// <summary>Raised when a field changes its meaning; new fields do not raise it.</summary>
+    /// <summary>The schema version. It is incremented when a field changes its meaning, but not for new fields.</summary>
     public const int CurrentSchema = 1;
 
     public int Schema { get; init; } = CurrentSchema;
@@ -16,7 +16,7 @@ public sealed record AgentStatus
     /// <summary>Version of the agent.</summary>
     public required string Version { get; init; }
 
-    /// <summary>A file that was not written for longer than <see cref="EverySeconds"/> is that of an agent that is gone.</summary>
+    /// <summary>When the file was written. If that was more than <see cref="EverySeconds"/> ago, the agent is no longer running.</summary>
     public required DateTimeOffset WrittenAt { get; init; }
 
     public required DateTimeOffset StartedAt { get; init; }
@@ -26,23 +26,25 @@ public sealed record AgentStatus
     /// <summary>The mode in force.</summary>
     public required FilterMode Mode { get; init; }
 
-    /// <summary>Null in other modes than guard.</summary>
+    /// <summary>The state of guard mode; null in other modes.</summary>
     public GuardStatus? Guard { get; init; }
 
-    /// <summary>Null while no program is loaded, and from agents that do not know mode guard.</summary>
+    /// <summary>Statistics under the current configuration. Null while no program is loaded, and from agents without guard mode.</summary>
     public ObservationStatus? Observation { get; init; }
 
-    /// <summary>True while strangers' limits and content rules are suspended, because the heartbeat could not be written.</summary>
+    /// <summary>
+    /// True while content checks and the rate limits of unknown senders are suspended because the heartbeat could not be written.
+    /// </summary>
     public bool HeartbeatStale { get; init; }
 
-    /// <summary>Seconds since the program heard of the agent; null when no program is loaded.</summary>
+    /// <summary>Seconds since the agent's last heartbeat; null when no program is loaded.</summary>
     public double? HeartbeatAgeSeconds { get; init; }
 
     public required ConfigStatus Config { get; init; }
 
     public IReadOnlyList<InterfaceStatus> Interfaces { get; init; } = [];
 
-    /// <summary>Only cells that counted something.</summary>
+    /// <summary>The program's nonzero counters.</summary>
     public IReadOnlyList<CounterStatus> Counters { get; init; } = [];
 
     public StakeStatus? Stake { get; init; }
@@ -51,7 +53,7 @@ public sealed record AgentStatus
     [JsonInclude]
     internal bool LimitsWithoutStake { get; init; }
 
-    /// <summary>Null when no program is loaded.</summary>
+    /// <summary>How full the program's tables are; null when no program is loaded.</summary>
     public TableStatus? Tables { get; init; }
 
     public AuditStatus? Audit { get; init; }
@@ -60,7 +62,7 @@ public sealed record AgentStatus
     [JsonInclude]
     internal IReadOnlyList<FloodStatus> Floods { get; init; } = [];
 
-    /// <summary>The rate of the smallest pool of peers that a flood has resized, in percent of its limit. Null in mode observe.</summary>
+    /// <summary>The lowest rate to which a flood has resized a peer pool, in percent of the pool's limit. Null in observe mode.</summary>
     public int? PoolPercent { get; init; }
 
     /// <summary>
@@ -71,7 +73,7 @@ public sealed record AgentStatus
     /// <summary>Current problems, as text; empty when there are none.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
-    /// <summary>The state of mode guard for people; null in other modes.</summary>
+    /// <summary>Describes the state of guard mode as text; returns null in other modes.</summary>
     public string? DescribeGuard() =>
         Guard switch
         {

@@ -12,10 +12,10 @@ public sealed record AgentTables
     /// <summary>The node's addresses that are guarded.</summary>
     public IReadOnlyList<string> OwnAddresses { get; init; } = [];
 
-    /// <summary>0 is not checked.</summary>
+    /// <summary>The expected shred version; 0 disables the check.</summary>
     public int ShredVersion { get; init; }
 
-    /// <summary>Base58; null is not checked.</summary>
+    /// <summary>The validator's identity in base58; null disables the check.</summary>
     public string? Identity { get; init; }
 
     public IReadOnlyList<PortStatus> Ports { get; init; } = [];

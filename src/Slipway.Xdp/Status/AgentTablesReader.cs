@@ -8,7 +8,7 @@ namespace Slipway.Xdp.Status;
 /// <summary>Converts the agent's tables file for the reference implementation of the filter.</summary>
 public static class AgentTablesReader
 {
-    /// <summary>Mode guard is read as armed: the verdicts say what the filter does to a packet during a flood.</summary>
+    /// <summary>Converts the tables. Guard mode is treated as armed, so the verdicts show what the filter does during a flood.</summary>
     /// <exception cref="FormatException">An address, peer or key is invalid.</exception>
     public static FilterTables Read(AgentTables tables, bool agentIsSilent)
     {
@@ -29,9 +29,9 @@ public static class AgentTablesReader
         };
     }
 
-    /// <summary>Converts limits for a reference that is given buckets and a clock.</summary>
-    /// <param name="limits">As the agent plans them.</param>
-    /// <param name="ticksPerSecond">Of that clock.</param>
+    /// <summary>Converts rate limits for a reference filter that runs with buckets and a clock.</summary>
+    /// <param name="limits">The rate limits that the agent planned.</param>
+    /// <param name="ticksPerSecond">The tick rate of the reference filter's clock.</param>
     public static IReadOnlyDictionary<(PortRole Role, PeerGroup Group), LimitPair> ReadLimits(
         IEnumerable<LimitStatus> limits,
         int ticksPerSecond

@@ -7,7 +7,7 @@ public sealed record AuditStatus
 
     public required long Written { get; init; }
 
-    /// <summary>Samples that the rate limit kept out.</summary>
+    /// <summary>The number of samples that the log's rate limit suppressed.</summary>
     public required long Suppressed { get; init; }
 
     public string? LastError { get; init; }

@@ -13,9 +13,6 @@ public sealed record ConfigStatus
 
     public required DateTimeOffset LoadedAt { get; init; }
 
-    /// <summary>
-    /// Errors in the current file, and the fallback if one newly took effect. Empty when the file
-    /// is in force itself.
-    /// </summary>
+    /// <summary>The errors in the current file, and a note if a fallback just took effect. Empty if the file itself is active.</summary>
     public IReadOnlyList<string> Findings { get; init; } = [];
 }

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Status;
 
-/// <summary>One cell of the program's counters, all CPUs together, since the program's maps were made.</summary>
+/// <summary>One of the program's counters, summed over all CPUs since the maps were created.</summary>
 public sealed record CounterStatus
 {
     public required PortRole Role { get; init; }
@@ -13,6 +13,6 @@ public sealed record CounterStatus
 
     public required ulong Packets { get; init; }
 
-    /// <summary>Bytes of whole frames; of a frame in several buffers that is not IP, the first.</summary>
+    /// <summary>The total size of the frames. For a multi-buffer frame that is not IP, only the first buffer is counted.</summary>
     public required ulong Bytes { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Status;
 
-/// <summary>One network interface and how the filter sits on it.</summary>
+/// <summary>A network interface and how the filter is attached to it.</summary>
 public sealed record InterfaceStatus
 {
     public required string Name { get; init; }
@@ -24,7 +24,7 @@ public sealed record InterfaceStatus
     /// <summary>The XDP slot's owner, as text; empty when it is free.</summary>
     public required string Owner { get; init; }
 
-    /// <summary>Why it is attached so and not better, in words.</summary>
+    /// <summary>Why the filter uses this attach mode rather than a better one, as text.</summary>
     public required string Why { get; init; }
 
     public required ulong RxPackets { get; init; }
@@ -35,12 +35,12 @@ public sealed record InterfaceStatus
 
     public required ulong TxBytes { get; init; }
 
-    /// <summary>Receive errors, drops and frames that found the ring full, added up.</summary>
+    /// <summary>The sum of receive errors, drops and frames lost to a full ring.</summary>
     public required ulong RxErrors { get; init; }
 
     public required ulong TxErrors { get; init; }
 
-    /// <summary>Bits a second since the status before; 0 in the first.</summary>
+    /// <summary>The receive rate in bits per second since the previous status; 0 in the first status.</summary>
     public double RxBitsPerSecond { get; init; }
 
     public double TxBitsPerSecond { get; init; }

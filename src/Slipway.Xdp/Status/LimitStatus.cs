@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Xdp.Status;
 
-/// <summary>A limit of a role and group, in packets a second; null is none.</summary>
+/// <summary>The rate limits of a role and group, in packets per second. Null means no limit.</summary>
 public sealed record LimitStatus
 {
     public required PortRole Role { get; init; }
@@ -17,28 +17,30 @@ public sealed record LimitStatus
 
     public int? TotalBurst { get; init; }
 
-    /// <summary>For all strangers together that were not heard before.</summary>
+    /// <summary>The shared rate for unknown senders that have not been seen before.</summary>
     public int? NewcomerRate { get; init; }
 
     public int? NewcomerBurst { get; init; }
 
-    /// <summary>A stakeholder's weight does not raise its limit.</summary>
+    /// <summary>True if a staked peer's weight does not raise its limit.</summary>
     public bool IsFlat { get; init; }
 
-    /// <summary>A stranger may exceed <see cref="SourceRate"/> while half of the total's burst is left.</summary>
+    /// <summary>True if an unknown sender may exceed <see cref="SourceRate"/> while at least half of the total burst remains.</summary>
     public bool IsSourceSoft { get; init; }
 
-    /// <summary>What the peers may send beside an exhausted total, each its part of it. A reserve's burst is one second's.</summary>
+    /// <summary>
+    /// The extra rate that peers may send after the total limit is exhausted. Each peer has a share, with a burst of one second's packets.
+    /// </summary>
     public int? ReservesRate { get; init; }
 
-    /// <summary>The least reserve of a stakeholder.</summary>
+    /// <summary>The minimum reserve of a staked peer.</summary>
     public int? LeastReserveRate { get; init; }
 
-    /// <summary>Null for the packets of one second.</summary>
+    /// <summary>The burst of the minimum reserve; null means one second's packets.</summary>
     [JsonInclude]
     internal int? LeastReserveBurst { get; init; }
 
-    /// <summary>The role has several UDP ports, and those without a flood may overdraw an exhausted total.</summary>
+    /// <summary>True if the role has several UDP ports, and those that are not flooded may exceed an exhausted total limit.</summary>
     [JsonInclude]
     internal bool ProtectsQuietPorts { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace Slipway.Xdp.Status;
 
-/// <summary>What the agent saw under the configuration in force. A new configuration, or a restart of the agent, begins anew.</summary>
+/// <summary>The agent's statistics under the current configuration. A new configuration or an agent restart resets them.</summary>
 public sealed record ObservationStatus
 {
     public required DateTimeOffset Since { get; init; }
 
-    /// <summary>By the monotonic clock.</summary>
+    /// <summary>The length of the observation, measured with the monotonic clock.</summary>
     public required double Seconds { get; init; }
 
     /// <summary>Part of <see cref="Seconds"/> in which the filter was attached and had a fresh stake table with this node in it.</summary>
@@ -13,7 +13,7 @@ public sealed record ObservationStatus
 
     public required LossStatus Lost { get; init; }
 
-    /// <summary>The growth of the program's counters; only cells that grew.</summary>
+    /// <summary>How much each of the program's counters has increased. Unchanged counters are omitted.</summary>
     public IReadOnlyList<CounterStatus> Counters { get; init; } = [];
 
     /// <summary>What mode guard drops: bans, and packets that were rejected in flooded pools. Null from agents before 0.6.0.</summary>
@@ -22,23 +22,23 @@ public sealed record ObservationStatus
     /// <summary>Sampled packets that were dropped or would have been.</summary>
     public long Samples { get; init; }
 
-    /// <summary>The most frequent senders among them, the first the most frequent.</summary>
+    /// <summary>The most frequent senders in the samples, in descending order.</summary>
     public IReadOnlyList<SenderStatus> Senders { get; init; } = [];
 }
 
 /// <summary>A sender whose packets to ports of one role were dropped for one reason, or would have been.</summary>
 public sealed record SenderStatus
 {
-    /// <summary>As the packets name it; it may be forged.</summary>
+    /// <summary>The packets' source address, which may be spoofed.</summary>
     public required string Address { get; init; }
 
-    /// <summary>At that time.</summary>
+    /// <summary>The sender's class when the packets were sampled.</summary>
     public required PeerClass Class { get; init; }
 
     public required PortRole Role { get; init; }
 
     public required Reason Reason { get; init; }
 
-    /// <summary>A lower bound.</summary>
+    /// <summary>A lower bound on the number of samples from this sender.</summary>
     public required long Samples { get; init; }
 }

@@ -8,7 +8,7 @@ public sealed record PeerStatus
 
     public required PeerClass Class { get; init; }
 
-    /// <summary>0 to 7: how often a stakeholder's own limit is doubled.</summary>
+    /// <summary>How many times a staked peer's per-source limit is doubled, from 0 to 7.</summary>
     public int Weight { get; init; }
 
     public ulong Lamports { get; init; }

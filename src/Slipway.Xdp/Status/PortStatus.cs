@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Status;
 
-/// <summary>Guarded ports, both ends included.</summary>
+/// <summary>An inclusive range of filtered ports.</summary>
 public sealed record PortStatus
 {
     /// <summary>udp or tcp.</summary>

@@ -5,32 +5,36 @@ public sealed record StakeStatus
 {
     public required string Source { get; init; }
 
-    /// <summary>Null before the first good answer, and left out of the file then.</summary>
+    /// <summary>The age of the stake data. Null, and omitted from the file, before the first successful response.</summary>
     public double? AgeSeconds { get; init; }
 
     /// <summary>Addresses with stake.</summary>
     public required int Staked { get; init; }
 
-    /// <summary>Addresses in gossip without enough of it.</summary>
+    /// <summary>The number of gossip addresses without enough stake.</summary>
     public required int Known { get; init; }
 
-    /// <summary>An address of this node is in the table. Agents before 0.7.0 limit unknown senders only then.</summary>
+    /// <summary>
+    /// True if the stake table contains an address of this node. Agents before 0.7.0 rate limit unknown senders only if it does.
+    /// </summary>
     public bool HasNode { get; init; }
 
     /// <summary>Why stake gives no reliable priority: the table is not fresh, or lacks this node. Otherwise null.</summary>
     public string? Stale { get; init; }
 
-    /// <summary>0 when the node's own contact is not known.</summary>
+    /// <summary>The cluster's shred version; 0 if the node's own contact info is unknown.</summary>
     public required int ShredVersion { get; init; }
 
     public required long Refreshes { get; init; }
 
     public required long Failures { get; init; }
 
-    /// <summary>Why the newest attempt failed; null when it did not.</summary>
+    /// <summary>Why the latest refresh failed; null if it succeeded.</summary>
     public string? LastError { get; init; }
 
-    /// <summary>A warning for the operator; null when all is well. Nobody loses a packet by any of it.</summary>
+    /// <summary>
+    /// Returns a warning for the operator, or null if there is no problem. None of these problems causes packets to be dropped.
+    /// </summary>
     public string? Warning() =>
         (HasNode, LastError) switch
         {

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Slipway.Xdp.Status;
 
 /// <summary>
-/// The two files as bytes. Names are camelCase, enums their C# names; null fields are left out. A required field that is missing, or a
-/// field of another kind, makes the whole file unreadable; a missing list is empty.
+/// Serializes the status and tables files. Property names are camelCase, enums use their C# names, and null fields are omitted. A missing
+/// required field or a wrong type makes the whole file unreadable; a missing list is read as empty.
 /// </summary>
 public static partial class StatusJson
 {
@@ -41,7 +41,7 @@ public static partial class StatusJson
         };
     }
 
-    /// <summary>Null for what is not the file, or that of a schema which this code does not know.</summary>
+    /// <summary>Parses a tables file. Returns null if the JSON is not a tables file, or has an unknown schema.</summary>
     public static AgentTables? ReadTables(ReadOnlyMemory<byte> json) =>
         Read(json, Generated.Default.AgentTables) is { Schema: AgentStatus.CurrentSchema } tables
             ? tables with
@@ -59,7 +59,7 @@ public static partial class StatusJson
 
     public static void Write(Stream file, AgentStatus status) => JsonSerializer.Serialize(file, status, Generated.Default.AgentStatus);
 
-    /// <summary>However many peers there are, a few of them are in memory at a time.</summary>
+    /// <summary>Streams the tables to a file, so that only a few serialized peers are in memory at a time.</summary>
     public static void Write(Stream file, AgentTables tables) => JsonSerializer.Serialize(file, tables, Generated.Default.AgentTables);
 
     public static byte[] Write(IReadOnlyList<CounterStatus> counters) =>

@@ -5,17 +5,17 @@ public sealed record TableStatus
 {
     public required int Peers { get; init; }
 
-    /// <summary>Peers that found their set full and cost a second look.</summary>
+    /// <summary>The number of peers that overflowed their set and need a second lookup.</summary>
     public required int Overflow { get; init; }
 
     public required int Prefixes { get; init; }
 
-    /// <summary>Peers that there is room for.</summary>
+    /// <summary>The maximum number of peers.</summary>
     public required int Capacity { get; init; }
 
     /// <summary>Counts the replacements of the peer table.</summary>
     public required long Generation { get; init; }
 
-    /// <summary>Part of the strangers' buckets that were charged within the last second, 0 to 1; null when it was not looked at.</summary>
+    /// <summary>The fraction, 0 to 1, of unknown senders' buckets that were charged in the last second; null if not measured.</summary>
     public double? BucketPressure { get; init; }
 }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Slipway.Xdp.Network.Netlink;
 
-/// <summary>Walks through netlink attributes; nested ones are walked through by another of these over the value.</summary>
+/// <summary>Iterates over netlink attributes. For nested attributes, create another instance over the value.</summary>
 internal ref struct NetlinkAttributes(ReadOnlySpan<byte> bytes)
 {
     // The two upper bits say "nested" and "network order".

@@ -6,8 +6,7 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Xdp.Network.Netlink;
 
 /// <summary>
-/// A netlink socket of the calling thread's network namespace. Requests are answered at once by the kernel, so that they block
-/// for microseconds.
+/// A netlink socket in the calling thread's network namespace. The kernel responds immediately, so requests block only for microseconds.
 /// </summary>
 internal sealed unsafe class NetlinkSocket : IDisposable
 {
@@ -41,7 +40,7 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     /// <summary>Handles one response: <paramref name="body"/> begins after the netlink header.</summary>
     public delegate void Handler(ushort type, ReadOnlySpan<byte> body);
 
-    /// <summary>Sends a request and hands over each answer; gives the errno of the kernel's refusal, or 0.</summary>
+    /// <summary>Sends a request and passes each response to the handler. Returns 0 or the kernel's errno.</summary>
     public int TryRequest(NetlinkWriter request, Handler handle)
     {
         var sequence = ++_sequence;
