@@ -23,7 +23,8 @@ public static class EtcdSurvey
             return health;
         }
 
-        // The node may have joined during its timeout. A member is listed before it has data, so lists that are read now settle that.
+        // The unresponsive node may have joined etcd while its request was timing out. A member is listed before it has data, so a fresh
+        // member list shows whether it joined.
         var refreshed = await InParallel.SelectAsync(controlPlanes, RefreshAsync, cancellationToken);
         return CurrentEtcd.Decide(controlPlanes, [.. refreshed]);
 
@@ -86,7 +87,9 @@ public static class EtcdSurvey
     private static string TrimNodePrefix(string message, NodeSpec node) =>
         message.StartsWith($"{node.Name} (", StringComparison.Ordinal) ? message.Split("): ", 2)[^1] : message;
 
-    /// <summary>For an etcd that does not run: adds whether its service has stopped, and whether the node has a database.</summary>
+    /// <summary>
+    /// For a node whose etcd is not running, adds whether the service has stopped and whether the node has an etcd database.
+    /// </summary>
     private static async Task<EtcdNode> AddServiceStateAsync(EtcdNode answer, ITalosNode node, CancellationToken cancellationToken)
     {
         if (await FindServiceAsync(node, cancellationToken) is not { } service)

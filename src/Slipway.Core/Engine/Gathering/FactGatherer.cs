@@ -2,9 +2,9 @@ using Slipway.Core.Etcd;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>Looks at this machine, the nodes and the cluster, and writes what it sees into the run's state. Changes nothing.</summary>
-/// <param name="others">Nodes outside the run that a plan looks at too.</param>
-/// <param name="objects">Those of each phase of a day-0 run.</param>
+/// <summary>Observes the local machine, the nodes and the cluster, and stores the results in the run's facts. Changes nothing.</summary>
+/// <param name="others">Nodes outside the run that a plan also observes.</param>
+/// <param name="objects">The readers of Kubernetes objects, one for each phase of a day-0 run.</param>
 internal sealed class FactGatherer(
     LocalFacts local,
     NodeFacts nodes,
@@ -18,7 +18,7 @@ internal sealed class FactGatherer(
     public static FactGatherer For(RunContext run, IEnumerable<NodeSpec> others, IEnumerable<ObjectFacts> objects) =>
         new(LocalFacts.For(run), NodeFacts.For(run), KubernetesFacts.For(run), others, objects, run.Wanted, run.Facts);
 
-    /// <summary>Everything, once: what a plan and a status are made of.</summary>
+    /// <summary>Gathers all the facts that a plan or a status needs, once.</summary>
     public async Task ObserveAllAsync(CancellationToken cancellationToken)
     {
         local.Observe();
@@ -26,7 +26,7 @@ internal sealed class FactGatherer(
         await nodes.ObserveEtcdAsync(cancellationToken);
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
         {
-            // No API server would answer.
+            // etcd has not been bootstrapped, so no API server can respond.
             await kubernetes.ObserveForeignEndpointAsync(cancellationToken);
             return;
         }

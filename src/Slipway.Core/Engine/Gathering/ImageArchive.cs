@@ -6,11 +6,11 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Installers.Effects;
 
-/// <summary>An image in one tar, as the imager writes it and containers' tools load it.</summary>
+/// <summary>Reads a container image that is stored in a single tar file, as written by the Talos imager.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ImageArchive
 {
-    /// <summary>Manifest file of an archive by docker's rules.</summary>
+    /// <summary>The manifest file of an archive in Docker's format.</summary>
     private const string Manifest = "manifest.json";
 
     /// <summary>Index file of an OCI layout.</summary>

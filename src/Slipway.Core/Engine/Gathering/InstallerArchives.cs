@@ -3,15 +3,17 @@ using System.Security.Cryptography;
 
 namespace Slipway.Core.Installers.Effects;
 
-/// <summary>The installers that lie on this machine, to be sent to nodes.</summary>
+/// <summary>Inspects the local installer archives that are sent to nodes.</summary>
 internal static class InstallerArchives
 {
-    /// <summary>An archive is looked at many times in a run and is some 200 MB: it is read anew only when it may have changed.</summary>
+    /// <summary>
+    /// Caches the inspected archives by path, size and modification time. An archive is about 200 MB and is inspected many times in a run.
+    /// </summary>
     private static readonly ConcurrentDictionary<(string Path, long Bytes, DateTime Written), Archive> s_seen = new();
 
     /// <summary>
-    /// Every archive that one of the nodes shall be upgraded to, by its path. An archive that 'up' builds is listed only once it is usable:
-    /// until then it is pending work, and not a problem.
+    /// Returns the archives that the nodes are to be upgraded to, keyed by path. An archive that 'up' builds is listed only once it is
+    /// usable, because until then it is pending work and not a problem.
     /// </summary>
     public static IReadOnlyDictionary<string, ArchiveObservation> Observe(ClusterSpec spec, IEnumerable<NodeSpec> nodes)
     {
@@ -32,7 +34,10 @@ internal static class InstallerArchives
     /// <summary>Returns why the node cannot use this archive, or null if it can.</summary>
     public static string? FindProblem(string path, ClusterSpec spec, NodeSpec node) => Evaluate(Inspect(path), spec, [node]).Problem;
 
-    /// <summary>An installer installs the Talos that it is named after, whatever the spec says beside it.</summary>
+    /// <summary>
+    /// Reports a problem if the Talos version in the image's name differs from the version that a node needs. The installer installs its
+    /// own version, regardless of the spec.
+    /// </summary>
     private static ArchiveObservation Evaluate(Archive archive, ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>
         archive.Talos is { } talos && nodes.FirstOrDefault(node => !IsSame(spec.TalosOf(node), talos)) is { } other
             ? archive.Seen with
@@ -80,6 +85,6 @@ internal static class InstallerArchives
     private static ReleaseVersion? Version(string name) =>
         ReleaseVersion.TryParse(name[(name.LastIndexOf(':') + 1)..], out var version) ? version : null;
 
-    /// <param name="Talos">By the image's name; null when that does not tell.</param>
+    /// <param name="Talos">The Talos version in the image's name, or null if the name has none.</param>
     private sealed record Archive(ArchiveObservation Seen, ReleaseVersion? Talos);
 }

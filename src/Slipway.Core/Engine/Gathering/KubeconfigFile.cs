@@ -8,7 +8,7 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Access.Effects;
 
-/// <summary>The kubeconfig that a run leaves for the operator. Slipway itself never connects with it.</summary>
+/// <summary>Checks the kubeconfig that a run writes for the operator. Slipway itself never connects with this file.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class KubeconfigFile
 {
@@ -80,7 +80,9 @@ public static partial class KubeconfigFile
         return ExpiryProblem(seen, next, now);
     }
 
-    /// <summary>Reports a certificate that is due for renewal, unless the CA's expiry keeps a new one from lasting longer.</summary>
+    /// <summary>
+    /// Reports a certificate that is due for renewal, unless a new certificate would not last longer because the CA expires.
+    /// </summary>
     internal static string? ExpiryProblem(X509Certificate2 seen, X509Certificate2 next, DateTimeOffset now)
     {
         if (now + RenewBefore < seen.NotAfter || next.NotAfter <= seen.NotAfter)

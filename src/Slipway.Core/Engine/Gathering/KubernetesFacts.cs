@@ -7,7 +7,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
 {
     public static KubernetesFacts For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Clock);
 
-    /// <summary>An API that does not answer, or refuses us, is an observation too.</summary>
+    /// <summary>Observes the API. If it is unreachable or denies access, records the error as a fact instead of throwing.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -20,7 +20,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         }
     }
 
-    /// <summary>Observes the API once, for a command that has nothing to plan without it.</summary>
+    /// <summary>Observes the API once and throws if it is not ready. Used by commands that cannot plan without the API.</summary>
     public async Task RequireAsync(CancellationToken cancellationToken)
     {
         await ObserveAsync(cancellationToken);
@@ -34,7 +34,10 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         }
     }
 
-    /// <summary>Before there is a cluster: a load balancer must have the endpoint's address, and a virtual IP must be free.</summary>
+    /// <summary>
+    /// Probes the cluster endpoint before the cluster exists. An external load balancer must be reachable at that address, and a virtual IP
+    /// must be unused.
+    /// </summary>
     public async Task ObserveForeignEndpointAsync(CancellationToken cancellationToken)
     {
         var spec = desired.Spec;
@@ -55,8 +58,12 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
     /// <summary>Waits until the Kubernetes API responds, and refreshes the facts.</summary>
     public Task AwaitApiAsync(CancellationToken cancellationToken) => AwaitAsync(_ => Task.CompletedTask, cancellationToken);
 
-    /// <summary>As <see cref="ObserveAsync"/>, for phases that cannot do without an answer.</summary>
-    /// <param name="gather">The phase's next query. When the API goes away under it, it is waited for and asked again.</param>
+    /// <summary>
+    /// Like <see cref="ObserveAsync"/>, but waits until the API is ready. Used by phases that cannot continue without the API.
+    /// </summary>
+    /// <param name="gather">
+    /// The phase's next query. If the API becomes unavailable during the query, the query is repeated once the API is back.
+    /// </param>
     public Task AwaitAsync(Func<CancellationToken, Task> gather, CancellationToken cancellationToken) =>
         clock.WaitUntilAsync(
             "the Kubernetes API responds",
@@ -69,7 +76,8 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
                 }
                 catch (SlipwayException error) when (error.Reason != FailureReason.PermissionDenied)
                 {
-                    // Was it the API, or what was asked? It is the latter when it happens again at once.
+                    // Either the API became unavailable or the query itself is at fault. If an immediate retry also throws, it is the
+                    // query.
                     return await TryGatherAsync(gather, token);
                 }
             },
@@ -85,7 +93,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         return reason;
     }
 
-    /// <exception cref="SlipwayException">The API refuses us, or went away after it had said that it is ready.</exception>
+    /// <exception cref="SlipwayException">The API denies access, or became unavailable after it reported that it is ready.</exception>
     private async Task AskKubernetesAsync(CancellationToken cancellationToken)
     {
         var reason = await kubernetes.NotReadyReasonAsync(cancellationToken);
@@ -110,7 +118,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
             Gaps = latest.Cluster.Gaps with { Kubernetes = reason },
         };
 
-    /// <returns>Null when the API was ready and looked at, else why it was not.</returns>
+    /// <returns>Null if the API was ready and the query ran; otherwise the reason why the API was not ready.</returns>
     private async Task<string?> TryGatherAsync(Func<CancellationToken, Task> gather, CancellationToken cancellationToken)
     {
         try

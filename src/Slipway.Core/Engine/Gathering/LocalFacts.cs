@@ -47,7 +47,9 @@ internal sealed partial class LocalFacts(
         };
     }
 
-    /// <summary>A file that cannot be read has none: that is told as its problem.</summary>
+    /// <summary>
+    /// Returns the validity of the file's client certificate. Returns an empty list for an unreadable file, which is reported separately.
+    /// </summary>
     private IReadOnlyList<CertificateLife> ReadCertificate(string path)
     {
         try
@@ -64,7 +66,9 @@ internal sealed partial class LocalFacts(
     [GeneratedRegex(@" (?:crt|client-certificate-data): +""?([A-Za-z0-9+/=]+)", RegexOptions.CultureInvariant)]
     private static partial Regex ClientCertificate();
 
-    /// <summary>A talosconfig carries the CA's PEM in base64; one of another cluster must not be used, nor kept.</summary>
+    /// <summary>
+    /// True if the talosconfig contains this cluster's CA, as base64-encoded PEM. Another cluster's talosconfig must not be used or kept.
+    /// </summary>
     private static bool BelongsToCluster(string path, string caPem) =>
         File.Exists(path)
         && RegularFile.ReadText(path).Contains(Convert.ToBase64String(Encoding.UTF8.GetBytes(caPem)), StringComparison.Ordinal);

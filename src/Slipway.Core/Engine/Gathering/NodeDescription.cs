@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>Where a node stands, in a few words.</summary>
+/// <summary>Describes a node's state in a few words.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeDescription
 {
@@ -23,7 +23,7 @@ public static class NodeDescription
             _ => Describe(seen.Stage),
         };
 
-    /// <summary>For the column of a table; the reason in full is told beside it.</summary>
+    /// <summary>Returns a short description for a table column. The full reason is printed separately.</summary>
     public static string Brief(NodeObservation seen) =>
         seen switch
         {

@@ -17,7 +17,7 @@ internal sealed class NodeFacts(ITalosFleet fleet, DesiredState desired, FactSto
             var seen = Away?.GetValueOrDefault(node.Name) ?? await fleet.Node(node).ObserveAsync(depth, token);
             if (seen is { Mode: NodeMode.Unreachable, IsBlank: true } && depth == ObservationDepth.Full)
             {
-                // A wiped machine has a new key. Only its marks tell it from a stranger.
+                // A wiped machine has a new key, so only its hardware identity distinguishes it from an unrecognized machine.
                 var blank = await fleet.Node(node with { MaintenanceFingerprint = null }).ObserveAsync(depth, token);
                 if (blank.Mode == NodeMode.Maintenance)
                 {

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Identity.Effects;
 
 /// <summary>
-/// A node that answers but will have nothing to do with us, or that we must not trust: another cluster's, or an impostor.
+/// Detects and reports a node that responds but denies access or cannot be trusted, such as a node of another cluster or an impostor.
 /// </summary>
 internal static class NodeRefusal
 {

@@ -5,16 +5,18 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>
-/// Follows one node through install and reboots until it is as wanted. Stages are watched, not polled: a fleet of 500
-/// would spend more on polling than on the run.
+/// Waits through a node's installation and reboots until a condition holds. It watches the node's stage instead of polling, because with
+/// 500 nodes polling would cost more than the run itself.
 /// </summary>
 internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, FactStore latest, RunLog log, RunClock clock)
 {
     public static NodeWaiter For(RunContext run) => new(run.Ports.Fleet, run.Services, run.Facts, run.Log, run.Clock);
 
-    /// <param name="expected">The awaited condition, as it reads in an error.</param>
-    /// <param name="silence">Progress text for a node that does not answer, where that is as it should be.</param>
-    /// <exception cref="SlipwayException">TimedOut; or what the node's refusal says, when it goes on refusing us.</exception>
+    /// <param name="expected">The awaited condition, worded for an error message.</param>
+    /// <param name="silence">The progress text to show while the node is unreachable, if that is expected.</param>
+    /// <exception cref="SlipwayException">
+    /// The wait timed out (TimedOut), or the node kept refusing the connection (with the reason of that refusal).
+    /// </exception>
     public Task<NodeObservation> WaitAsync(
         NodeSpec node,
         string expected,
@@ -98,7 +100,9 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
         }
     }
 
-    /// <summary>Returns when the stage has changed, when the connection is gone, which a reboot is, or after a while.</summary>
+    /// <summary>
+    /// Watches the node until its stage or readiness changes, the connection is lost (as in a reboot), or the watch's time limit passes.
+    /// </summary>
     private async Task<string> FollowAsync(
         NodeSpec node,
         NodeObservation seen,
@@ -122,11 +126,11 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
         }
         catch (SlipwayException)
         {
-            // Not watchable at this moment: the next look will tell.
+            // The watch failed. The next observation shows the node's state.
         }
         catch (OperationCanceledException) when (enough.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            // The next look is due.
+            // The watch reached its time limit, so the caller observes the node again.
         }
 
         return last;

@@ -6,8 +6,8 @@ internal abstract class ObjectFacts(string name, KubernetesFacts api, FactStore 
 {
     protected FactStore Latest => latest;
 
-    /// <summary>Reads once, if the API was ready when it was last asked.</summary>
-    /// <exception cref="SlipwayException">The API refuses or does not answer.</exception>
+    /// <summary>Reads the objects once, if the API was ready at the last check.</summary>
+    /// <exception cref="SlipwayException">The API denies access or does not respond.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         if (latest.Cluster.ApiReady)
@@ -17,7 +17,9 @@ internal abstract class ObjectFacts(string name, KubernetesFacts api, FactStore 
         }
     }
 
-    /// <summary>For a plan: a failure makes the objects unknown, and does not hide those of other phases.</summary>
+    /// <summary>
+    /// Reads the objects for a plan. A failure marks them as unknown instead of throwing, so the objects of other phases are still read.
+    /// </summary>
     public async Task TryObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -30,7 +32,7 @@ internal abstract class ObjectFacts(string name, KubernetesFacts api, FactStore 
         }
     }
 
-    /// <summary>For a run: waits until the API answers.</summary>
+    /// <summary>Waits until the API responds and then reads the objects. Used during a run.</summary>
     public Task AwaitAsync(CancellationToken cancellationToken) => api.AwaitAsync(ObserveAsync, cancellationToken);
 
     protected abstract Task ReadAsync(CancellationToken cancellationToken);

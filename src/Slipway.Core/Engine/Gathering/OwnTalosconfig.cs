@@ -7,14 +7,14 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Access.Effects;
 
-/// <summary>The talosconfig that a run leaves for the operator. Slipway itself never uses it.</summary>
+/// <summary>Checks the talosconfig that a run writes for the operator. Slipway itself never uses this file.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class OwnTalosconfig
 {
     /// <summary>
-    /// Why a run replaces the file; null when it need not. One that somebody edited, or made with other roles, is never replaced.
+    /// Returns why a run must replace the file, or null to keep it. A file that was edited or has other roles is never replaced.
     /// </summary>
-    /// <param name="path">Path of a file that is there.</param>
+    /// <param name="path">Path of an existing file.</param>
     /// <param name="fresh">The content that would replace it.</param>
     public static string? Problem(string path, Sensitive fresh, DateTimeOffset now)
     {
@@ -54,7 +54,10 @@ public static partial class OwnTalosconfig
     private static List<string> ReadEndpoints(string text) =>
         [.. Endpoints().Match(text).Groups["host"].Captures.Select(host => host.Value.Trim('"', '\''))];
 
-    /// <summary>Tells whether the operator entered a tunnel or load balancer: a port, or a name where the spec has addresses.</summary>
+    /// <summary>
+    /// True if the operator has entered a tunnel or load balancer: an endpoint with a port, or a hostname although the spec has only IP
+    /// addresses.
+    /// </summary>
     private static bool HasOwnRoute(List<string> listed, List<string> wanted) =>
         listed.Select(Uri.CheckHostName).Except([UriHostNameType.IPv4, UriHostNameType.IPv6, .. wanted.Select(Uri.CheckHostName)]).Any();
 

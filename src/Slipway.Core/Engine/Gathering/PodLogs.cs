@@ -43,7 +43,7 @@ internal static class PodLogs
         }
     }
 
-    /// <summary>Kubelet numbers the files by start; -1 for rotated ones.</summary>
+    /// <summary>Returns the container restart count that kubelet uses as the log file's name, or -1 for a rotated file.</summary>
     private static int NumberOf(string name) =>
         name.EndsWith(".log", StringComparison.Ordinal)
         && int.TryParse(name.AsSpan(0, name.Length - ".log".Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)

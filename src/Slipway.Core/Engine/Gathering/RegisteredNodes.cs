@@ -5,7 +5,7 @@ internal sealed class RegisteredNodes(ICluster kubernetes, DesiredState desired,
 {
     public static RegisteredNodes For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts);
 
-    /// <summary>Nodes that are not Ready with the reason, in the spec's order.</summary>
+    /// <summary>Returns the nodes that are not Ready, each with the reason, in the order of the spec.</summary>
     public async Task<IReadOnlyList<(string Name, string Reason)>> FindNotReadyAsync(CancellationToken cancellationToken)
     {
         var cluster = await ObserveAsync(cancellationToken);
@@ -18,7 +18,10 @@ internal sealed class RegisteredNodes(ICluster kubernetes, DesiredState desired,
         ];
     }
 
-    /// <summary>The first node that Kubernetes does not hear of, by its place in the spec: a CNI cannot help it.</summary>
+    /// <summary>
+    /// Returns the first node in the spec that is not registered or whose kubelet does not report its status. Installing a CNI cannot make
+    /// such a node Ready.
+    /// </summary>
     public async Task<(string Name, string Reason)?> FindSilentAsync(CancellationToken cancellationToken)
     {
         var cluster = await ObserveAsync(cancellationToken);

@@ -3,7 +3,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>A desired state and observations. Slipway does not use it; it stays for programs that do.</summary>
+/// <summary>Holds a desired state and observations. Slipway does not use this type; it remains for external programs.</summary>
 [Obsolete("Use DesiredState and ObservedState.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunState
@@ -14,18 +14,19 @@ public sealed class RunState
         Desired = desired with { LeftOut = [] };
         if (desired.Scope is not null)
         {
-            // One broken worker keeps nobody from bringing back another.
+            // Skip the workers outside the scope, so that one broken worker does not block the recovery of another.
             LeaveOut([.. desired.Spec.Workers.Where(worker => !desired.Concerns(worker.Name))]);
         }
     }
 
-    /// <summary>Without the nodes that are <see cref="LeftOut"/>.</summary>
+    /// <summary>The desired state, excluding the nodes in <see cref="LeftOut"/>.</summary>
     public DesiredState Desired { get; private set; }
 
     public ClusterSpec Spec => Desired.Spec;
 
     /// <summary>
-    /// Workers that did not answer when the run began, with which it does not end well, and nodes outside its scope. They are as they were.
+    /// The nodes that the run leaves unchanged: nodes outside its scope, and workers that were unreachable when it began. Unreachable
+    /// workers make the run end with an error.
     /// </summary>
     public IReadOnlyList<NodeSpec> LeftOut => Desired.LeftOut;
 
@@ -35,15 +36,17 @@ public sealed class RunState
 
     public LocalObservation Local { get; set; } = new();
 
-    /// <summary>Has no effect. It remains for programs that use it.</summary>
+    /// <summary>Has no effect. Kept for compatibility with external programs.</summary>
     public DateTimeOffset? FirstBoot { get; set; }
 
-    /// <summary>Machines that were blank when the run began: what they could not tell is asked after their install.</summary>
+    /// <summary>
+    /// The machines that were blank when the run began. Facts that a blank machine cannot report are read after its installation.
+    /// </summary>
     public HashSet<string> Blank { get; } = [];
 
     public ObservedState Snapshot() => new(new Dictionary<string, NodeObservation>(Nodes), Cluster, Local);
 
-    /// <summary>Goes on as if the spec did not name these nodes. Policies and Cilium's values still know them.</summary>
+    /// <summary>Excludes these nodes from the run. Network policies and Cilium's values still include them.</summary>
     public void LeaveOut(IReadOnlyList<NodeSpec> nodes)
     {
         Desired = Desired with { Spec = Spec with { Nodes = [.. Spec.Nodes.Except(nodes)] }, LeftOut = [.. LeftOut, .. nodes] };

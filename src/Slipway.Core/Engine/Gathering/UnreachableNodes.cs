@@ -4,11 +4,12 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>
-/// Nodes that a phase still waits for. Tells their names and the time that is left: minutes without a line look like a hang.
+/// Periodically reports the nodes that a phase is still waiting for and the remaining time, because minutes without output look like a
+/// hang.
 /// </summary>
 internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList<NodeSpec> nodes)
 {
-    /// <summary>Nodes that one line names.</summary>
+    /// <summary>The maximum number of node names in one line.</summary>
     private const int MaxNames = 5;
 
     private const string Expected = "every node responds";
@@ -19,7 +20,7 @@ internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList
 
     public void Answered(NodeSpec node) => _answered[node.Name] = true;
 
-    /// <summary>Does <paramref name="work"/>, and tells for whom it waits as long as it takes.</summary>
+    /// <summary>Runs <paramref name="work"/> and, until it completes, periodically reports the nodes that have not responded.</summary>
     public async Task ReportDuringAsync(Func<Task> work, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -35,7 +36,7 @@ internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList
         }
     }
 
-    /// <summary><c>w1, w2 and 8 more</c></summary>
+    /// <summary>Formats a shortened list of node names, such as <c>w1, w2 and 8 more</c>.</summary>
     public static string Names(IReadOnlyCollection<NodeSpec> nodes) => ShortList.Names([.. nodes.Select(node => node.Name)], MaxNames);
 
     private async Task ReportAsync(CancellationToken cancellationToken)

@@ -46,7 +46,7 @@ internal static class DataLossRules
     private static ChangeRefusal? FindIdentityOfOtherNode(ClusterSpec spec, NodeSpec node, NodeObservation seen, bool isInSpec)
     {
         // After a rename in the spec, a node is removed by its old name while its machine has the identity of the new entry. That is safe
-        // if the machine reports the old name or is blank. A machine that runs without a name could be either node.
+        // if the machine reports the old name or is blank. A running machine that reports no hostname could be either node.
         var isRemovedByOldName = !isInSpec && !RunsWithoutName(seen);
         if (isRemovedByOldName)
         {
@@ -121,7 +121,10 @@ internal static class DataLossRules
         );
     }
 
-    /// <summary>True only if the spec names hardware that the machine has. A device path is the same on many machines.</summary>
+    /// <summary>
+    /// True only if the spec identifies hardware that the machine has. A device path does not count, because it is the same on many
+    /// machines.
+    /// </summary>
     private static bool HasHardwareOf(NodeSpec node, NodeObservation seen) =>
         node.Identity.IsEmpty
             ? (node.Install.Serial ?? node.Install.Wwid) is not null && InstallDisk.Find(node.Install, seen.Disks) is not null
@@ -156,7 +159,7 @@ internal static class DataLossRules
     public static bool IsCalledOtherwise(NodeSpec node, NodeObservation? seen) =>
         seen is { Mode: NodeMode.Configured, Hostname: { } hostname } && !node.Name.Equals(hostname, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>True if a worker of another name runs at the node's address. Such a machine has no part in etcd.</summary>
+    /// <summary>True if a worker with a different name runs at the node's address. Such a machine is not an etcd member.</summary>
     public static bool IsOtherWorker(NodeSpec node, NodeObservation seen) =>
         seen.MachineType == NodeIdentityCheck.TalosName(NodeRole.Worker) && IsCalledOtherwise(node, seen);
 
@@ -189,7 +192,7 @@ internal static class DataLossRules
         return FindUnknownMembers(spec, observed.Cluster.Etcd ?? [], observed.Nodes, Leftovers.FindMemberStep(spec, observed.Cluster));
     }
 
-    /// <param name="fix">The step for one of these members, if the caller knows it.</param>
+    /// <param name="fix">The suggested next step for one of the unknown members, if the caller has one.</param>
     public static ChangeRefusal? FindUnknownMembers(
         ClusterSpec spec,
         IEnumerable<EtcdMember> members,
@@ -246,7 +249,7 @@ internal static class DataLossRules
             .OfType<ChangeRefusal>();
 
     /// <summary>Checks the install disk of a blank machine. Returns null if Talos can be installed on it.</summary>
-    /// <remarks>Talos does not install again onto the disk that has it already, so volumes there are kept.</remarks>
+    /// <remarks>Talos does not reinstall onto a disk that already contains Talos, so the volumes on that disk are kept.</remarks>
     public static ChangeRefusal? FindForInstall(NodeSpec node, NodeObservation seen)
     {
         if (seen.Mode != NodeMode.Maintenance || InstallDisk.Find(node.Install, seen.Disks) is not { IsSystemDisk: false } disk)
@@ -255,7 +258,7 @@ internal static class DataLossRules
         }
 
         var name = $"the install disk {disk.Device} ({InstallDisk.Describe(node.Install)})";
-        // Talos labels user volumes u-NAME and raw ones r-NAME. One with volumeType: disk is a bare file system.
+        // Talos labels user volumes u-NAME and raw volumes r-NAME. A volume with volumeType: disk is a file system without partitions.
         var volumes = disk.Content is "xfs" or "ext4" or "luks"
             ? $"a single file system ({disk.Content}), possibly a data volume"
             : Excerpt.Clean(string.Join(", ", PlannedDisk.Labels(disk.Content).Where(label => label is ['u' or 'r', '-', ..])), 200);

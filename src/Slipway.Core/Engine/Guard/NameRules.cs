@@ -15,7 +15,9 @@ internal static class NameRules
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         desired.ActiveNodes.Select(node => FindHolder(node, observed) ?? FindSecondMachine(node, observed)).OfType<ChangeRefusal>();
 
-    /// <summary>Returns a refusal if the node's machine runs, and another running machine has its Kubernetes Node.</summary>
+    /// <summary>
+    /// Returns a refusal if the node's machine is running while another running machine is registered as its Kubernetes Node.
+    /// </summary>
     public static ChangeRefusal? FindSecondMachine(NodeSpec node, ObservedState observed) =>
         observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured } seen && !GetsName(node, seen)
             ? new NodeBinding(node, seen, observed.Cluster).FindSecondMachine()
@@ -35,7 +37,7 @@ internal static class NameRules
         return new NameClaim(node, seen, observed).FindConflict();
     }
 
-    /// <summary>Refuses to give a second name to a blank machine that the spec has already.</summary>
+    /// <summary>Returns a refusal if the blank machine is already in the spec under another name.</summary>
     /// <param name="except">The node that the machine is going to replace.</param>
     public static ChangeRefusal? FindKnownMachine(ClusterSpec spec, NodeObservation seen, string address, NodeSpec? except = null)
     {
@@ -94,13 +96,13 @@ internal static class NameRules
 
     /// <summary>True if there is a cluster to ask about the name: etcd was bootstrapped, and not all control planes were blank.</summary>
     /// <param name="blank">Nodes that were blank when the run began.</param>
-    /// <param name="lost">Nodes that an etcd restore leaves out. They cannot be asked either.</param>
+    /// <param name="lost">Nodes that an etcd restore excludes. They cannot be queried either.</param>
     public static bool HasCluster(ClusterSpec spec, ObservedState observed, IReadOnlySet<string> blank, IEnumerable<NodeSpec> lost) =>
         EtcdBootstrap.HasHappened(spec, observed) == true && !spec.ControlPlanes.Except(lost).All(node => blank.Contains(node.Name));
 
     /// <summary>
-    /// Refuses to name a voting validator's machine while Kubernetes is unreachable. Other machines are allowed, because they may be needed
-    /// to bring Kubernetes back.
+    /// Returns a refusal if a machine would get the name of a voting validator's node while Kubernetes is unreachable. Other nodes are
+    /// allowed, because they may be needed to recover Kubernetes.
     /// </summary>
     public static ChangeRefusal? FindUnasked(NodeSpec node, ObservedState observed) =>
         node.Client.Votes() && observed.Cluster.Nodes is null

@@ -16,8 +16,8 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
     public bool? HasSameUuid => NameRules.HasSameUuid(Registered, node, machine);
 
     /// <summary>
-    /// The address at which the machine responds. A machine at a DHCP lease does not prove that the node's own address is free. The lease
-    /// of an unconfirmed machine is ignored, because that machine gets no config anyway.
+    /// The address at which the machine responds, which may be a DHCP lease. A response at a lease does not prove that the node's own
+    /// address is free. The lease of an unconfirmed machine is ignored, because that machine gets no config anyway.
     /// </summary>
     public string MachineAddress => machine is { Mode: NodeMode.Maintenance, Lease: { } lease } ? lease : node.Address;
 
@@ -28,7 +28,10 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
     /// <summary>The Node with this name, if both its UUID and its addresses are those of another machine.</summary>
     public KubernetesNode? ForeignNode => HasSameUuid == false && HasOtherAddresses ? Registered : null;
 
-    /// <summary>The etcd member with this name, if its ID is not the machine's. Without an ID, the address decides.</summary>
+    /// <summary>
+    /// The etcd member with the node's name, if it belongs to another machine. Compares member IDs, or addresses if the machine has no
+    /// member ID.
+    /// </summary>
     public EtcdMember? ForeignMember
     {
         get
@@ -45,8 +48,8 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
     }
 
     /// <summary>
-    /// Returns a refusal if the node is called dead because its address in the spec is unreachable, while the cluster has it at another
-    /// address. That machine may have replaced the one in the spec, and may only be down for a moment.
+    /// Returns a refusal if the node is declared dead because its address in the spec is unreachable, while the cluster lists it at another
+    /// address. The machine at that address may be a replacement that is only down for a moment.
     /// </summary>
     public static ChangeRefusal? FindRefusalForDead(ClusterSpec spec, NodeSpec node, ClusterObservation cluster)
     {
@@ -77,7 +80,9 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
         );
     }
 
-    /// <summary>Returns a refusal if a restore would leave the member with a control plane's name running on another machine.</summary>
+    /// <summary>
+    /// Returns a refusal if an etcd member with a control plane's name would keep running on another machine after a restore.
+    /// </summary>
     public static ChangeRefusal? FindRefusalForRestore(ClusterSpec spec, ObservedState observed)
     {
         return spec.ControlPlanes.Select(Find).FirstOrDefault(refusal => refusal is not null);
@@ -102,7 +107,9 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
         return FindSecondMachine() ?? (ForeignNode is { } foreign ? Refuse(foreign) : null);
     }
 
-    /// <summary>Returns a refusal if two running machines have the node's name. Their kubelets then take turns at one Node.</summary>
+    /// <summary>
+    /// Returns a refusal if two running machines have the node's name. Their kubelets then overwrite each other's status in the same Node.
+    /// </summary>
     public ChangeRefusal? FindSecondMachine()
     {
         if (Registered is not { Ready: true } ready)
@@ -110,14 +117,17 @@ internal sealed class NodeBinding(NodeSpec node, NodeObservation machine, Cluste
             return null;
         }
 
-        // A successor keeps the private address, and some boards have no UUID. So one sign is enough, if the Node's boot ID confirms
-        // that another machine reports it.
+        // A replacement machine keeps the private address, and some boards have no UUID. So a mismatch in either the UUID or the addresses
+        // is enough, if the Node's boot ID also differs from the machine's.
         var hasForeignSign = HasSameUuid == false || (HasSameUuid is null && HasOtherAddresses);
         var isOtherBoot = machine.BootId is not null && ready.BootId is not null && ready.BootId != machine.BootId;
         return ForeignNode is not null || (hasForeignSign && isOtherBoot) ? Refuse(ready) : null;
     }
 
-    /// <summary>Another ID at the machine's own address is accepted, because an interrupted restore leaves that.</summary>
+    /// <summary>
+    /// Returns a refusal if the node's etcd member belongs to a machine at another address. A different member ID at the machine's own
+    /// address is accepted, because an interrupted restore leaves that state.
+    /// </summary>
     private ChangeRefusal? FindMemberElsewhere() =>
         ForeignMember is { } member && !ListMachineAddresses().Any(member.IsAt) ? Refuse(member) : null;
 

@@ -5,8 +5,8 @@ using Slipway.Core.Etcd;
 namespace Slipway.Core.Identity;
 
 /// <summary>
-/// Decides whether a machine in maintenance mode may get the config of a node. Anybody can answer at an address, with any UUID and
-/// serial number; only the key behind a fingerprint that somebody compared with the console cannot be copied.
+/// Decides whether a machine in maintenance mode may receive a node's config. An impostor can respond at any address with any UUID and
+/// serial number. Only the key cannot be copied, so the proof is a fingerprint that an operator compared with the console.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class BlankMachineCheck
@@ -92,7 +92,7 @@ public static partial class BlankMachineCheck
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnprovenMachine(NodeSpec Node, string Fingerprint, string Reason)
 {
-    /// <summary>Where the machine answered.</summary>
+    /// <summary>The address at which the machine responded.</summary>
     internal string Address { get; init; } = Node.Address;
 
     /// <summary>The option with which an operator confirms the fingerprint.</summary>

@@ -22,7 +22,9 @@ internal static class EtcdProblems
         }
     }
 
-    /// <summary>Names the fix in a plan and at the end of a run, which show no steps of problems.</summary>
+    /// <summary>
+    /// Returns etcd problems as warnings that include the fix, because plans and run summaries do not show a problem's next step.
+    /// </summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {
         if (FindSplit(desired.Spec, observed) is { } split)
@@ -87,7 +89,10 @@ internal static class EtcdProblems
             : null;
     }
 
-    /// <summary>Finds a quorum that was lost although every control plane responds. Otherwise the missing node reports it.</summary>
+    /// <summary>
+    /// Detects a lost quorum while every control plane responds. If a control plane is unreachable, the problem is reported for that node
+    /// instead.
+    /// </summary>
     private static Advice? FindLostQuorum(ClusterSpec spec, ObservedState observed)
     {
         if (

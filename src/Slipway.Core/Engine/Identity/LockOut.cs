@@ -1,9 +1,14 @@
 namespace Slipway.Core.Observing;
 
-/// <summary>A cluster that drops the operator's packets looks the same as one whose machines are all off.</summary>
+/// <summary>
+/// Adds advice for an operator who may be locked out. A cluster that drops the operator's packets looks the same as one whose machines are
+/// all off.
+/// </summary>
 internal static class LockOut
 {
-    /// <summary>If no node responds, puts the checks of this computer's access before the step for an unreachable node.</summary>
+    /// <summary>
+    /// If no node responds, prefixes the step for an unreachable node with advice to check this computer's network access.
+    /// </summary>
     public static NextStep AddChecks(NextStep step, ClusterSpec spec, ObservedState observed)
     {
         if (observed.Cluster.ApiReady || !observed.Nodes.Values.All(node => node.IsSilent))

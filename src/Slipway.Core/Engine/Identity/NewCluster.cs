@@ -12,8 +12,8 @@ internal static class NewCluster
     private const string WithFingerprints = "read the fingerprints on the machines' consoles, then run";
 
     /// <summary>
-    /// True if the state directory records a cluster of which no machine is left. A worker that still runs, or is only unreachable, could
-    /// go on voting beside the validator of a new cluster.
+    /// True if the state directory records a cluster and all its machines are blank. A worker that is still running, or merely unreachable,
+    /// could keep voting at the same time as the new cluster's validator.
     /// </summary>
     public static bool CanStartOver(ClusterSpec spec, ObservedState observed) =>
         HasRecordedCluster(observed) && AreBlank(spec.Nodes, observed);
@@ -97,7 +97,10 @@ internal static class NewCluster
             .Nodes.Where(node => IsBlank(node, observed))
             .All(node => BlankMachineCheck.Find(node, observed.Nodes[node.Name], observed.Cluster, isBootstrapped: false) is null);
 
-    /// <summary>A Kubernetes API that responds shows that the cluster lives on machines which an outdated spec lacks.</summary>
+    /// <summary>
+    /// True if the nodes are all blank and the Kubernetes API is not ready. A ready API means that the cluster runs on machines that are
+    /// missing from an outdated spec.
+    /// </summary>
     private static bool AreBlank(IEnumerable<NodeSpec> nodes, ObservedState observed) =>
         !observed.Cluster.ApiReady && nodes.All(node => IsBlank(node, observed));
 

@@ -10,22 +10,22 @@ namespace Slipway.Core.Observing;
 
 internal enum NodeState
 {
-    /// <summary>The node's machine answers at its address as a node of this cluster.</summary>
+    /// <summary>The node's machine responds at its address as a node of this cluster.</summary>
     Running,
 
-    /// <summary>Its machine is in maintenance mode, and the cluster knows no such node.</summary>
+    /// <summary>The node's machine is in maintenance mode, and the cluster has no record of the node.</summary>
     New,
 
-    /// <summary>Its machine is in maintenance mode, and was a node of the cluster.</summary>
+    /// <summary>The node's machine is in maintenance mode, and was part of the cluster before.</summary>
     Wiped,
 
-    /// <summary>Its machine runs at another address.</summary>
+    /// <summary>The node's machine runs at another address.</summary>
     Moved,
 
-    /// <summary>Its Talos API is unreachable, and Kubernetes has lost contact with it too.</summary>
+    /// <summary>The node's Talos API is unreachable, and Kubernetes has also lost contact with the node.</summary>
     Dead,
 
-    /// <summary>Another machine answers at its address.</summary>
+    /// <summary>Another machine responds at the node's address.</summary>
     Stranger,
 
     /// <summary>A running control plane that the current etcd no longer lists. It cannot rejoin until it is wiped.</summary>
@@ -36,7 +36,8 @@ internal enum NodeState
 }
 
 /// <summary>
-/// The state of a node, as plans, phases, the daemon and all views use it. The guard checks again before data is deleted.
+/// The diagnosed state of a node, shared by plans, phases, the daemon and all views. DataGuard checks the machine again before data is
+/// deleted.
 /// </summary>
 internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 {
@@ -47,24 +48,26 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
     public string? Fix => Advice?.Hint;
 
-    /// <summary>Nothing answers at the node's address.</summary>
+    /// <summary>True if nothing responds at the node's address.</summary>
     public bool IsSilent { get; private init; }
 
     /// <summary>True if the node was, or may have been, part of the cluster, and does not run as the spec describes.</summary>
     public bool IsAway => State is not (NodeState.Running or NodeState.New);
 
-    /// <summary>No run can reach or install the node. A blank machine whose fingerprint is confirmed is not missing.</summary>
+    /// <summary>
+    /// True if a run can neither reach nor install the node. A blank machine with a confirmed fingerprint is not missing.
+    /// </summary>
     public bool IsMissing => State != NodeState.Running && !IsInstallable;
 
     /// <summary>
-    /// The node is missing, and other work can go on: without any worker, and without a control plane while etcd has a quorum. It cannot
-    /// when another node of the cluster has the address, because the spec's other entries may then be wrong too.
+    /// True if the node is missing and a run can continue without it: always for a worker, and for a control plane while etcd has a quorum.
+    /// False if another node of the cluster has its address, because other entries in the spec may then be wrong too.
     /// </summary>
     public bool CanBeSpared { get; private init; }
 
     private bool IsInstallable { get; init; }
 
-    /// <summary>The conditions of all nodes that were asked, in the order of the spec.</summary>
+    /// <summary>Returns the conditions of all observed nodes, in the order of the spec.</summary>
     public static IReadOnlyList<NodeCondition> DecideAll(DesiredState desired, ObservedState observed) =>
         DecideAll(desired.Spec, desired.ActiveNodes, observed);
 
@@ -109,7 +112,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         return machine.Mode == NodeMode.Maintenance && node.Identity.IsEmpty ? FindMismatchOfBlank(spec, node, machine, cluster) : null;
     }
 
-    /// <summary>Finds the other node of the spec at whose address this node's machine runs.</summary>
+    /// <summary>Finds another node in the spec whose address is in use by this node's machine.</summary>
     public static NodeSpec? FindSwapped(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
         spec.Nodes.FirstOrDefault(other =>
             other.Name != node.Name
@@ -123,8 +126,8 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     public static string? FindFormerUuid(NodeSpec node, ClusterObservation cluster) =>
         NameRules.FindUuid(cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name)?.SystemUuid);
 
-    /// <param name="machine">The machine at the node's address in the spec; null if it was not asked.</param>
-    /// <param name="foreignMark">Shows that this machine is not the node's; null if nothing does.</param>
+    /// <param name="machine">The machine at the node's address in the spec; null if it was not observed.</param>
+    /// <param name="foreignMark">The mismatch that shows that this machine is not the node's; null if there is none.</param>
     private static NodeCondition DiagnoseNotRunning(NodeFixes fixes, NodeObservation? machine, IdentityMismatch? foreignMark)
     {
         var (spec, node, observed) = fixes;
@@ -168,7 +171,9 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         return Create(node, NodeState.Unknown, machine.Failure!.Message, "check the machine's console, its address and the secrets file");
     }
 
-    /// <summary>Like <see cref="FindSwapped"/>, for a wiped machine. It has no hostname, so only its identity shows whose it is.</summary>
+    /// <summary>
+    /// Like <see cref="FindSwapped"/>, but for a wiped machine, which has no hostname and can only be matched by its hardware identity.
+    /// </summary>
     private static NodeSpec? FindSwappedBlank(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
         spec.Nodes.FirstOrDefault(other =>
             !node.Identity.IsEmpty
@@ -178,12 +183,15 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             && NodeIdentityCheck.Mismatches(other, machine).Count > 0
         );
 
-    /// <summary>Another hostname alone proves nothing, because a machine may have joined under a name of its own.</summary>
+    /// <summary>
+    /// True if the machine appears to be a different node. A different hostname alone proves nothing, because the node's machine may have
+    /// joined under another name.
+    /// </summary>
     private static bool RunsAsOtherNode(ClusterSpec spec, NodeSpec node, NodeObservation machine, ClusterObservation cluster)
     {
         if (spec.Nodes.FirstOrDefault(other => other.Name == machine.Hostname) is { } namesake)
         {
-            // A hostname that was set by hand leaves the machine's identity, and the UUID in its own Node.
+            // Changing a hostname by hand changes neither the machine's identity nor the UUID in its original Node.
             var ownNode = cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
             var isOwnMachine = !node.Identity.IsEmpty && NameRules.HasSameUuid(ownNode, node, machine) == true;
             return !isOwnMachine || NodeIdentityCheck.Mismatches(namesake, machine).Count == 0;
@@ -266,7 +274,9 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         return Create(node, NodeState.Stranger, $"another machine responds at {node.Address}: {difference}", step);
     }
 
-    /// <summary>Without a quorum, only the state folder, etcd's data and running nodes show that there was a cluster.</summary>
+    /// <summary>
+    /// True if a cluster existed before. Without a quorum, the only evidence is the state directory, etcd's data and running nodes.
+    /// </summary>
     private static bool HadCluster(ObservedState observed) =>
         !observed.Local.IsDayZero
         && (
@@ -385,7 +395,9 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     private static bool HasSuccessor(NodeSpec node, ClusterObservation cluster) =>
         FindFormerUuid(node, cluster) is { } uuid && node.Identity.Uuid?.Equals(uuid, StringComparison.OrdinalIgnoreCase) == false;
 
-    /// <summary>Finds the node at the address of another node, or as a Ready Node at an address that the spec lacks.</summary>
+    /// <summary>
+    /// Returns the node's new address, if it runs at another node's address or is Ready at an address that is not in the spec.
+    /// </summary>
     private static string? FindNewAddress(ClusterSpec spec, NodeSpec node, ObservedState observed)
     {
         if (FindSwapped(spec, node, observed) is { } swapped)

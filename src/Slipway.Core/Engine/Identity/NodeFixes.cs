@@ -3,7 +3,7 @@ using Slipway.Core.Identity;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>The commands that mend a node, each with the flags that it needs for this node.</summary>
+/// <summary>Suggests the commands that repair a node, each with the flags that this node requires.</summary>
 internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState Observed)
 {
     public const string WithFingerprint = "read the fingerprint on the machine's console, then run";
@@ -16,7 +16,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     private ManualStep.EditSpec CorrectAddress => new(Node.Name, "address", Value: null);
 
-    /// <summary>The upgrade that the node has not been seen to come back from; null if there is none.</summary>
+    /// <summary>The upgrade after which the node has not been seen running again; null if there is none.</summary>
     public UpgradeMark? UnfinishedUpgrade
     {
         get
@@ -30,15 +30,15 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     private bool MayVote => NameRules.MayVote(Node, Observed);
 
-    /// <summary>For a control plane without which etcd has no quorum.</summary>
+    /// <summary>The advice for a control plane whose loss has cost etcd its quorum.</summary>
     public NextStep RestoreEtcd => new QuorumRecovery(Spec, Observed).Suggest();
 
-    /// <summary>True for a control plane while etcd has no quorum. It can then be neither removed nor replaced.</summary>
+    /// <summary>True if the node is a control plane and etcd has no quorum. The node can then be neither removed nor replaced.</summary>
     public bool LacksQuorum => IsControlPlane && Observed.Cluster is { Etcd: null or [], ApiReady: false } && !Observed.Local.IsDayZero;
 
     public NextStep Reprovision => new(IsControlPlane ? WithFingerprint : "run", AdvisedCommand.Reprovision(Node.Name, IsControlPlane));
 
-    /// <summary>For a node whose machine will not come back.</summary>
+    /// <summary>The advice for a node whose machine is permanently lost.</summary>
     public NextStep WayOut
     {
         get
@@ -77,7 +77,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             return leftover.After("etcd accepts a new member only while all its members run");
         }
 
-        // A full run would stop at another unconfirmed machine, or at a control plane that cannot reboot before there is a third.
+        // A full run would stop at another unconfirmed machine, or at a control plane that cannot reboot until etcd has three members.
         var pinned = Spec.Nodes.Where(other => other.Role == NodeRole.ControlPlane || other.MaintenanceFingerprint is not null);
         var hasUnconfirmed = BlankMachineCheck.Find(Spec, pinned, Observed).Any(machine => machine.Node.Name != Node.Name);
         var isThird = IsControlPlane && Observed.Cluster.Etcd is { Count: 2 };
@@ -94,7 +94,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     {
         if (Spec.Nodes.FirstOrDefault(other => other.Address == address) is { } owner)
         {
-            // No command gives a node the address of another, because the spec in between would be invalid.
+            // No command can give a node another node's address, because the intermediate spec would be invalid.
             return SwapAddresses(owner);
         }
 
@@ -141,7 +141,9 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     public AdvisedCommand Follow(string address) =>
         AdvisedCommand.ReplaceNode(Node.Name, address, switchedOff: false, needsFingerprint: false);
 
-    /// <summary>Returns the options for an unreachable node. A control plane that etcd does not list is never told to start.</summary>
+    /// <summary>
+    /// Returns the options for an unreachable node. It never advises powering on a control plane that etcd does not list.
+    /// </summary>
     /// <param name="powerOn">The words that ask the operator to bring the machine back.</param>
     public NextStep BringBack(string powerOn)
     {
@@ -168,7 +170,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             : WayOut.After($"etcd does not list {Node.Name}: if its machine was a member, keep it off until its system disk is wiped");
     }
 
-    /// <summary>Asks the operator to bring the node's machine back, in the given words.</summary>
+    /// <summary>Returns a step that asks the operator to power on the node's machine, with the given text.</summary>
     public NextStep PowerOn(string text) => NextStep.Do(new ManualStep.PowerOn(Node.Name), text);
 
     /// <summary>Returns the edit that exchanges the addresses of two nodes, which keeps the spec valid.</summary>
@@ -178,7 +180,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
         string? endpoint = null;
         if (Node.Role != other.Role && NodeEndpoints.IsAddressOf(IsControlPlane ? Node : other, Spec.Endpoint))
         {
-            // The endpoint follows its control plane, because a worker runs no API server.
+            // The endpoint must move with its control plane, because a worker runs no API server.
             endpoint = NodeEndpoints.Format(IsControlPlane ? other : Node);
             edit += $"; set endpoint to {endpoint}";
         }

@@ -15,7 +15,9 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
 
     private List<NodeSpec> Silent => [.. spec.ControlPlanes.Where(node => FindMachine(node)?.IsSilent == true)];
 
-    /// <summary>Includes workers, because a restore waits for every node that is not named with --dead.</summary>
+    /// <summary>
+    /// The nodes to pass to a restore with --dead. Includes workers, because a restore waits for every node that is not declared dead.
+    /// </summary>
     public IReadOnlyList<string> Unreachable =>
         [
             .. spec
@@ -33,7 +35,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     /// <summary>Puts the option of starting the control planes that are off before another step.</summary>
     public NextStep OfferPowerOn(NextStep otherwise) => OfferPowerOn(Silent.FindAll(MayBeStarted), otherwise);
 
-    /// <summary>Returns the options for a restore whose etcd runs already.</summary>
+    /// <summary>Returns the options for finishing a restore that has already started etcd.</summary>
     public NextStep SuggestResume()
     {
         var missing = Unreachable.Except(observed.Local.Restore?.Dead ?? []).ToList();
@@ -41,7 +43,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         return OfferPowerOn([.. spec.Nodes.Where(node => missing.Contains(node.Name) && FindMachine(node)!.IsSilent)], resume);
     }
 
-    /// <summary>Returns the restore, or the step that has to come before it.</summary>
+    /// <summary>Returns the restore command, or a prerequisite step if there is one.</summary>
     /// <param name="introduction">Words that precede the restore, with a trailing space.</param>
     public NextStep SuggestRestore(string introduction = "")
     {
@@ -70,7 +72,9 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         return powerOn.Or(otherwise, $"; if {names} {(nodes.Count == 1 ? "is" : "are")} gone for good, ");
     }
 
-    /// <summary>Returns the restore that fits the machines that are left, or a wait while etcd may recover by itself.</summary>
+    /// <summary>
+    /// Chooses the restore command that suits the remaining machines, or advises waiting while etcd may recover by itself.
+    /// </summary>
     private NextStep ChooseRestore()
     {
         if (MayHaveSlowQuorum())
@@ -139,7 +143,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
 
     private NextStep? FindPrerequisite() => SuggestSecrets() ?? SuggestAddresses();
 
-    /// <summary>Returns null unless the secrets are missing or wrong. Running nodes then look unreachable.</summary>
+    /// <summary>Returns a step if the secrets are missing or wrong, which makes running nodes look unreachable; otherwise null.</summary>
     private NextStep? SuggestSecrets()
     {
         var machines = spec.Nodes.Select(FindMachine).ToList();
@@ -158,7 +162,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
             : null;
     }
 
-    /// <summary>Returns null unless a node runs at the address of another one, which would stop a restore.</summary>
+    /// <summary>Returns a step if a node runs at another node's address, which would stop a restore; otherwise null.</summary>
     private NextStep? SuggestAddresses()
     {
         foreach (var node in spec.Nodes.Where(node => FindMachine(node)?.Hostname != node.Name))
@@ -172,7 +176,10 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         return null;
     }
 
-    /// <summary>Without Kubernetes and without an identity in the spec, only the install disk shows that a machine was replaced.</summary>
+    /// <summary>
+    /// True if the blank machine is the node's original machine. Without Kubernetes and without an identity in the spec, only the install
+    /// disk reveals a replacement.
+    /// </summary>
     private bool HasOwnMachine(NodeSpec node)
     {
         var machine = FindMachine(node)!;
@@ -193,7 +200,10 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         return RestoreSnapshot("restore etcd from a snapshot with").Or(fromSurvivors, ", ").Append($" ({warnings[0]})");
     }
 
-    /// <summary>An etcd that starts without a quorum times out forever, so waiting helps only if a majority may be left.</summary>
+    /// <summary>
+    /// True if etcd may have a quorum and merely be slow. An etcd that starts without a quorum keeps timing out, so waiting helps only if a
+    /// majority may be left.
+    /// </summary>
     private bool MayHaveSlowQuorum()
     {
         // A dead machine can time out too, so only a node that responds shows that etcd is slow.
@@ -204,8 +214,8 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     }
 
     /// <summary>
-    /// A control plane that the last restore left out may have the previous cluster on its disk. It must have rejoined since if all the
-    /// others respond and one of them still has no leader.
+    /// True if it is safe to power on the control plane. If the last restore excluded it, its disk may hold the previous cluster. It must
+    /// have rejoined since then if all the other control planes respond and etcd still has no leader.
     /// </summary>
     private bool MayBeStarted(NodeSpec node)
     {

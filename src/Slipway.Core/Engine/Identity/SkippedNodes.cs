@@ -5,7 +5,10 @@ namespace Slipway.Core.Identity;
 /// <summary>Finds the nodes that a run skips, and describes them before and after the run.</summary>
 internal static class SkippedNodes
 {
-    /// <summary>Ends a warning about a node. Only 'status' and errors check whether the node's fix would be refused.</summary>
+    /// <summary>
+    /// The suffix of a warning about a node. It refers to 'status' because only that command and errors check whether the fix would be
+    /// refused.
+    /// </summary>
     public const string SeeFix = "see the fix with 'slipway status'";
 
     private const int MaxNames = 5;
@@ -14,8 +17,8 @@ internal static class SkippedNodes
         [.. NodeCondition.DecideAll(desired, observed).Where(condition => IsSkipped(desired, condition))];
 
     /// <summary>
-    /// True if the run continues without the node. It stops instead at an untrusted machine that it is meant to change: a new machine, an
-    /// unrecognized one, or a wiped one that the command names.
+    /// True if the run continues without the node. The run stops instead if it is meant to change an untrusted machine: one that is new,
+    /// unrecognized, or wiped and named in the command.
     /// </summary>
     public static bool IsSkipped(DesiredState desired, NodeCondition condition) =>
         condition.CanBeSpared
@@ -51,11 +54,14 @@ internal static class SkippedNodes
             ? $"no response from {Names(skipped)}; continuing without {Pronoun(skipped)}"
             : $"{ShortList.Sentences([.. skipped.Select(Describe)], MaxNames)}; continuing without {Pronoun(skipped)}";
 
-    /// <summary>The warning about a skipped node, for a run that ends with another error than that of <see cref="CreateError"/>.</summary>
+    /// <summary>
+    /// Creates the warning about a skipped node. It is used if the run fails with an error other than the one from
+    /// <see cref="CreateError"/>.
+    /// </summary>
     public static PlanWarning CreateWarning(NodeCondition skipped) =>
         new($"{skipped.Node.Name} was skipped: {skipped.Problem}; {SeeFix}") { Node = skipped.Node.Name, Fix = skipped.Fix };
 
-    /// <summary>The error that ends a run which has done everything else.</summary>
+    /// <summary>Creates the error that reports the skipped nodes after the run has completed all other work.</summary>
     public static SlipwayException CreateError(
         IReadOnlyList<NodeCondition> skipped,
         DesiredState desired,

@@ -2,13 +2,13 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Identity;
 
-/// <summary>A machine that is not taken for the node tells nothing about the node: of that one nothing was seen.</summary>
+/// <summary>Hides the observations of machines that are not the expected node, because they say nothing about that node.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class WrongMachines
 {
     /// <summary>
-    /// The same observation, in which a node is unreachable, with the reason, if another machine answers at its address, or a wiped one
-    /// that nobody has confirmed.
+    /// Returns a copy in which a node is marked unreachable, with the reason, if another machine or an unconfirmed wiped machine responds
+    /// at its address.
     /// </summary>
     public static ObservedState Exclude(DesiredState desired, ObservedState observed)
     {

@@ -5,7 +5,7 @@ using Slipway.Core.Journal;
 
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>bootstrap.json: on which node etcd was, or may have been, bootstrapped.</summary>
+/// <summary>Reads and writes bootstrap.json, which records the node on which etcd was, or may have been, bootstrapped.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BootstrapFile(StateFolder folder)
 {
@@ -13,10 +13,10 @@ public sealed class BootstrapFile(StateFolder folder)
 
     private string DamagedPath => $"{Path}.damaged";
 
-    /// <summary>Null when there is none, and when it is damaged: then the nodes tell whether etcd was bootstrapped.</summary>
+    /// <summary>Returns null if the file is missing or damaged. The nodes' state then determines whether etcd was bootstrapped.</summary>
     public BootstrapRecord? Read() => Read(out _);
 
-    /// <param name="problem">Why the file cannot be used; null when it can, or is not there.</param>
+    /// <param name="problem">Why the file cannot be used; null if it is usable or does not exist.</param>
     public BootstrapRecord? Read(out string? problem)
     {
         problem = null;
@@ -34,7 +34,7 @@ public sealed class BootstrapFile(StateFolder folder)
         }
     }
 
-    /// <summary>On the operator's explicit order. Where etcd was or may have been bootstrapped, the record stays as it is.</summary>
+    /// <summary>Records that the operator explicitly allowed an etcd bootstrap. An existing record is left unchanged.</summary>
     public void AllowBootstrap()
     {
         if (Read() is null)
@@ -43,7 +43,10 @@ public sealed class BootstrapFile(StateFolder folder)
         }
     }
 
-    /// <summary>From here on a silent Kubernetes API hides a finished cluster.</summary>
+    /// <summary>
+    /// Records that the cluster's creation is complete. After that, an unreachable Kubernetes API means that the cluster's objects are
+    /// unknown, not that they have yet to be created.
+    /// </summary>
     internal void EndDayZero()
     {
         if (Read() is { AwaitsCilium: true } record)
@@ -52,7 +55,7 @@ public sealed class BootstrapFile(StateFolder folder)
         }
     }
 
-    /// <summary>Replaces the record. A damaged one is kept beside it.</summary>
+    /// <summary>Replaces the record. A damaged file is kept as bootstrap.json.damaged.</summary>
     public void Write(BootstrapRecord record)
     {
         if (Read(out var problem) is null && problem is not null)

@@ -6,21 +6,23 @@ using Slipway.Core.Serialization;
 
 namespace Slipway.Core.Journal;
 
-/// <summary>A run's folder: journal.ndjson and the files kept beside it. Effects are flushed to disk before the call returns.</summary>
+/// <summary>
+/// Writes a run's journal.ndjson and the other files in its directory. Effects are flushed to disk before the call returns.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileJournal : IJournal, IDisposable
 {
     public const string FileName = "journal.ndjson";
 
-    /// <summary>Folder in a run's own: how things were before it changed them. Holds keys.</summary>
+    /// <summary>The subdirectory of a run that stores the state before the run's changes. It contains secret keys.</summary>
     public const string FormerFolder = "former";
 
-    /// <summary>Name format of a run's folder: its start in UTC.</summary>
+    /// <summary>The name format of a run's directory, which is its start time in UTC.</summary>
     private const string NameFormat = "yyyyMMdd'T'HHmmss'Z'";
 
     private const int NameLength = 16;
 
-    /// <summary>For notes of a caller's own type.</summary>
+    /// <summary>Reflection-based options for note payloads whose type is not registered for source-generated serialization.</summary>
     private static readonly JsonSerializerOptions s_reflected = new(StateJson.Default.Options)
     {
         TypeInfoResolver = ReflectedJson.Resolver,
@@ -40,7 +42,7 @@ public sealed class FileJournal : IJournal, IDisposable
 
     public string Folder { get; }
 
-    /// <summary>Starts the record of a new run, and removes those of the oldest.</summary>
+    /// <summary>Creates the journal of a new run, and deletes the oldest runs.</summary>
     public static FileJournal Start(StateFolder folder, TimeProvider time)
     {
         var name = time.GetUtcNow().ToString(NameFormat, CultureInfo.InvariantCulture);
@@ -55,7 +57,7 @@ public sealed class FileJournal : IJournal, IDisposable
         return new FileJournal(path, time);
     }
 
-    /// <summary>When the run of this folder began; null when the name is no run's.</summary>
+    /// <summary>Parses a run's start time from the name of its directory. Returns null if the name has another format.</summary>
     internal static DateTimeOffset? StartOf(string folder) =>
         Path.GetFileName(folder) is { Length: >= NameLength } name
         && DateTimeOffset.TryParseExact(
@@ -134,30 +136,30 @@ public sealed class FileJournal : IJournal, IDisposable
             PrivateFiles.Guard(_file.Name, () =>
             {
                 _file.Write([.. bytes, (byte)'\n']);
-                // An effect that is not on disk did not happen for whoever comes after a power cut.
+                // Flush effects to disk, so that the next run still finds them after a power failure.
                 _file.Flush(flushToDisk: flush);
             });
         }
     }
 }
 
-/// <summary>
-/// Removes the records of runs that nobody will ask for any more: a cluster that is looked after daily would fill the disk with them.
-/// </summary>
+/// <summary>Deletes the records of old runs, which would otherwise fill the disk when Slipway runs daily.</summary>
 internal static class OldRuns
 {
     public const int Kept = 100;
 
-    /// <summary>Runs that 'slipway rollback' can undo.</summary>
+    /// <summary>The number of recent runs that 'slipway rollback' can undo.</summary>
     public const int Undoable = 20;
 
-    /// <summary>Retention of the files for 'slipway rollback': they hold keys, and nobody rolls back further than this.</summary>
+    /// <summary>
+    /// How long the files for 'slipway rollback' are kept. They contain secret keys, and older runs are unlikely to be rolled back.
+    /// </summary>
     public static readonly TimeSpan UndoableFor = TimeSpan.FromDays(30);
 
-    /// <summary>Keeps the newest, and however old it is the one that tells how etcd was bootstrapped.</summary>
+    /// <summary>Deletes all but the newest runs. A run that bootstrapped etcd is always kept.</summary>
     public static void Remove(StateFolder folder, DateTimeOffset now)
     {
-        // A night of attempts at a failover must not push out the runs that an operator may want to undo.
+        // Failover attempts are counted separately, so that many of them do not evict the runs that an operator may want to undo.
         var kinds = JournalReader.RunFolders(folder).ToLookup(run => JournalReader.IsFailover(run.Path));
         var runs = kinds[false].ToList();
         foreach (var (run, _) in kinds.SelectMany(kind => kind.SkipLast(Kept)))
@@ -180,7 +182,7 @@ internal static class OldRuns
         }
     }
 
-    /// <summary>Files that stay take some room, and are no reason against a run.</summary>
+    /// <summary>Ignores a failed deletion. Leftover files only use disk space, and must not stop a run.</summary>
     private static void Try(Action delete)
     {
         try

@@ -4,28 +4,31 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Journal;
 
-/// <summary>Reads what earlier runs recorded. A line that was cut off by a crash is left out and counted, never an error.</summary>
+/// <summary>Reads the journals of earlier runs. A line that a crash truncated is skipped and counted, and never causes an error.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalReader
 {
-    /// <summary>A file in the folder of a change that took no lock, such as an emergency switch.</summary>
+    /// <summary>The marker file in the directory of a run that took no lock, such as an emergency switch.</summary>
     internal const string UnlockedMark = "unlocked";
 
-    /// <summary>This file is in the folder of a daemon's attempt at a failover.</summary>
+    /// <summary>The marker file in the directory of a failover attempt by the daemon.</summary>
     internal const string FailoverMark = "failover";
 
-    /// <summary>A file in the folder of a daemon's run that was copied from the cluster.</summary>
+    /// <summary>The marker file in the directory of a daemon's run that was copied from the cluster.</summary>
     internal const string DaemonMark = "from-daemon";
 
     /// <summary>A run writes this file when it has succeeded.</summary>
     internal const string ReportFile = "report.json";
 
-    /// <summary>Larger than what clocks and virtual time differ by, and smaller than what a wrong year makes.</summary>
+    /// <summary>
+    /// The tolerance for run start times in the future. It covers clock skew and simulated time, but not a clock with the wrong year.
+    /// </summary>
     private static readonly TimeSpan s_clockError = TimeSpan.FromDays(1);
 
     /// <summary>Folders of all runs, oldest first.</summary>
     /// <param name="now">
-    /// Runs that began later had a wrong clock, and would hide all others until that day comes. They count only when there are no others.
+    /// The current time. Runs that started later had a wrong clock and would always sort as the newest, so they are returned only if there
+    /// are no others.
     /// </param>
     public static IReadOnlyList<string> Runs(StateFolder folder, DateTimeOffset? now = null)
     {
@@ -34,14 +37,16 @@ public static class JournalReader
         return [.. (begun.Count > 0 ? begun : runs).Select(run => run.Path)];
     }
 
-    /// <summary>The runs that a later one may continue: a change that took no lock does not come between them.</summary>
+    /// <summary>Returns the runs that a later run may resume, which excludes those that took no lock.</summary>
     internal static IEnumerable<string> LockedRuns(StateFolder folder, DateTimeOffset now) =>
         Runs(folder, now).Where(run => !File.Exists(Path.Combine(run, UnlockedMark)));
 
     internal static string? FindLastLockedRun(StateFolder folder, DateTimeOffset now) => LockedRuns(folder, now).LastOrDefault();
 
-    /// <summary>The targets on which the last run had an effect within <paramref name="recent"/>, unless it has succeeded.</summary>
-    /// <param name="own">The folder of the run that asks.</param>
+    /// <summary>
+    /// Returns the targets that the last run began to change within <paramref name="recent"/>. Empty if that run succeeded.
+    /// </summary>
+    /// <param name="own">The directory of the calling run, which is ignored.</param>
     internal static IReadOnlySet<string> FindTargetsInProgress(StateFolder folder, string own, DateTimeOffset now, TimeSpan recent) =>
         LockedRuns(folder, now).LastOrDefault(run => run != own) is { } last && !File.Exists(Path.Combine(last, ReportFile))
             ? Effects(last).Where(effect => now - effect.Time < recent).Select(effect => effect.Target).OfType<string>().ToHashSet()
@@ -59,7 +64,7 @@ public static class JournalReader
     public static RunRecord? LastUp(StateFolder folder, DateTimeOffset now) =>
         Runs(folder, now).Reverse().Select(Read).FirstOrDefault(run => run.IsUp);
 
-    /// <summary>The runs' folders, the oldest first. Foreign entries are ignored.</summary>
+    /// <summary>Returns the runs' directories, oldest first. Entries that are not named like a run are ignored.</summary>
     internal static IReadOnlyList<(string Path, DateTimeOffset Started)> RunFolders(StateFolder folder) =>
         Directory.Exists(folder.Runs)
             ?
@@ -124,10 +129,10 @@ public static class JournalReader
         };
     }
 
-    /// <summary>Whether the run had, or was about to have, an effect in this phase.</summary>
+    /// <summary>True if the run started an effect in this phase, whether or not the effect completed.</summary>
     public static bool HasEffect(string runFolder, string phase) => Effects(runFolder).Any(effect => effect.Phase == phase);
 
-    /// <summary>All effects that the run had or was about to have.</summary>
+    /// <summary>Returns all effects that the run started, whether or not they completed.</summary>
     public static IReadOnlyList<JournalLine> Effects(string runFolder) =>
         [.. Lines(runFolder).Where(line => line.Kind == JournalLineKind.Intend)];
 
@@ -139,7 +144,9 @@ public static class JournalReader
     internal static bool HasCreated(string runFolder, string target) =>
         ReadActions(runFolder).Any(action => $"{action["kind"]}" == "create" && $"{action["target"]}" == target);
 
-    /// <summary>Reads the actions that the run began. Its events carry the action in every journal format.</summary>
+    /// <summary>
+    /// Reads the actions that the run started. They are taken from its events, which include the action in every journal format.
+    /// </summary>
     private static IEnumerable<JsonObject> ReadActions(string runFolder) =>
         Lines(runFolder)
             .Select(line =>

@@ -4,7 +4,7 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Journal;
 
-/// <summary>JSON files of the state folder with one record for each node name.</summary>
+/// <summary>Reads and updates the JSON files in the state directory that have one record per node name.</summary>
 internal static class NodeRecords
 {
     /// <summary>Empty when the file is missing or cannot be read.</summary>

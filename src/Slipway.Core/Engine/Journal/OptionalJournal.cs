@@ -3,7 +3,7 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Journal;
 
-/// <summary>Journal for changes that must not wait for a disk: where it cannot be written, the change is made without it.</summary>
+/// <summary>A best-effort journal for emergency changes. If it cannot be written, the change is made anyway.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OptionalJournal : IJournal, IDisposable
 {
@@ -13,7 +13,7 @@ public sealed class OptionalJournal : IJournal, IDisposable
     {
         _journal = Try(() =>
         {
-            // The former configs that it keeps hold keys.
+            // The journal stores previous machine configs, which contain secret keys.
             FolderOwner.ThrowIfNotPrivate(folder.Path);
             return FileJournal.Start(folder, time);
         });
@@ -22,7 +22,7 @@ public sealed class OptionalJournal : IJournal, IDisposable
 
     public string Folder { get; }
 
-    /// <summary>Why something is missing in the journal; null when nothing is.</summary>
+    /// <summary>The first error that occurred while writing the journal; null if the journal is complete.</summary>
     public string? Problem { get; private set; }
 
     public EffectId Intend(string phase, string target, string summary) => Try(() => _journal?.Intend(phase, target, summary)) ?? default;

@@ -4,8 +4,8 @@ using Slipway.Core.Journal;
 namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>
-/// resets.json: machines that Slipway wiped. Without it, a run that was cut off after the wipe could not tell them from strangers, and one
-/// that was cut off later would wipe them again.
+/// Reads and writes resets.json, which lists the machines that Slipway wiped. Without it, a resumed run could not distinguish them from
+/// unrecognized machines, or would wipe them again after their reinstallation.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ResetFile(StateFolder folder)
@@ -13,15 +13,15 @@ public sealed class ResetFile(StateFolder folder)
     /// <summary>A reset that began longer ago is not resumed.</summary>
     private static readonly TimeSpan s_remembered = TimeSpan.FromDays(1);
 
-    /// <summary>Empty as well when the file cannot be read: then an operator has to confirm fingerprints.</summary>
+    /// <summary>Returns no records if the file is missing or unreadable. An operator must then confirm the fingerprints.</summary>
     public IReadOnlyDictionary<string, ResetRecord> Read() => NodeRecords.Read(folder.ResetRecord, StateJson.Default.Resets);
 
     public IReadOnlySet<string> FindUnfinished(DateTimeOffset now) =>
         Read().Where(pair => now - pair.Value.Wiped < s_remembered).Select(pair => pair.Key).ToHashSet();
 
     /// <summary>
-    /// Before the first effect, for nodes of this cluster that are to be wiped. One that was wiped already may be silent because it is
-    /// being installed again: that stays known.
+    /// Records the nodes that are about to be wiped; call it before the first effect. An earlier wipe time is kept, because that node may
+    /// be unreachable while it is reinstalled.
     /// </summary>
     public void Begin(IEnumerable<NodeSpec> nodes) =>
         Change(records =>
@@ -33,7 +33,7 @@ public sealed class ResetFile(StateFolder folder)
             }
         });
 
-    /// <param name="wiped">When the machine was seen to be blank; null once it is a node again.</param>
+    /// <param name="wiped">When the machine was observed to be blank; null once it has been reinstalled.</param>
     public void Note(string node, DateTimeOffset? wiped) =>
         Change(records => records[node] = new ResetRecord(records.GetValueOrDefault(node)?.Fingerprint, wiped));
 

@@ -4,7 +4,7 @@ using Slipway.Core.Journal;
 
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>restore.json: how far the last etcd restore got.</summary>
+/// <summary>Reads and writes restore.json, which records the progress of the last etcd restore.</summary>
 internal sealed class RestoreFile(StateFolder folder)
 {
     private static readonly TimeSpan s_maxAge = TimeSpan.FromDays(1);

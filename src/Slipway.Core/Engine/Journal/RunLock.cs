@@ -3,7 +3,9 @@ using Slipway.Core.Files;
 
 namespace Slipway.Core.Journal;
 
-/// <summary>One run at a time for one state folder. The kernel frees the lock when the process dies, however it dies.</summary>
+/// <summary>
+/// A file lock that allows only one run at a time per state directory. The kernel releases the lock when the process exits for any reason.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunLock : IDisposable
 {
@@ -31,7 +33,7 @@ public sealed class RunLock : IDisposable
     internal static void PrepareFolder(StateFolder folder)
     {
         PrivateFiles.EnsureFolder(folder.Path);
-        // Kubeconfigs, configs and journals lie in here: none of it belongs into a repository.
+        // The directory contains kubeconfigs, machine configs and journals, which must not be committed.
         PrivateFiles.Write(Path.Combine(folder.Path, ".gitignore"), "*\n");
     }
 
@@ -48,7 +50,7 @@ public sealed class RunLock : IDisposable
         }
     }
 
-    /// <summary>Whether a run is at work now.</summary>
+    /// <summary>True if a run currently holds the lock.</summary>
     public static bool IsHeld(StateFolder folder)
     {
         try

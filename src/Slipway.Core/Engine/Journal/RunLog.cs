@@ -2,11 +2,11 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Reporting;
 
-/// <summary>Writes every event of a run into its journal, beside the effects.</summary>
+/// <summary>Writes every event of a run to the run's journal.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalReporter(IJournal journal) : IReporter
 {
-    /// <summary>The kind of the note that marks a run as ended, well or not.</summary>
+    /// <summary>The kind of the note that marks the end of a run, whether it succeeded or failed.</summary>
     public const string Finished = "run-finished";
 
     /// <summary>The kind of the note that marks a run of 'up', as opposed to a reboot, a rollback or an emergency command.</summary>
@@ -15,7 +15,7 @@ public sealed class JournalReporter(IJournal journal) : IReporter
     public void Report(RunEvent runEvent) => journal.Note(runEvent is RunFinished ? Finished : "event", runEvent);
 }
 
-/// <summary>Several reporters as one, in order.</summary>
+/// <summary>Forwards each event to several reporters, in order.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CompositeReporter(params IReadOnlyList<IReporter> reporters) : IReporter
 {
@@ -28,7 +28,7 @@ public sealed class CompositeReporter(params IReadOnlyList<IReporter> reporters)
     }
 }
 
-/// <summary>Tells how a run goes.</summary>
+/// <summary>Reports the progress and notices of a run.</summary>
 internal sealed class RunLog(IReporter reporter, TimeProvider time) : IReporter
 {
     /// <summary>Id of the phase that runs now.</summary>
@@ -37,7 +37,7 @@ internal sealed class RunLog(IReporter reporter, TimeProvider time) : IReporter
     public void Report(NodeSpec node, string state, string? detail = null) =>
         Report(new NodeProgress(node.Name, state, detail) { Time = time.GetUtcNow() });
 
-    /// <param name="state">Names what is waited for: <c>waiting for its Cilium agent</c>.</param>
+    /// <param name="state">Describes the wait, such as <c>waiting for its Cilium agent</c>.</param>
     public void ReportWait(NodeSpec node, string state, TimeSpan timeout, string? detail = null) =>
         Report(new NodeProgress(node.Name, state, detail) { Time = time.GetUtcNow(), Timeout = timeout });
 

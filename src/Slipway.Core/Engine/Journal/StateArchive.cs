@@ -6,7 +6,7 @@ namespace Slipway.Core.Journal;
 /// <summary>Moves a previous cluster's records aside, so that a new cluster neither resumes nor rolls back to its runs.</summary>
 internal sealed class StateArchive(StateFolder folder, DateTimeOffset now)
 {
-    /// <summary>Does not exist before <see cref="MoveRecords"/>.</summary>
+    /// <summary>The archive directory, which <see cref="MoveRecords"/> creates.</summary>
     public StateFolder Target { get; } =
         new(Path.Combine(folder.Path, "previous", now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture)));
 

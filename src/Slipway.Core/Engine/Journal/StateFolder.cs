@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Journal;
 
-/// <summary>Where everything that Slipway keeps of one cluster lies on this machine. The folder has mode 0700.</summary>
+/// <summary>The paths in the local directory that stores Slipway's state for one cluster. The directory has mode 0700.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateFolder(string path)
 {
@@ -12,13 +12,13 @@ public sealed class StateFolder(string path)
 
     public string Talosconfig => System.IO.Path.Combine(Path, "talosconfig");
 
-    /// <summary>One folder a run, named by its start in UTC.</summary>
+    /// <summary>Contains one directory per run, named after the run's start time in UTC.</summary>
     public string Runs => System.IO.Path.Combine(Path, "runs");
 
-    /// <summary>helm's caches, kept out of the operator's home.</summary>
+    /// <summary>Helm's cache directory, which is kept out of the operator's home directory.</summary>
     public string HelmHome => System.IO.Path.Combine(Path, "helm");
 
-    /// <summary>Tells this folder from those on other machines.</summary>
+    /// <summary>The machine name and path, which distinguish this directory from those on other machines.</summary>
     internal string Location => $"{Environment.MachineName}:{Path}";
 
     internal string BootstrapRecord => System.IO.Path.Combine(Path, "bootstrap.json");
@@ -27,14 +27,16 @@ public sealed class StateFolder(string path)
 
     internal string ValidatorRecord => System.IO.Path.Combine(Path, "validators.json");
 
-    /// <summary>This file lists the validators that worked until a run stopped them, and were not seen to catch up since.</summary>
+    /// <summary>
+    /// The file that lists the validators that were healthy until a run stopped them, and have not been seen to catch up since.
+    /// </summary>
     internal string RestartRecord => System.IO.Path.Combine(Path, "restarts.json");
 
     internal string RestoreRecord => System.IO.Path.Combine(Path, "restore.json");
 
     internal string ResetRecord => System.IO.Path.Combine(Path, "resets.json");
 
-    /// <summary>Tells this folder's runs from those of others.</summary>
+    /// <summary>The file with the ID that distinguishes this directory's runs from those of other state directories.</summary>
     internal string Id => System.IO.Path.Combine(Path, "id");
 
     internal string Lock => System.IO.Path.Combine(Path, "lock");

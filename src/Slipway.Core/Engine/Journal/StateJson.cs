@@ -8,7 +8,7 @@ using Slipway.Core.Serialization;
 
 namespace Slipway.Core.Journal;
 
-/// <summary>What is written to the state folder and read again.</summary>
+/// <summary>JSON serialization of the files in the state directory.</summary>
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

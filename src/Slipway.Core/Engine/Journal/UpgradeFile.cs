@@ -4,14 +4,17 @@ using Slipway.Core.Journal;
 namespace Slipway.Core.Upgrades.Effects;
 
 /// <summary>
-/// upgrades.json: to which image each node was last upgraded. Of an image that no image factory made, a node tells neither name nor
-/// content. The file also has a copy of each <see cref="UpgradeMark"/>, for the times without Kubernetes.
+/// Reads and writes upgrades.json, which records the image that each node was last upgraded to. A node reports neither the name nor the
+/// content of an image that does not come from an image factory. The file also has a copy of each <see cref="UpgradeMark"/>, for use while
+/// Kubernetes is unreachable.
 /// </summary>
 internal sealed class UpgradeFile(StateFolder folder)
 {
     private static readonly Lock s_gate = new();
 
-    /// <summary>Empty as well when the file cannot be read: the marks on the Nodes are left.</summary>
+    /// <summary>
+    /// Returns no records if the file is missing or unreadable. The marks on the Kubernetes Nodes are still available then.
+    /// </summary>
     public IReadOnlyDictionary<string, UpgradeRecord> Read() =>
         NodeRecords
             .Read(folder.UpgradeRecord, StateJson.Default.Upgrades)
@@ -22,7 +25,7 @@ internal sealed class UpgradeFile(StateFolder folder)
 
     public void Note(string node, UpgradeRecord record)
     {
-        // Workers come back side by side.
+        // Workers finish their upgrades concurrently.
         lock (s_gate)
         {
             NodeRecords.Change(folder.UpgradeRecord, StateJson.Default.Upgrades, records => records[node] = record);
@@ -30,12 +33,15 @@ internal sealed class UpgradeFile(StateFolder folder)
     }
 }
 
-/// <summary>An <see cref="UpgradeMark"/> as the value of its annotation.</summary>
+/// <summary>Converts an <see cref="UpgradeMark"/> to and from the value of its Node annotation.</summary>
 internal static class UpgradeMarkJson
 {
     public static string Write(UpgradeMark mark) => JsonSerializer.Serialize(mark, StateJson.Default.UpgradeMark);
 
-    /// <summary>Null for a text that is no mark. A kubelet may write anything on its Node; that must not hide other nodes.</summary>
+    /// <summary>
+    /// Returns null for an invalid value instead of throwing. A kubelet can write anything to its own Node, and that must not prevent
+    /// reading the other nodes.
+    /// </summary>
     public static UpgradeMark? Read(string? text)
     {
         try

@@ -5,8 +5,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Operating;
 
 /// <summary>
-/// Records an operator's run in the daemon's record, so that the daemon does not undo it. The first write precedes the first change, so a
-/// killed run holds the daemon too. Writes nothing if the cluster has no such record, and never fails the run.
+/// Records an operator's run in the daemon's record, so that the daemon does not undo it. The first write precedes the first change, so
+/// even a killed run puts the daemon on hold. Writes nothing if the cluster has no such record, and never fails the run.
 /// </summary>
 /// <param name="isWholeUp">True for a run that applies the spec to the whole cluster, which releases all holds.</param>
 internal sealed class DaemonNotice(
@@ -42,8 +42,12 @@ internal sealed class DaemonNotice(
         return new(work, isWholeUp: phases.IsUp && !isPartialUp, run.Kubernetes, run.Desired, run.Folder, run.Log, run.Ports.Time);
     }
 
-    /// <summary>Holds the daemon for an emergency switch. The timeout is short, because the switch may not need Kubernetes.</summary>
-    /// <returns>A warning if an active run may undo the switch, or if a repairing daemon could not be held; otherwise null.</returns>
+    /// <summary>
+    /// Puts the daemon on hold for an emergency switch. The timeout is short, because the switch may not need Kubernetes.
+    /// </summary>
+    /// <returns>
+    /// A warning if an active run may undo the switch, or if a daemon that makes repairs could not be put on hold; otherwise null.
+    /// </returns>
     public async Task<string?> HoldAsync(CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(s_emergencyTimeout, time);
@@ -138,7 +142,7 @@ internal sealed class DaemonNotice(
         return record;
     }
 
-    /// <summary>Records the operator's spec, which holds the daemon until it has the same spec.</summary>
+    /// <summary>Records the checksum of the operator's spec, which puts the daemon on hold until it has the same spec.</summary>
     private DaemonRecord WithSpec(DaemonRecord record)
     {
         if (!work.AppliesSpec)

@@ -23,7 +23,9 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// <summary>True when the caller holds the folder's <see cref="RunLock"/>.</summary>
     public bool HoldsLock { get; init; }
 
-    /// <summary>True for an identity switch, which may run concurrently with any other run. <see cref="IdentityLock"/> guards it.</summary>
+    /// <summary>
+    /// True for a validator identity switch, which may run concurrently with any other run. <see cref="IdentityLock"/> guards it.
+    /// </summary>
     internal bool IsRescue { get; init; }
 
     /// <summary>Receives messages for the operator. Never called while a run is reporting progress.</summary>
@@ -67,7 +69,9 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     /// during planning, it stops before making them and submits a new plan to the approver.
     /// </summary>
     /// <returns>The report. It has no phases if there was nothing to change or verify.</returns>
-    /// <exception cref="SlipwayException">The run failed. The reason is Unsafe if it was locked out, refused or not approved.</exception>
+    /// <exception cref="SlipwayException">
+    /// The run failed. The reason is Unsafe if another run holds the lock, or if the plan was refused or not approved.
+    /// </exception>
     public async Task<RunReport> RunAsync(Operation operation, CancellationToken cancellationToken)
     {
         using var folderLock = HoldsLock ? null : LockFolder();
@@ -142,7 +146,10 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
             ? await CheckAdvice(ReadOnlyContext().For(whole), error, cancellationToken)
             : error;
 
-    /// <summary>Returns the spec that the next command will read, without this run's limits; null if unknown, or in a rescue.</summary>
+    /// <summary>
+    /// Returns the desired state that the next command will use, without this run's scope. Returns null if it is unknown, or during an
+    /// identity switch.
+    /// </summary>
     private DesiredState? FindWholeSpec(Proposal? approved, SlipwayException error)
     {
         var desired = Desired;
@@ -163,7 +170,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         var proposal = await operation(readOnly, cancellationToken);
         proposal = proposal with { Refusal = proposal.Refusal ?? MaintenanceGate.For(readOnly).FindRefusal(proposal.Plan) };
 
-        // 'up' adds the notice itself, because only it may run before there is a cluster to ask.
+        // 'up' adds the notice itself, because it is the only command that may run before the cluster exists.
         if (proposal is { Refusal: null, Plan.IsEmpty: false, Phases: { IsUp: false, Work.AppliesSpec: true } })
         {
             proposal = proposal with { Plan = await SpecHistoryStore.For(readOnly).AddNoticeAsync(proposal.Plan, cancellationToken) };

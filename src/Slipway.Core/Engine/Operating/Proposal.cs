@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Slipway.Core.Operating;
 
 /// <summary>Observes the cluster and proposes a run. Called again if the run finds changes that were not approved.</summary>
-/// <param name="readOnly">A context without facts, which throws on any attempt to change the cluster.</param>
+/// <param name="readOnly">A read-only context that has no facts yet and throws on any attempt to change the cluster.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public delegate Task<Proposal> Operation(RunContext readOnly, CancellationToken cancellationToken);
 
@@ -40,7 +40,9 @@ public sealed record Proposal(Plan Plan, RunPhases Phases)
     /// <summary>The desired state of this run; null to use the spec's.</summary>
     internal DesiredState? Desired { get; init; }
 
-    /// <summary>What a failed run suggests instead of a rollback; null if a rollback undoes it.</summary>
+    /// <summary>
+    /// The recovery advice that a failed run prints instead of suggesting a rollback; null if a rollback can undo the run.
+    /// </summary>
     internal string? WayBack { get; init; }
 
     /// <summary>Called after approval and before the run, to write files on this machine.</summary>

@@ -2,19 +2,21 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Executes one phase of <see cref="DayZero"/>. By default it observes, does and verifies nothing.</summary>
+/// <summary>Executes one phase of <see cref="DayZero"/>. The default implementations observe, apply and verify nothing.</summary>
 internal abstract class Phase
 {
-    /// <summary>Reads the phase's own objects in Kubernetes, for a run and for 'plan', 'status' and 'serve' alike.</summary>
+    /// <summary>The reader of the phase's Kubernetes objects. It is used by runs and by 'plan', 'status' and 'serve'.</summary>
     public virtual ObjectFacts? Objects => null;
 
     /// <summary>
-    /// Refreshes the facts that earlier phases may have changed, and waits for them. Only a run calls it: a plan has the facts of this
-    /// machine, of the nodes and of <see cref="Objects"/>, and no others.
+    /// Refreshes the facts that earlier phases may have changed, waiting until they can be read. Only a run calls this method. A plan uses
+    /// only the local facts, the node facts and <see cref="Objects"/>.
     /// </summary>
     public virtual Task ObserveAsync(CancellationToken cancellationToken) => Objects?.AwaitAsync(cancellationToken) ?? Task.CompletedTask;
 
-    /// <summary>Does what was planned. Safe to repeat: a run that was cut off anywhere in here is followed by another.</summary>
+    /// <summary>
+    /// Applies the planned actions. Must be safe to repeat, because a run can be interrupted at any point and started again.
+    /// </summary>
     public virtual Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Conditions for starting the next phase, and their timeout.</summary>
@@ -26,6 +28,6 @@ public sealed record Verification(IReadOnlyList<Condition> Conditions, TimeSpan 
 {
     public static Verification None { get; } = new([], TimeSpan.Zero);
 
-    /// <summary>The next verification, checked once this one is met; null when that is all.</summary>
+    /// <summary>The verification to check after this one is met; null if this is the last.</summary>
     public Verification? Then { get; init; }
 }

@@ -1,10 +1,10 @@
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// A phase as <see cref="DayZero"/> lists it. Its actions are planned by a pure function, so that the plan an operator saw and the
-/// plan that is carried out cannot differ.
+/// An entry in the phase list of <see cref="DayZero"/>. Its actions are planned by a pure function, so that the plan shown to an operator
+/// and the executed plan cannot differ.
 /// </summary>
-/// <param name="Id">One of <see cref="PhaseIds"/>, as plans, journals and events carry it.</param>
+/// <param name="Id">One of <see cref="PhaseIds"/>. It appears in plans, journals and events.</param>
 /// <param name="Title">The name that is shown to the operator.</param>
 /// <param name="Planner">Plans the remaining actions from desired and observed state; null for a phase that changes nothing.</param>
 /// <param name="Create">Creates the object that runs the phase.</param>
@@ -15,7 +15,9 @@ internal sealed record PhaseDefinition(
     Func<RunContext, Phase> Create
 )
 {
-    /// <summary>True when a run for some nodes may change other targets here, which the planner derives from those nodes.</summary>
+    /// <summary>
+    /// True if this phase may change targets outside the run's scope. Its planner derives those targets from the nodes in scope.
+    /// </summary>
     public bool ReachesOthers { get; init; }
 
     /// <summary>True if an earlier phase of the run creates the validators' missing StatefulSets.</summary>

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Running;
 
-/// <summary>Finds what would go wrong later, before the first change.</summary>
-/// <param name="checks">In their order.</param>
+/// <summary>Runs the checks that detect problems before the first change is made.</summary>
+/// <param name="checks">The checks, in the order in which they run.</param>
 internal sealed class PreflightPhase(LocalFacts local, IReadOnlyList<IPreflightCheck> checks) : Phase
 {
     public override async Task ObserveAsync(CancellationToken cancellationToken)
@@ -37,11 +37,11 @@ internal interface IPreflightCheck
     /// <exception cref="Failures.SlipwayException">Unsafe or Preflight: a run must not begin.</exception>
     Task RunAsync(CancellationToken cancellationToken);
 
-    /// <summary>Checks a plan that nobody has approved. It is the whole check, unless a part of that needs the approval.</summary>
+    /// <summary>Checks a plan before it is approved. Runs the whole check, except for any part that requires approval.</summary>
     /// <inheritdoc cref="RunAsync"/>
     Task PreviewAsync(Plan plan, CancellationToken cancellationToken) => RunAsync(cancellationToken);
 
-    /// <summary>The part of the check that needs only the facts of a plan, and asks nobody.</summary>
+    /// <summary>Runs the part of the check that needs only the facts already gathered for the plan, and makes no requests.</summary>
     /// <exception cref="Failures.SlipwayException">Unsafe: a run would be refused.</exception>
     void ThrowIfRefused() { }
 }

@@ -10,20 +10,20 @@ public sealed class RunPhases
 
     internal IReadOnlyList<PhaseDefinition> All { get; }
 
-    /// <summary>Called before the first phase, to keep files beside the record of the run.</summary>
+    /// <summary>Called before the first phase, to store files in the run's directory.</summary>
     internal Action<EffectRecorder>? Begin { get; init; }
 
-    /// <summary>True for a run towards the spec, which continues an unfinished one before it.</summary>
+    /// <summary>True for an 'up' run, which applies the spec and resumes a preceding unfinished run.</summary>
     internal bool IsUp { get; init; }
 
-    /// <summary>True for a run that has something to do also when its plan is empty.</summary>
+    /// <summary>True if the phases run even when the plan is empty.</summary>
     internal bool AlwaysRuns
     {
         get => field || Verifies;
         init;
     }
 
-    /// <summary>What the daemon is told of the run; null for nothing.</summary>
+    /// <summary>The description of the run that is recorded for the daemon; null to record nothing.</summary>
     internal OperatorWork? Work { get; init; }
 
     /// <summary>Plans again after the last phase, for the warnings of the report.</summary>

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Whether a config change takes effect while the node runs. Up to 1.13 Talos refuses to change some fields live
-/// (v1alpha1_runtime.go, CanApplyImmediate). In every version it accepts the <see cref="SettingEffects"/>, which it applies later.
+/// Decides whether a config change needs a reboot. Up to 1.13, Talos refuses to change some fields live (v1alpha1_runtime.go,
+/// CanApplyImmediate). Every version accepts the settings in <see cref="SettingEffects"/> but applies them later.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ApplyCost
@@ -57,7 +57,9 @@ public static class ApplyCost
         return reboots && (IsRefusedLive(change) || IsRegistryAuth(change)) || IsReadAtBoot(change);
     }
 
-    /// <summary>True for a setting that is read at boot, also if it comes or goes together with its map or its document.</summary>
+    /// <summary>
+    /// True for a setting that Talos reads only at boot, even if it is added or removed as part of a whole map or document.
+    /// </summary>
     internal static bool IsReadAtBoot(PlannedChange setting)
     {
         // A system volume exists without its document. Any other volume is created and removed with its document.
@@ -66,7 +68,9 @@ public static class ApplyCost
         return !isWholeObject && !change.IsMoved && !IsNewModule(change) && SettingEffects.Find(setting.Path) == TakesEffect.AfterReboot;
     }
 
-    /// <summary>Up to Talos 1.13. Documents other than v1alpha1 are always accepted.</summary>
+    /// <summary>
+    /// True if Talos up to 1.13 refuses to apply the change without a reboot. Documents other than v1alpha1 are always accepted.
+    /// </summary>
     private static bool IsRefusedLive(ConfigChange change) =>
         change.IsInLegacyDocument && !LivePaths.Any(path => ConfigPaths.IsBelow(change.Path, path));
 
@@ -85,7 +89,10 @@ public static class ApplyCost
         return !IsNewModule(change) && SettingEffects.Find(path) == TakesEffect.AfterReboot;
     }
 
-    /// <summary>Modules are loaded at once; they are never unloaded, nor loaded again with other parameters.</summary>
+    /// <summary>
+    /// True if the change adds a kernel module. Talos loads new modules immediately, but never unloads a module or reloads it with other
+    /// parameters.
+    /// </summary>
     private static bool IsNewModule(ConfigChange change) =>
         change.Kind == ChangeKind.Added
         && (
@@ -98,7 +105,7 @@ public static class ApplyCost
 /// <summary>Dotted paths inside a document, as <see cref="MachineConfig.ConfigChange.Path"/> has them.</summary>
 internal static class ConfigPaths
 {
-    /// <summary>True for the root itself and for what lies in it.</summary>
+    /// <summary>True if the path is the root or one of its descendants.</summary>
     public static bool IsBelow(string path, string root) =>
         path.StartsWith(root, StringComparison.Ordinal) && (path.Length == root.Length || path[root.Length] is '.' or '[');
 }

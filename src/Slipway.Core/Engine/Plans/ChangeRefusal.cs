@@ -2,12 +2,12 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>A change that Talos or helm would carry out, and that the cluster would not survive.</summary>
-/// <param name="Nodes">Names in the spec's order; empty when it is about the whole cluster.</param>
+/// <summary>Describes a change that Slipway refuses because it would break the cluster, although Talos or Helm would apply it.</summary>
+/// <param name="Nodes">The affected nodes, in the order of the spec; empty if the refusal concerns the whole cluster.</param>
 /// <param name="Message">The refused change, with the current value.</param>
 /// <param name="Expected">The acceptable value.</param>
 /// <param name="Found">The value in the spec.</param>
-/// <param name="Hint">The way out.</param>
+/// <param name="Hint">How to resolve the refusal.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChangeRefusal(IReadOnlyList<string> Nodes, string Message, string Expected, string Found, string Hint)
 {
@@ -20,13 +20,13 @@ public sealed record ChangeRefusal(IReadOnlyList<string> Nodes, string Message, 
         init => Step = value;
     }
 
-    /// <summary>The <see cref="Hint"/> as a value. It has no options if the hint is only text.</summary>
+    /// <summary>The structured form of <see cref="Hint"/>. It has no options if the hint is only text.</summary>
     internal NextStep Step { get; private init; } = Hint;
 
-    /// <summary>It is about a setting that all nodes share, so no other node may get the refused value either.</summary>
+    /// <summary>True if the setting is shared by all nodes, so that no other node may get the refused value either.</summary>
     internal bool IsOfCluster { get; init; }
 
-    /// <summary>Only the running node cannot take the change: wiped, it starts afresh with it.</summary>
+    /// <summary>True if the change is refused only for a running node, and is allowed once the node has been wiped.</summary>
     internal bool EndsWithWipe { get; init; }
 
     /// <summary>True if a rollback may make the change: it restores a state in which the cluster has already run.</summary>

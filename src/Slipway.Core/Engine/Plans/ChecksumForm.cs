@@ -5,11 +5,15 @@ using Slipway.Core.Layouts;
 namespace Slipway.Core.Daemon;
 
 /// <summary>
-/// The text that a release hashes for a node's machine config. When a change renders an unchanged spec differently, add the previous
-/// rendering to <see cref="Earlier"/>.
+/// Defines the text that a Slipway release hashes for a node's machine config. If a code change renders an unchanged spec differently, add
+/// the previous rendering to <see cref="Earlier"/>.
 /// </summary>
-/// <param name="SelectInstaller">Selects the first installer that is hashed; null for the rendered one.</param>
-/// <param name="ObservesWithoutStake">True if the release rendered the mode observe, and no quarantine, unless xdp.stake was set.</param>
+/// <param name="SelectInstaller">
+/// Selects the installer reference that replaces the rendered one in the hashed text; returns null to keep the rendered one.
+/// </param>
+/// <param name="ObservesWithoutStake">
+/// True if the release rendered XDP mode 'observe' and no quarantine whenever xdp.stake was not set.
+/// </param>
 internal sealed partial record ChecksumForm(Func<NodeImage, string?> SelectInstaller, bool ObservesWithoutStake)
 {
     /// <summary>The form in which this release stores checksums.</summary>
@@ -21,7 +25,7 @@ internal sealed partial record ChecksumForm(Func<NodeImage, string?> SelectInsta
 
     private static ChecksumForm ObservingWithoutArguments => new(image => image.ReferenceWithoutArguments, ObservesWithoutStake: true);
 
-    /// <summary>False if all forms describe the node's config alike.</summary>
+    /// <summary>False if all forms produce the same text for the node's config.</summary>
     public static bool MayDiffer(ClusterSpec spec, NodeSpec node)
     {
         var image = NodeImage.Select(spec, node);
@@ -42,12 +46,15 @@ internal sealed partial record ChecksumForm(Func<NodeImage, string?> SelectInsta
             return config;
         }
 
-        // Without the appended mode, a new checksum of the mode observe would equal the earlier checksum of the mode guard. A daemon with
-        // the mode guard would then mistake an operator's change to observe for its own spec, and undo the change.
+        // Without the appended mode, the current checksum for mode 'observe' would equal an earlier release's checksum for mode 'guard'. A
+        // daemon in mode 'guard' would then mistake an operator's change to 'observe' for its own spec, and undo the change.
         return ObservesWithoutStake ? Quarantine().Replace(Mode().Replace(config, "observe"), "") : $"{config}\0{desired.Spec.Xdp.Mode}";
     }
 
-    /// <summary>Releases that forced the mode observe rejected a spec that names no installer, so they stored no checksum for it.</summary>
+    /// <summary>
+    /// True if earlier releases forced XDP mode 'observe' on this node. They rejected a spec that names no installer, so they stored no
+    /// checksum for such a spec.
+    /// </summary>
     private static bool WasForcedToObserve(ClusterSpec spec, NodeSpec node, NodeImage image) =>
         spec.Xdp.Stake is null && AgentConfigJson.IsWanted(spec, node) && !image.IsBuiltByUp;
 

@@ -7,7 +7,9 @@ namespace Slipway.Core.Configs;
 /// <summary>A user, raw or swap volume of a machine config.</summary>
 /// <param name="Label">The partition label: u-NAME, r-NAME or s-NAME.</param>
 /// <param name="Type">The volume type. A <c>directory</c> is stored on EPHEMERAL, and a <c>disk</c> has no partition.</param>
-/// <param name="IsLockedToState">Every key needs the salt on STATE (Talos: controllers/secrets/encryption_salt.go).</param>
+/// <param name="IsLockedToState">
+/// True if every encryption key depends on the salt in the STATE partition (Talos: controllers/secrets/encryption_salt.go).
+/// </param>
 internal sealed record ConfigVolume(string Label, string? Type, decimal MinSize, bool IsLockedToState)
 {
     private const string NotSystemDisk = " && !system_disk";

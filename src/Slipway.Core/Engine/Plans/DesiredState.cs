@@ -6,25 +6,27 @@ using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Planning;
 
-/// <summary>The spec with everything that follows from it worked out: what the planner compares with what is observed.</summary>
+/// <summary>
+/// The spec and everything derived from it, such as machine configs and policies. The planner compares it with the observed state.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DesiredState
 {
     /// <summary>
-    /// The whole spec, including nodes that are down or <see cref="LeftOut"/>. It says what belongs to the cluster. To contact, change or
-    /// wait for nodes, use <see cref="ActiveNodes"/>.
+    /// The whole spec, which defines what belongs to the cluster. It includes nodes that are down or <see cref="LeftOut"/>. To contact,
+    /// change or wait for nodes, use <see cref="ActiveNodes"/>.
     /// </summary>
     public required ClusterSpec Spec { get; init; }
 
-    /// <summary>cluster.yaml as it was read; null for a spec that came from no file.</summary>
+    /// <summary>The original text of cluster.yaml; null if the spec was not read from a file.</summary>
     internal Sensitive? Text { get; init; }
 
     /// <summary>
-    /// Targets that a run may change: a command that brings back one node changes no other. Null for a run that may change everything.
+    /// The targets that the run may change, such as the single node that a command repairs. Null if the run may change everything.
     /// </summary>
     public IReadOnlySet<string>? Scope { get; init; }
 
-    /// <summary>The steps allowed in the run's <see cref="Scope"/>, if restricted: which phase may change which target.</summary>
+    /// <summary>Further restricts the run's <see cref="Scope"/> to these pairs of phase and target; null for no restriction.</summary>
     public IReadOnlySet<(string Phase, string Target)>? Steps { get; init; }
 
     /// <summary>Nodes that the run skips: unreachable or wiped nodes, and most nodes outside its scope.</summary>
@@ -38,13 +40,15 @@ public sealed record DesiredState
 
     internal IEnumerable<NodeSpec> ActiveWorkers => ActiveNodes.Where(node => node.Role == NodeRole.Worker);
 
-    /// <summary>The run treats these nodes like those outside its <see cref="Scope"/>; null when nothing has to wait.</summary>
+    /// <summary>
+    /// The nodes whose changes are deferred, which the run treats like nodes outside its <see cref="Scope"/>; null if there are none.
+    /// </summary>
     internal Deferral? Deferral { get; init; }
 
     /// <summary>The operator accepts that pods lose their network while Cilium's routing, NAT or IPAM changes.</summary>
     public bool AllowsPodNetworkOutage { get; init; }
 
-    /// <summary>True if the run itself restarts the agents that 'slipway policy audit' has switched.</summary>
+    /// <summary>True if the run itself restarts the Cilium agents that 'slipway policy audit' has switched to audit mode.</summary>
     internal bool EndsAuditSwitch { get; init; }
 
     /// <summary>The machine config of each node by its name.</summary>
@@ -53,31 +57,34 @@ public sealed record DesiredState
     /// <summary>Values of the Cilium release.</summary>
     public required JsonObject CiliumValues { get; init; }
 
-    /// <summary>Errors in the spec that stop only the change that they concern. Other commands warn of them, and go on.</summary>
+    /// <summary>Errors in the spec that block only the change they concern. Other commands print them as warnings and continue.</summary>
     internal IReadOnlyList<Diagnostic> Faults { get; init; } = [];
 
     /// <summary>Namespaces and policies, in the order in which they are applied.</summary>
     public required IReadOnlyList<Manifest> Policies { get; init; }
 
-    /// <summary>In a rollback: the validators' StatefulSets as they were, in the place of those that follow from the spec.</summary>
+    /// <summary>In a rollback, the validators' previous StatefulSets, which replace those rendered from the spec.</summary>
     internal IReadOnlyList<Manifest>? FormerValidators { get; init; }
 
-    /// <summary>An operator gave these identities to this command, by the names of their validators.</summary>
+    /// <summary>The identity keypairs that the operator passed to this command, keyed by validator name.</summary>
     internal IReadOnlyDictionary<string, Keypair> Keypairs { get; init; } = ReadOnlyDictionary<string, Keypair>.Empty;
 
-    /// <summary>The Talos API CA certificate as PEM: by it a node of this cluster is known.</summary>
+    /// <summary>The Talos API CA certificate in PEM format, which authenticates the nodes of this cluster.</summary>
     public required string TalosCa { get; init; }
 
     /// <summary>A talosconfig for the operator, to be written beside the kubeconfig.</summary>
     public required Sensitive Talosconfig { get; init; }
 
-    /// <summary>An administrator's way to the Kubernetes API, made for this process: no file and no node has to hand one out.</summary>
+    /// <summary>
+    /// Administrator credentials for the Kubernetes API. They are generated for this process, so they need not be read from a file or a
+    /// node.
+    /// </summary>
     public required KubernetesAccess Kubernetes { get; init; }
 
     /// <summary>Absolute path of secrets.yaml.</summary>
     public required string SecretsPath { get; init; }
 
-    /// <summary>Its content, made for this run when the file is not there yet.</summary>
+    /// <summary>The content of secrets.yaml, generated for this run if the file does not exist yet.</summary>
     public required Sensitive SecretsYaml { get; init; }
 
     /// <summary>Whether the secrets or a patch came from SOPS or through a pipe. No file may then hold a config in plain text.</summary>
@@ -92,7 +99,7 @@ public sealed record DesiredState
     internal DesiredState LimitTo(IReadOnlySet<(string Phase, string Target)> steps) =>
         this with
         {
-            // A node whose firewall is only opened gets nothing else from the spec.
+            // The firewall step does not put a node in scope, so a node whose firewall is only opened gets no other change.
             Scope = steps.Where(step => step.Phase != PhaseIds.Firewalls).Select(step => step.Target).ToHashSet(),
             Steps = steps,
         };
@@ -104,7 +111,9 @@ public sealed record DesiredState
             Spec = Spec with { Nodes = [.. Spec.Nodes.Select(other => other.Name == node.Name ? node : other)] },
         };
 
-    /// <summary>One broken worker keeps nobody from bringing back another.</summary>
+    /// <summary>
+    /// Returns a copy that skips the workers outside the scope, so that one broken worker does not block the recovery of another.
+    /// </summary>
     internal DesiredState WithoutWorkersOutOfScope() => Without([.. ActiveWorkers.Where(worker => !Concerns(worker.Name))]);
 
     public bool Concerns(string target) => Scope?.Contains(target) != false && Deferral?.Nodes.Contains(target) != true;
@@ -112,9 +121,9 @@ public sealed record DesiredState
     /// <summary>True when the phase may change the target.</summary>
     internal bool Allows(string phase, string target) => Scope?.Contains(target) != false && Deferral?.Holds(phase, target) != true;
 
-    /// <summary>Policies that a run applies, and so waits for.</summary>
+    /// <summary>The policies that the run applies and waits for.</summary>
     public IEnumerable<Manifest> PoliciesInScope => Policies.Where(manifest => Concerns(manifest.Id.ToString()));
 
-    /// <summary>Nodes that a run answers for in the end.</summary>
+    /// <summary>The active nodes in the run's scope, which must match the spec when the run ends.</summary>
     public IReadOnlyList<NodeSpec> NodesInScope => [.. ActiveNodes.Where(node => Concerns(node.Name))];
 }

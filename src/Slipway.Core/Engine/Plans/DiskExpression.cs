@@ -2,10 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>Reads the CEL expression by which Talos chooses the disk of a volume, and from 1.14 on its install disk.</summary>
+/// <summary>Parses the CEL expression with which Talos selects a volume's disk and, from 1.14 on, the install disk.</summary>
 internal static partial class DiskExpression
 {
-    /// <returns>The key of a node's 'install', and its value. The value is null unless the expression names exactly one disk.</returns>
+    /// <returns>
+    /// The equivalent key under a node's 'install' (serial, wwid or disk) and its value. The value is null unless the expression names
+    /// exactly one disk.
+    /// </returns>
     public static (string Key, string? Value) Read(string? expression)
     {
         var match = OneDisk().Match(expression ?? "");

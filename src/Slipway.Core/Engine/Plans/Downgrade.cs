@@ -1,16 +1,16 @@
 namespace Slipway.Core.Planning;
 
-/// <summary>The cluster runs a newer version than the spec names, as when another tool has upgraded it.</summary>
+/// <summary>Describes a product that runs in a newer version than the spec names, for example because another tool upgraded it.</summary>
 /// <param name="Setting">The key of the spec, such as <c>talos.version</c>.</param>
 internal sealed record Downgrade(string Product, string Setting, ReleaseVersion Runs, ReleaseVersion Wanted)
 {
     public string Consequence => $"it is ahead of the spec; to keep {Product} {Runs}, set {Setting} to that";
 
-    /// <returns>Null unless <paramref name="runs"/> is the newer one.</returns>
+    /// <returns>Null unless <paramref name="runs"/> is newer than the wanted version.</returns>
     public static Downgrade? Find(string product, string setting, ReleaseVersion? runs, ReleaseVersion wanted) =>
         runs is not null && runs > wanted ? new(product, setting, runs, wanted) : null;
 
-    /// <summary>Tells of all those among <paramref name="actions"/> that make this downgrade.</summary>
+    /// <summary>Returns advice that lists the targets of all <paramref name="actions"/> that make this downgrade.</summary>
     public Advice Describe(IEnumerable<PlannedAction> actions)
     {
         var targets = actions.Where(action => action.Downgrade == this).Select(action => action.Target).Distinct().ToList();

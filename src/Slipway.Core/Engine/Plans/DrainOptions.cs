@@ -4,25 +4,26 @@ using Slipway.Core.Validators;
 namespace Slipway.Core.Draining;
 
 /// <summary>
-/// How nodes are drained before they reboot. Names and meanings are those of kubectl drain, which ignores DaemonSets here.
+/// Options for draining nodes before they reboot. Names and meanings follow kubectl drain. DaemonSet pods are always ignored.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DrainOptions
 {
-    /// <summary>Nodes reboot with whatever runs on them.</summary>
+    /// <summary>True to reboot nodes without draining them.</summary>
     public bool Skip { get; init; }
 
     /// <summary>When validators may be stopped.</summary>
     public RestartWindowOptions RestartWindow { get; init; } = new();
 
     /// <summary>
-    /// For all pods of one node to leave; talosctl's default. A pod that was evicted gets its whole grace period, also beyond this.
+    /// The time allowed for evicting all pods of one node; the default is talosctl's. An evicted pod still gets its whole grace period,
+    /// even beyond this timeout.
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Evicts pods with emptyDir volumes too, whose content is lost, as Talos' own drain does.</summary>
+    /// <summary>True to also evict pods with emptyDir volumes, whose content is lost. Talos' own drain does the same.</summary>
     public bool DeleteEmptyDirData { get; init; } = true;
 
-    /// <summary>Evicts pods too that no controller makes again.</summary>
+    /// <summary>True to also evict pods that no controller recreates.</summary>
     public bool Force { get; init; }
 }

@@ -2,11 +2,11 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Secrets;
 
-/// <summary>Tells that the secrets are missing, or another cluster's: then every node refuses us, and all for that one reason.</summary>
+/// <summary>Detects secrets that are missing or belong to another cluster. Every node then denies access for that one reason.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ForeignSecrets
 {
-    /// <summary>Null when the secrets are those of the nodes, or when no node can tell.</summary>
+    /// <summary>Returns the problem and its fix, or null if the secrets match the nodes or no node reveals a mismatch.</summary>
     public static string? Problem(DesiredState desired, ObservedState observed) =>
         Advise(desired, observed) is { } advice ? $"{advice.Cause}; {advice.Step}" : null;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Rollbacks;
 
-/// <summary>A live policy as it can be applied again.</summary>
+/// <summary>Converts a live policy into a manifest that can be applied again.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormerPolicy
 {

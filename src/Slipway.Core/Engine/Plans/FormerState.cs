@@ -3,14 +3,17 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Rollbacks;
 
-/// <summary>How things were before a run changed them. Unchanged items are omitted.</summary>
+/// <summary>The state before a run's changes. Unchanged items are omitted.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FormerState
 {
     /// <summary>Machine configs by node.</summary>
     public IReadOnlyDictionary<string, Sensitive> Configs { get; init; } = new Dictionary<string, Sensitive>();
 
-    /// <summary>UUIDs of the machines that had these configs; empty where one told none. Runs of older releases kept none.</summary>
+    /// <summary>
+    /// The UUIDs of the machines that had these configs; an empty string if a machine reported none. Runs of older releases did not record
+    /// them.
+    /// </summary>
     internal IReadOnlyDictionary<string, string> Machines { get; init; } = new Dictionary<string, string>();
 
     public FormerRelease? Release { get; init; }
@@ -21,16 +24,18 @@ public sealed record FormerState
     /// <summary>The StatefulSets of the spec's validators; null when the run changed none.</summary>
     internal IReadOnlyList<Manifest>? Validators { get; init; }
 
-    /// <summary>Talos of each node that was upgraded.</summary>
+    /// <summary>The previous Talos version of each upgraded node.</summary>
     public IReadOnlyDictionary<string, ReleaseVersion> Talos { get; init; } = new Dictionary<string, ReleaseVersion>();
 
-    /// <summary>The image that each upgraded node had booted, as <see cref="DescribeBoot"/> tells it. Older releases kept none.</summary>
+    /// <summary>
+    /// The previous image of each upgraded node, in the format of <see cref="DescribeBoot"/>. Older releases did not record it.
+    /// </summary>
     internal IReadOnlyDictionary<string, string> Boots { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>True when there is nothing to go back to.</summary>
+    /// <summary>True if there is nothing to roll back.</summary>
     public bool IsEmpty => Configs.Count == 0 && Talos.Count == 0 && Release is null && Policies is null && Validators is null;
 
-    /// <summary>Tells two images of the same version apart.</summary>
+    /// <summary>Describes the booted image in enough detail to distinguish two images of the same Talos version.</summary>
     internal static string DescribeBoot(NodeObservation seen) =>
         string.Join(
             '\n',

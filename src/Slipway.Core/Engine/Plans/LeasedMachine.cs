@@ -4,12 +4,14 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Identity;
 
 /// <summary>
-/// Decides what a blank machine at the maintenanceAddress says about a silent node. DHCP hands a former lease to other machines, so one
-/// without the node's marks says nothing: the node may be rebooting, or voting behind a broken link.
+/// Decides whether a blank machine at the maintenanceAddress belongs to an unreachable node. DHCP reassigns expired leases, so a machine
+/// without the node's hardware identity proves nothing: the node may be rebooting, or voting behind a broken link.
 /// </summary>
 internal static class LeasedMachine
 {
-    /// <summary>Returns the node's observation: that of the machine if it is the node's, and else a silent one.</summary>
+    /// <summary>
+    /// Returns the blank machine's observation if it is the node's machine; otherwise an observation that marks the node unreachable.
+    /// </summary>
     public static NodeObservation Judge(NodeSpec node, NodeObservation blank)
     {
         var unseen = new NodeObservation { Name = node.Name, Mode = NodeMode.Unreachable };
@@ -30,7 +32,10 @@ internal static class LeasedMachine
         };
     }
 
-    /// <summary>Adds the step for a silent node whose machine may wait at a lease. The step of any other node stays as it is.</summary>
+    /// <summary>
+    /// Adds advice for an unreachable node whose machine may be in maintenance mode at a DHCP lease. For any other node, returns the step
+    /// unchanged.
+    /// </summary>
     public static NextStep AddStep(NextStep first, ClusterSpec spec, NodeSpec node, NodeObservation? seen)
     {
         if (seen is not { IsSilent: true } || !(HasStaticAddress(spec, node) || node.MaintenanceAddress is not null))

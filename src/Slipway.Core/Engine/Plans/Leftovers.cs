@@ -6,7 +6,7 @@ namespace Slipway.Core.Observing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Leftovers
 {
-    /// <summary>One message for each, with the commands that remove it.</summary>
+    /// <summary>Returns one message per leftover node or member, with the commands that remove it.</summary>
     public static IEnumerable<string> Find(ClusterSpec spec, ClusterObservation seen) =>
         Describe(spec, seen).Select(found => found.ToString());
 
@@ -15,7 +15,7 @@ public static class Leftovers
         var members = Members(spec, seen).ToList();
         var talosNodes = (seen.Nodes ?? []).Where(node => !node.RunsOtherSystem);
         var nodes = talosNodes.Except(spec.Nodes.Select(seen.NodeFor)).OfType<KubernetesNode>().ToList();
-        // A Node whose name the spec has is no leftover: its address there is wrong.
+        // A Node whose name is in the spec is not a leftover; the spec merely has the wrong address for it.
         foreach (var node in nodes.ExceptBy(spec.Nodes.Select(node => node.Name), node => node.Name))
         {
             var address = node.InternalAddresses is [var first, ..] ? first : null;
@@ -75,7 +75,7 @@ public static class Leftovers
             return remove.Or(new("if its machine is gone for good, run", AdvisedCommand.RemoveDeadNode(node.Name, switchedOff: false)));
         }
 
-        // An older spec shows a colleague's new node as a leftover.
+        // With an outdated spec, a node that a colleague has just added looks like a leftover.
         var state = node.Ready ? "is Ready" : "runs";
         return remove.Explain($" (it {state}, and that command wipes its machine: first check that the spec is the current one)");
     }

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Which changes of a machine config touch the node's network, so that a mistake in them could cut the node off: links, addresses,
-/// routes, DNS, the host's firewall. Names (hostnames, hosts files) do not.
+/// Identifies the machine config changes in which a mistake could cut a node off: links, addresses, routes, DNS and the host firewall.
+/// Hostnames and hosts files do not count.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkChanges
@@ -35,7 +35,7 @@ public static class NetworkChanges
         "WireguardConfig",
     };
 
-    /// <summary>Paths below machine.network that are none of it.</summary>
+    /// <summary>The paths under machine.network that do not affect connectivity.</summary>
     internal static readonly IReadOnlyList<string> Names = ["machine.network.hostname", "machine.network.extraHostEntries"];
 
     public static bool Touches(ConfigChange change) =>

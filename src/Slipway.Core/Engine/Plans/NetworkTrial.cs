@@ -6,17 +6,18 @@ namespace Slipway.Core.Configs;
 /// <summary>
 /// How a network change of a running node is tested: Talos activates the config for a limited time and reverts it unless it is confirmed.
 /// </summary>
-/// <param name="Refusal">Why it cannot be tried, as a half sentence; null when it can.</param>
-/// <param name="AheadOfReboot">True when the new network is tried and kept by itself, and what needs a reboot follows (see
-/// <see cref="NetworkFirst"/>).</param>
+/// <param name="Refusal">Why the change cannot be tested, as a sentence fragment; null if it can.</param>
+/// <param name="AheadOfReboot">
+/// True if the network change is tested and confirmed on its own, before the changes that need a reboot (see <see cref="NetworkFirst"/>).
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkTrial(TimeSpan Length, string? Refusal, bool AheadOfReboot = false)
 {
     /// <summary>Talos' own default (constants.ConfigTryTimeout).</summary>
     public static TimeSpan Usual { get; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Null when no change touches the network.</summary>
-    /// <param name="canGoFirst">Asked when other changes need a reboot: whether the network can be changed without them.</param>
+    /// <summary>Returns the trial for these changes, or null if none of them affects the network.</summary>
+    /// <param name="canGoFirst">Returns whether the network can be changed separately. Called only if other changes need a reboot.</param>
     public static NetworkTrial? For(IReadOnlyList<ConfigChange> changes, ActionCost cost, ReleaseVersion? talos, Func<bool> canGoFirst)
     {
         if (!changes.Any(NetworkChanges.Touches))
@@ -24,7 +25,7 @@ public sealed record NetworkTrial(TimeSpan Length, string? Refusal, bool AheadOf
             return null;
         }
 
-        // Talos tries nothing that it cannot apply at once; a reboot would end the trial before anybody could answer.
+        // Talos' try mode accepts only changes that apply immediately. A reboot would end the trial before it could be confirmed.
         if (cost != ActionCost.Reboot || canGoFirst())
         {
             return new NetworkTrial(Usual, null, AheadOfReboot: cost == ActionCost.Reboot);

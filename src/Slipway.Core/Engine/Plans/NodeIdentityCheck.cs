@@ -2,11 +2,14 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Identity;
 
-/// <summary>Is the machine at a node's address the one that the spec names? Nothing is sent to one that is not.</summary>
+/// <summary>Checks that the machine at a node's address has the identity in the spec. Nothing is sent to a machine that does not.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeIdentityCheck
 {
-    /// <summary>Every mark that does not match; empty when the node may be acted upon. Marks the node does not tell are no match.</summary>
+    /// <summary>
+    /// Returns every identifier that differs from the spec; empty if the node may be changed. An identifier that the node does not report
+    /// counts as a mismatch.
+    /// </summary>
     public static IReadOnlyList<IdentityMismatch> Mismatches(NodeSpec spec, NodeObservation observed)
     {
         if (observed.Mode == NodeMode.Unreachable)
@@ -30,7 +33,10 @@ public static class NodeIdentityCheck
         return found;
     }
 
-    /// <summary>Only the MAC of a physical link names a machine: software makes up the others, often anew at each boot.</summary>
+    /// <summary>
+    /// True if a physical link has this MAC address. The MACs of virtual links are generated, often at each boot, so they do not identify a
+    /// machine.
+    /// </summary>
     internal static bool HasMac(NodeObservation observed, string mac) => observed.Macs.Contains(mac, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>machine.type as Talos writes it.</summary>

@@ -21,7 +21,7 @@ internal static class PendingVolumes
             return [];
         }
 
-        // Unchanged volumes count too, because they wait behind a failed volume until that is fixed.
+        // Unchanged volumes count too, because a failed volume blocks their creation until it is fixed.
         return wanted.FindAll(volume => IsNew(volume) || IsMissing(volume));
 
         bool IsNew(ConfigVolume volume) => active.TrueForAll(other => other.Label != volume.Label);
@@ -42,7 +42,10 @@ internal static class PendingVolumes
         return disks.Any(disk => disk.Lost is not null) ? disks : null;
     }
 
-    /// <summary>A volume of type <c>disk</c> has no label, so only a blank disk that its selector names shows that it is absent.</summary>
+    /// <summary>
+    /// True if the disks show reliably that the volume is absent. A volume of type <c>disk</c> has no label, so the only evidence is that
+    /// the disk it selects is blank.
+    /// </summary>
     private static bool IsAbsenceVisible(ConfigVolume volume, NodeObservation seen)
     {
         var candidates = seen.Disks.Where(disk => !disk.ReadOnly && !disk.IsOpenVolume && volume.MaySelect(disk)).ToList();

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Planning;
 
-/// <summary>Names by which code refers to a phase. Which phases a run has, and in which order, says <see cref="DayZero"/>.</summary>
+/// <summary>The IDs of the phases. <see cref="DayZero"/> defines which phases a run has, and their order.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PhaseIds
 {
@@ -56,7 +56,7 @@ public static class PhaseIds
     /// <summary>Returns the phase that applies machine config changes to the nodes of a role.</summary>
     internal static string ForRole(NodeRole role) => role == NodeRole.ControlPlane ? ControlPlanes : Workers;
 
-    /// <summary>Tells whether a phase acts on validators alone, and needs nothing of the machines.</summary>
+    /// <summary>True if the phase acts only on validators and does not need access to the machines.</summary>
     internal static bool IsOfValidators(string phase) =>
         phase is Identities or ValidatorRestart or ValidatorStop or ValidatorStart or ValidatorRun or ValidatorEmpty;
 }

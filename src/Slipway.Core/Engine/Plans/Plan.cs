@@ -4,7 +4,7 @@ using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Planning;
 
-/// <summary>All that a run would do, in the order in which it would do it.</summary>
+/// <summary>All the actions that a run would perform, in order.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<string> Warnings)
 {
@@ -26,16 +26,18 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
         init;
     }
 
-    /// <summary>The <see cref="Leftovers"/> as values.</summary>
+    /// <summary>The structured form of <see cref="Leftovers"/>.</summary>
     internal IReadOnlyList<Leftover> LeftoverAdvice { get; init; } = [];
 
-    /// <summary>Edits of Cilium's objects that were made outside helm; the document is the object. They cause no action.</summary>
+    /// <summary>
+    /// Edits that were made to Cilium's objects outside Helm. Each change's document names the object. They cause no action.
+    /// </summary>
     public IReadOnlyList<ConfigChange> Edits { get; init; } = [];
 
     /// <summary>Conditions that a run would wait for or fail on, although it has nothing to change there.</summary>
     public IReadOnlyList<UnmetVerification> Problems { get; init; } = [];
 
-    /// <summary>Those of <see cref="Warnings"/> that a verdict, an error or another finding may report in other words.</summary>
+    /// <summary>The subset of <see cref="Warnings"/> that a verdict, an error or another finding may duplicate in other words.</summary>
     internal IReadOnlyList<PlanWarning> ConditionWarnings { get; init; } = [];
 
     /// <summary>The reasons why 'up' would refuse this plan. Each is also one of the <see cref="Warnings"/>.</summary>
@@ -44,12 +46,12 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     /// <summary>The first of the <see cref="Warnings"/> if the spec may be out of date. Views print it before anything else.</summary>
     internal string? SpecNotice { get; init; }
 
-    /// <summary>True when no node could be checked, so that the lack of actions says nothing.</summary>
+    /// <summary>True if no node could be observed, so that an empty plan does not mean that the cluster is up to date.</summary>
     internal bool SawNoNode { get; init; }
 
     public bool IsEmpty => Actions.Count == 0;
 
-    /// <summary>Whether the plan shows this effect: at the same cost or a higher one, and every setting that it changes.</summary>
+    /// <summary>True if the plan includes this action, at the same or a higher cost and with every setting that it changes.</summary>
     public bool Covers(PlannedAction action) =>
         Actions.Any(planned =>
             planned.Phase == action.Phase
@@ -58,35 +60,37 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
             && (Installs(action.Node) || (planned.Kind == action.Kind && !Settings(action).Except(Settings(planned)).Any()))
         );
 
-    /// <summary>A machine that is installed gets all of its config; its state at upgrade time is not known yet.</summary>
+    /// <summary>
+    /// True if the plan installs the node. Such a node gets its whole config, and its state at upgrade time is not known yet.
+    /// </summary>
     private bool Installs(string? node) =>
         node is not null && Actions.Any(planned => planned.Node == node && planned.Cost == ActionCost.Install);
 
-    /// <summary>Without what depends on the other changes, or on the time at which this one is due.</summary>
+    /// <summary>Returns the action's changes without the fields that depend on other changes or on when the action runs.</summary>
     private static IEnumerable<ConfigChange> Settings(PlannedAction action) =>
         action.Changes.Select(change => change with { Note = null, IsMoved = false, Unmoved = null });
 
-    /// <summary>False when a run would do no more than write access files on this machine: a second checkout is no drift.</summary>
+    /// <summary>False if a run would at most write local access files. Their absence from a second checkout is not drift.</summary>
     public bool ChangesCluster => Actions.Any(action => action.Phase != PhaseIds.Access);
 
-    /// <summary>True when all was looked at, and is what the spec says.</summary>
+    /// <summary>True if everything was observed and matches the spec.</summary>
     public bool IsAsWanted => !ChangesCluster && Unknown.Count == 0 && Leftovers.Count == 0 && Edits.Count == 0 && Problems.Count == 0;
 
-    /// <summary>True when a part is unknown that a run must see to succeed. It only warns about Cilium's objects.</summary>
+    /// <summary>True if a part that a run must observe to succeed is unknown. Unknown Cilium objects cause only a warning.</summary>
     internal bool HasBlockingUnknown => Unknown.Any(part => !part.IsCiliumObjects);
 
     /// <summary>
-    /// True when <see cref="Problems"/> leaves a phase out: it has pending changes. The last phase waits for all others, except for its
-    /// check that policies are in force.
+    /// True if <see cref="Problems"/> omits the phase's conditions because the phase has pending changes. The verify phase is omitted while
+    /// any phase has pending changes, except for its check that policies are enforced.
     /// </summary>
     public bool SkipsConditionsOf(string phase) =>
         phase == PhaseIds.Verify ? ChangesCluster || HasBlockingUnknown : Actions.Any(action => action.Phase == phase);
 }
 
-/// <summary>A warning, with the node or validator whose condition it tells of.</summary>
+/// <summary>A warning, with the node or validator that it concerns.</summary>
 internal sealed record PlanWarning(string Text)
 {
-    /// <summary>Begins each warning that predicts a refusal.</summary>
+    /// <summary>The prefix of each warning that predicts a refusal.</summary>
     public const string RefusalPrefix = "'slipway up' refuses this plan: ";
 
     public string? Node { get; init; }
@@ -96,26 +100,26 @@ internal sealed record PlanWarning(string Text)
     /// <summary>The fix for the <see cref="Node"/>. An error that gives the same fix replaces the warning.</summary>
     public string? Fix { get; init; }
 
-    /// <summary>Null when any fault of the <see cref="Validator"/> says as much.</summary>
+    /// <summary>The fault of the <see cref="Validator"/> that makes this warning redundant; null if any fault does.</summary>
     public Advice? Advice { get; init; }
 }
 
 /// <summary>A condition that a run verifies and that does not hold now.</summary>
-/// <param name="Expected">As the condition reads when it is met.</param>
-/// <param name="Node">The node that holds it up; null when it is the whole cluster's.</param>
+/// <param name="Expected">A description of the condition when it is met.</param>
+/// <param name="Node">The node that fails the condition; null if the condition concerns the whole cluster.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnmetVerification(string Phase, string Expected, string? Node, string Found)
 {
-    /// <summary>Replaces <see cref="Expected"/> for people, but not in JSON.</summary>
+    /// <summary>Replaces <see cref="Expected"/> in human-readable output, but not in JSON.</summary>
     internal string? DisplayText { get; init; }
 
-    /// <summary>No answer came in time, so the condition may hold.</summary>
+    /// <summary>True if the check timed out, so the condition may in fact hold.</summary>
     internal bool IsUnknown { get; init; }
 
     /// <summary>The problem is that the node is down, wiped or replaced. Its <see cref="NodeCondition"/> has the details.</summary>
     internal bool IsMissingNode { get; init; }
 
-    /// <summary>etcd as a whole has failed, which makes everything else that Kubernetes reports doubtful.</summary>
+    /// <summary>True if etcd as a whole has failed, which makes everything else that Kubernetes reports unreliable.</summary>
     internal bool IsEtcdFailure { get; init; }
 
     /// <summary>The step that fixes the problem; null if the check does not know one.</summary>

@@ -27,11 +27,13 @@ public enum ActionKind
     Update,
     Delete,
 
-    /// <summary>Something that is done rather than made: bootstrap, reboot.</summary>
+    /// <summary>An operation that is not a create, update or delete, such as a bootstrap or a reboot.</summary>
     Execute,
 }
 
-/// <summary>What a target's name stands for. A node may have any name, also <c>etcd</c> or <c>kubeconfig</c>.</summary>
+/// <summary>
+/// The kind of thing that a target names. The name alone is ambiguous, because a node may be called <c>etcd</c> or <c>kubeconfig</c>.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum TargetKind
 {
@@ -47,11 +49,11 @@ public enum TargetKind
     File,
 }
 
-/// <summary>One effect that a run would have. A value: printable, comparable, free of secrets.</summary>
+/// <summary>One change that a run would make. It can be printed and compared, and contains no secrets.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlannedAction
 {
-    /// <summary>The phase that does it; set by the list of phases, not by what plans.</summary>
+    /// <summary>The phase that performs the action. It is set by the phase definition, not by the planner.</summary>
     public string Phase { get; init; } = "";
 
     /// <summary>The action's target: a node's name, <c>etcd</c>, <c>release/cilium</c>, <c>CiliumNetworkPolicy/ns/name</c>.</summary>
@@ -60,12 +62,13 @@ public sealed record PlannedAction
     [JsonIgnore]
     public TargetKind TargetKind { get; init; }
 
-    /// <summary>The node that it changes; null when its target is no node.</summary>
+    /// <summary>The node that the action changes; null if its target is not a node.</summary>
     [JsonIgnore]
     public string? Node => TargetKind == TargetKind.Node ? Target : null;
 
     /// <summary>
-    /// The target in a set of targets, such as <see cref="DesiredState.Scope"/>. All but nodes have a slash, as releases and objects do.
+    /// The target's key in sets such as <see cref="DesiredState.Scope"/>. Every key except a node's contains a slash, so keys cannot
+    /// collide with node names.
     /// </summary>
     internal string TargetKey => TargetKind is TargetKind.Etcd or TargetKind.File ? $"{TargetKind}/{Target}" : Target;
 
@@ -73,24 +76,24 @@ public sealed record PlannedAction
 
     public required ActionCost Cost { get; init; }
 
-    /// <summary>One line for an operator.</summary>
+    /// <summary>A one-line description for the operator.</summary>
     public required string Summary { get; init; }
 
     public IReadOnlyList<ConfigChange> Changes { get; init; } = [];
 
-    /// <summary>For rules to read: <see cref="Changes"/> are cut and masked for display.</summary>
+    /// <summary>The complete changes, for use by rules. <see cref="Changes"/> are truncated and masked for display.</summary>
     internal IReadOnlyList<PlannedChange> Settings { get; private init; } = [];
 
-    /// <summary>Those of its <see cref="Settings"/>, and those of the action as a whole.</summary>
+    /// <summary>The risks of the action's <see cref="Settings"/>, combined with those of the action as a whole.</summary>
     internal Risks Risks { get; init; }
 
     /// <summary>Losses, irreversible changes and new restrictions; a sentence each.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
-    /// <summary>Set when a machine is wiped, installed or gets a volume: what becomes of its disks.</summary>
+    /// <summary>The effect on each disk. Set if a machine is wiped, installed or gets a volume.</summary>
     public IReadOnlyList<PlannedDisk>? Disks { get; init; }
 
-    /// <summary>The data that it destroys and that <see cref="Disks"/> does not show, as a noun with its details.</summary>
+    /// <summary>A noun phrase for the data that the action destroys, if <see cref="Disks"/> does not show it.</summary>
     internal string? Loss { get; init; }
 
     /// <summary>Set for an install: the parts of its texts that name the install disk.</summary>
@@ -98,22 +101,24 @@ public sealed record PlannedAction
 
     internal bool DestroysData => Loss is not null || Disks?.Any(disk => disk.Lost is not null) == true;
 
-    /// <summary>Set when data is destroyed: the machine that was seen. Null also when it did not answer.</summary>
+    /// <summary>The machine as observed during planning. Set if the action destroys data and the machine responded.</summary>
     internal PlannedMachine? Machine { get; init; }
 
     /// <summary>Set when a running node's network is changed.</summary>
     public NetworkTrial? Trial { get; init; }
 
-    /// <summary>True for an upgrade that overwrites the last system that worked on its node.</summary>
+    /// <summary>True for an upgrade that overwrites the node's last working Talos installation, so that it cannot be rolled back.</summary>
     internal bool LosesWayBack { get; init; }
 
-    /// <summary>Set when it replaces a version by an older one.</summary>
+    /// <summary>Set if the action replaces a version with an older one.</summary>
     internal Downgrade? Downgrade { get; private init; }
 
     /// <summary>True for an upgrade whose image the node has tried already.</summary>
     internal bool HasFailedBefore { get; init; }
 
-    /// <summary>True when it overwrites a disk, starts a new etcd, or deletes what no rollback brings back.</summary>
+    /// <summary>
+    /// True if the action overwrites a disk, starts a new etcd cluster, or deletes something that a rollback cannot restore.
+    /// </summary>
     internal bool IsIrreversible =>
         Cost == ActionCost.Install
         || Disks is not null
@@ -121,28 +126,28 @@ public sealed record PlannedAction
         || Phase is PhaseIds.Bootstrap or PhaseIds.Reset or PhaseIds.Restore or PhaseIds.ValidatorEmpty or PhaseIds.ValidatorRun
         || (Kind == ActionKind.Delete && Phase != PhaseIds.Policies);
 
-    /// <summary>The same action with these changes, which give it its risks and its text.</summary>
+    /// <summary>Returns a copy with these settings, from which its risks and displayed changes are derived.</summary>
     internal PlannedAction With(IReadOnlyList<PlannedChange> settings) =>
         this with
         {
             Settings = settings,
             Risks = settings.Aggregate(Risks, (risks, setting) => risks | setting.Risks),
-            // By reference: two changes may look alike behind their masks.
+            // Compare by reference, because two different changes may look equal after masking.
             Changes = [.. settings.Select(setting => setting.Shown).Distinct<ConfigChange>(ReferenceEqualityComparer.Instance)],
         };
 
-    /// <summary>The same action, which says that it is this downgrade, if there is one.</summary>
+    /// <summary>Returns a copy that is marked as this downgrade, or the action itself if there is no downgrade.</summary>
     internal PlannedAction As(Downgrade? downgrade) =>
         downgrade is null ? this : this with { Downgrade = downgrade, Consequences = [.. Consequences, downgrade.Consequence] };
 
-    /// <summary>Returns a copy without the advice to keep the newer version, for a run that is meant to leave that version.</summary>
+    /// <summary>Returns a copy without the advice to keep the newer version, for a run that downgrades on purpose.</summary>
     internal PlannedAction WithoutDowngradeAdvice() =>
         this with
         {
             Consequences = [.. Consequences.Where(consequence => consequence != Downgrade?.Consequence)],
         };
 
-    /// <summary>The same action for a target that is no node.</summary>
+    /// <summary>Returns a copy with this target kind, for a target that is not a node.</summary>
     internal PlannedAction On(TargetKind kind) => this with { TargetKind = kind };
 
     public static PlannedAction Create(string target, string summary, ActionCost cost = ActionCost.Live) =>

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Planning;
 
-/// <summary>What a change may cost. Its planner decides that once; windows, costs and the daemon's rules read it.</summary>
+/// <summary>The risks of a change. The planner sets them once; maintenance windows, costs and the daemon's rules use them.</summary>
 [Flags]
 internal enum Risks
 {
@@ -24,20 +24,24 @@ internal enum Risks
     /// <summary>Removes or lowers something that a validator on the node may need.</summary>
     Validator = 32,
 
-    /// <summary>Slipway does not know what the setting does, as with all those of a future Talos.</summary>
+    /// <summary>Slipway does not know the setting's effect, for example because a future Talos version introduced it.</summary>
     Unknown = 64,
 }
 
 /// <summary>One setting that an action changes.</summary>
-/// <param name="Path">Such as <c>machine.time.servers</c> or <c>SysctlConfig.params.vm.swappiness</c>. Has no secret.</param>
+/// <param name="Path">
+/// The setting's path, such as <c>machine.time.servers</c> or <c>SysctlConfig.params.vm.swappiness</c>. Contains no secrets.
+/// </param>
 /// <param name="Before">Null when the setting is added.</param>
 /// <param name="After">Null when the setting is removed.</param>
-/// <param name="Shown">Its line in a plan. Settings that come or go with one map or document share it.</param>
+/// <param name="Shown">
+/// The change as a plan displays it. Settings that are added or removed with the same map or document share one instance.
+/// </param>
 internal sealed record PlannedChange(string Path, Sensitive? Before, Sensitive? After, ConfigChange Shown)
 {
     public Risks Risks { get; init; }
 
-    /// <summary>For a change outside machine configs, whose risks follow from its kind and path.</summary>
+    /// <summary>Creates the setting for a change outside machine configs, whose risks follow from its kind and path.</summary>
     public static PlannedChange From(ConfigChange change, Risks risks) =>
         new($"{change.Document}.{change.Path}".TrimEnd('.'), Wrap(change.Before), change.Text ?? Wrap(change.After), change)
         {

@@ -11,7 +11,7 @@ namespace Slipway.Core.Leaving;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlannedDisk(string Device, string? Serial, ulong Size, string? Lost, string? Volume)
 {
-    /// <summary>Partitions that a config may put on another disk than Talos' own.</summary>
+    /// <summary>The partitions that a config may place on a disk other than the system disk.</summary>
     private static readonly string[] s_data = ["EPHEMERAL", "ETCD", "CRI", "KUBELET", "LOG"];
 
     /// <summary>Labels that Talos gives to the partitions of its own disk (Talos: pkg/machinery/constants).</summary>
@@ -32,7 +32,7 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     public static IReadOnlyList<PlannedDisk> Find(NodeSpec node, NodeObservation seen) =>
         ForWipe(node, seen, "machine config (STATE), and data of pods and etcd (EPHEMERAL)", wipesState: true);
 
-    /// <param name="lost">The loss on Talos' own disk.</param>
+    /// <param name="lost">Describes the data that is lost on the system disk.</param>
     internal static IReadOnlyList<PlannedDisk> ForWipe(NodeSpec node, NodeObservation seen, string lost, bool wipesState = false)
     {
         var system = seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk) ?? InstallDisk.Find(node.Install, seen.Disks);
@@ -77,9 +77,9 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     }
 
     /// <summary>
-    /// The installer overwrites its disk whatever it holds (Talos: cmd/installer/pkg/install/install.go, always called with force), and
-    /// does not run where Talos is installed. A data disk is formatted only where no partition has the label of its volume
-    /// (controllers/block/internal/volumes).
+    /// Lists the effect of applying a config on each disk. The installer overwrites its disk regardless of content (Talos:
+    /// cmd/installer/pkg/install/install.go, always called with force), and does not run if Talos is already installed. A data disk is
+    /// formatted only if no partition has its volume's label (controllers/block/internal/volumes).
     /// </summary>
     /// <param name="volumes">The result of <see cref="PendingVolumes"/>.</param>
     internal static IReadOnlyList<PlannedDisk> ForConfig(NodeSpec node, NodeObservation seen, IReadOnlyList<ConfigVolume> volumes)
@@ -124,7 +124,9 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
             };
     }
 
-    /// <summary>New volumes of patches. A patch chooses the disk by a selector of its own, so it may be any that has room.</summary>
+    /// <summary>
+    /// Returns the new volumes that config patches define. A patch has its own disk selector, which may match any disk with free space.
+    /// </summary>
     internal static IEnumerable<ConfigVolume> FindPatched(NodeSpec node, NodeObservation seen, IEnumerable<ConfigVolume> volumes)
     {
         return volumes.Where(volume => FindHolder(seen, volume.Label) is null && (!IsInSpec(volume) || HasOwnSelector(volume)));
@@ -136,7 +138,9 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
 
     internal static string[] Labels(string? content) => content?.Split(", ", StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    /// <summary>Device names can change at a boot, so they count only for disks without a serial number.</summary>
+    /// <summary>
+    /// True if both describe the same disk. Device names can change at boot, so they are compared only for disks without a serial number.
+    /// </summary>
     internal bool IsSame(PlannedDisk other) =>
         Serial == other.Serial && Size == other.Size && (Serial is not null || Device == other.Device);
 
@@ -179,7 +183,7 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
 /// <param name="SystemDisk">Serial number or device of the disk that a node runs from.</param>
 internal sealed record PlannedMachine(string? Uuid, string? Serial, string? SystemDisk, string? EtcdMemberId, string? BootId)
 {
-    /// <summary>Null for a machine that did not answer.</summary>
+    /// <summary>Returns null for a machine that did not respond.</summary>
     public static PlannedMachine? From(NodeObservation? seen)
     {
         if (seen is null or { Mode: NodeMode.Unreachable } or { Uuid: null, Disks.Count: 0 })

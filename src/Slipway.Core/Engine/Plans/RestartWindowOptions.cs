@@ -6,24 +6,26 @@ namespace Slipway.Core.Validators;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RestartWindowOptions
 {
-    /// <summary>Takes validators down without asking them when they are leader.</summary>
+    /// <summary>True to stop validators without checking their leader schedule.</summary>
     public bool Skip { get; init; }
 
     /// <summary>Takes a validator down although others are down or behind, and does not wait until it has caught up.</summary>
     public bool SkipCatchUp { get; init; }
 
-    /// <summary>For which the validator is not leader.</summary>
+    /// <summary>The minimum time until the validator's next leader slot.</summary>
     public TimeSpan MinIdleTime { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>For which a holder with new settings must vote before its spare gets them too, unless it makes a block sooner.</summary>
+    /// <summary>
+    /// How long the identity holder must vote with new settings before its spare gets them too. Producing a block ends the wait early.
+    /// </summary>
     internal TimeSpan TrialTime { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Share of the cluster's stake that may be delinquent.</summary>
     public double MaxDelinquentStake { get; init; } = 0.05;
 
-    /// <summary>For the validator to have such a time, and to catch up after its restart.</summary>
+    /// <summary>How long to wait for a restart window, and for the validator to catch up after its restart.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromHours(4);
 
-    /// <summary>For a validator that runs to answer at all.</summary>
+    /// <summary>How long a running validator may stay unresponsive before the run fails.</summary>
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromMinutes(5);
 }

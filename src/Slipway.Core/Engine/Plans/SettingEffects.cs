@@ -12,7 +12,7 @@ internal enum TakesEffect
     /// <summary>Talos uses the setting only when it creates a volume on a data disk, which a reprovision keeps.</summary>
     ForNewVolumes,
 
-    /// <summary>As <see cref="ForNewVolumes"/>, and an existing volume that differs is not mounted.</summary>
+    /// <summary>Like <see cref="ForNewVolumes"/>, but an existing volume with a different file system is not mounted.</summary>
     ForNewFileSystems,
 
     /// <summary>Talos creates the objects of a manifest, and never updates or deletes them.</summary>
@@ -22,8 +22,8 @@ internal enum TakesEffect
 }
 
 /// <summary>
-/// The settings that Talos accepts at once and applies later; all others take effect now. The sources are files of Talos 1.13 and 1.14
-/// under internal/app/machined/pkg. Changes that would do harm are not listed here, because they are refused.
+/// Lists the settings that Talos accepts immediately but applies later; all others take effect at once. The cited files are under
+/// internal/app/machined/pkg in Talos 1.13 and 1.14. Harmful changes are not listed here, because they are refused.
 /// </summary>
 internal static class SettingEffects
 {
@@ -58,7 +58,7 @@ internal static class SettingEffects
         ("UserVolumeConfig.encryption", TakesEffect.AfterReboot),
         ("RawVolumeConfig.encryption", TakesEffect.AfterReboot),
         ("SwapVolumeConfig.encryption", TakesEffect.AfterReboot),
-        // controllers/block/mount.go, handleDiskMountOperation: a mounted volume keeps its place and its options.
+        // controllers/block/mount.go, handleDiskMountOperation: a mounted volume keeps its mount point and options.
         ("machine.disks", TakesEffect.AfterReboot),
         ("machine.features.diskQuotaSupport", TakesEffect.AfterReboot),
         ("UserVolumeConfig.filesystem.projectQuotaSupport", TakesEffect.AfterReboot),
@@ -96,7 +96,7 @@ internal static class SettingEffects
     public static TakesEffect? Find(string path) =>
         All.Where(setting => ConfigPaths.IsBelow(path, setting.Path)).Select(setting => (TakesEffect?)setting.Effect).FirstOrDefault();
 
-    /// <summary>Describes the changes that do not reach what already exists on a running node, even with a reboot.</summary>
+    /// <summary>Describes the changes that do not affect a running node's existing volumes, objects or pods, even with a reboot.</summary>
     public static IEnumerable<string> Describe(string node, IEnumerable<PlannedChange> changes) =>
         changes.Where(change => !change.Shown.IsMoved).Select(change => Describe(node, change)).OfType<string>().Distinct();
 

@@ -5,14 +5,17 @@ using Slipway.Core.Installers;
 namespace Slipway.Core.Daemon;
 
 /// <summary>
-/// Tells specs apart. Checksums are stored, so a new release must recognize those of an unchanged spec: see <see cref="ChecksumForm"/>.
+/// Computes the checksums that identify a spec. They are stored, so a new release must still recognize the checksums of an unchanged spec:
+/// see <see cref="ChecksumForm"/>.
 /// </summary>
 internal static class SpecChecksum
 {
-    /// <summary>All that it renders. Comments, paths, windows and the daemon's own keys do not count.</summary>
+    /// <summary>
+    /// Hashes everything that is rendered from the spec. Comments, paths, maintenance windows and daemon settings are excluded.
+    /// </summary>
     public static string ForAll(DesiredState desired) => ForAll(desired, ChecksumForm.Stored);
 
-    /// <summary>Everything counts, also the lines that only say what the daemon may do.</summary>
+    /// <summary>Hashes the whole spec, including its text and the settings that only control what the daemon may do.</summary>
     public static string ForWhole(DesiredState desired) => ForWhole(desired, ChecksumForm.Stored);
 
     public static string ForNode(DesiredState desired, NodeSpec node) => ForNode(desired, node, ChecksumForm.Stored);

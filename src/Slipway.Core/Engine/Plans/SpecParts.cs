@@ -1,11 +1,12 @@
 namespace Slipway.Core.Daemon;
 
 /// <summary>
-/// A spec reaches a cluster in parts: one for each node, under its name, and one each for Cilium, policies and validators.
+/// Splits a spec into the parts that are applied separately: one per node, keyed by its name, and one each for Cilium, policies and
+/// validators.
 /// </summary>
 internal static class SpecParts
 {
-    // With a slash, which no node's name has.
+    // These keys contain a slash, so they cannot collide with a node's name.
     private const string Cilium = "release/cilium";
     private const string Policies = DaemonRecord.PoliciesPart;
     private const string Validators = "validators/all";
@@ -24,7 +25,7 @@ internal static class SpecParts
         return parts;
     }
 
-    /// <returns>The part that the action applies; null when it brings nothing from the spec, as with an uncordon.</returns>
+    /// <returns>The part that the action applies; null if it applies nothing from the spec, such as an uncordon.</returns>
     public static string? Find(PlannedAction action) =>
         action.Phase switch
         {

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Planning;
 
-/// <summary>Tells the reader of a plan whether the identity moves to the spare before an action stops the holder.</summary>
+/// <summary>Adds to a plan whether the validator identity moves to the spare before an action stops the identity holder.</summary>
 internal static class SwitchAnnouncement
 {
     /// <summary>Adds consequences if the action stops a validator of a pair. The action's phase must be set.</summary>

@@ -14,7 +14,9 @@ public static class UnknownParts
 
     private const string NoAnswer = "no response";
 
-    /// <summary>Returns why etcd and Kubernetes could not be observed. Before the bootstrap, their absence is not a gap.</summary>
+    /// <summary>
+    /// Returns why etcd and Kubernetes could not be observed. Before the bootstrap, their absence is expected and not reported.
+    /// </summary>
     public static ClusterGaps Gaps(DesiredState desired, ObservedState observed)
     {
         if (EtcdBootstrap.HasHappened(desired.Spec, observed) == false)

@@ -10,24 +10,26 @@ namespace Slipway.Core.Ports;
 public interface ICluster : INodeWork, ILeases, IPods, IDisposable
 {
     /// <summary>
-    /// GET /readyz: null when ready, else what the server (or the lack of one) says. One that refuses us (PermissionDenied) will not change
-    /// by waiting.
+    /// Calls GET /readyz. Returns null if the API is ready; otherwise the server's response or the connection error. Waiting does not
+    /// resolve a PermissionDenied error.
     /// </summary>
     Task<string?> NotReadyReasonAsync(CancellationToken cancellationToken);
 
-    /// <summary>Why calls go to a control plane's own address, or nowhere; null while the endpoint answers them.</summary>
+    /// <summary>
+    /// The endpoint's error while calls bypass it for a control plane's own address, or fail; null while the endpoint responds.
+    /// </summary>
     SlipwayException? EndpointFailure => null;
 
-    /// <summary>Asks the endpoint itself, and goes back to it when it answers.</summary>
-    /// <returns>Why it is silent; null when it answers.</returns>
+    /// <summary>Probes the cluster endpoint, and sends later calls to it again if it responds.</summary>
+    /// <returns>Why the endpoint is unreachable; null if it responds.</returns>
     Task<SlipwayException?> ProbeEndpointAsync(CancellationToken cancellationToken) => Task.FromResult<SlipwayException?>(null);
 
     Task<IReadOnlyList<KubernetesNode>> NodesAsync(CancellationToken cancellationToken);
 
-    /// <summary>The live object, or null when it, or its kind, is not there.</summary>
+    /// <summary>Returns the live object, or null if the object or its kind does not exist.</summary>
     Task<JsonObject?> GetAsync(ManifestId id, CancellationToken cancellationToken);
 
-    /// <summary>Whether the object is there. The adapter asks for its metadata alone, so that a Secret stays unread.</summary>
+    /// <summary>True if the object exists. The adapter requests only the metadata, so that a Secret's data is not read.</summary>
     async Task<bool> ExistsAsync(ManifestId id, CancellationToken cancellationToken) => await GetAsync(id, cancellationToken) is not null;
 
     /// <summary>Objects of a kind that Slipway applied and that still carry its label; none while the kind is not served.</summary>
@@ -36,7 +38,7 @@ public interface ICluster : INodeWork, ILeases, IPods, IDisposable
     /// <summary>All objects of a kind, whoever applied them; none while the kind is not served.</summary>
     Task<IReadOnlyList<Manifest>> ObjectsAsync(string apiVersion, string kind, CancellationToken cancellationToken);
 
-    /// <summary>True when the object was there.</summary>
+    /// <summary>Deletes the object. Returns true if it existed.</summary>
     Task<bool> DeleteAsync(ManifestId id, CancellationToken cancellationToken);
 
     /// <summary>Server-side apply as field manager <c>slipway</c> with strict field validation; returns the live object.</summary>
@@ -46,10 +48,12 @@ public interface ICluster : INodeWork, ILeases, IPods, IDisposable
     Task<JsonObject> PatchAsync(ManifestId id, JsonObject patch, bool dryRun, CancellationToken cancellationToken);
 
     /// <summary>Returns the object as the API server would create it, after validation and admission. Nothing is stored.</summary>
-    /// <exception cref="SlipwayException">Rejected: it would not be created, and <see cref="SlipwayException.Found"/> says why.</exception>
+    /// <exception cref="SlipwayException">
+    /// Rejected: the API server would not create the object. <see cref="SlipwayException.Found"/> has the reason.
+    /// </exception>
     Task<JsonObject> CreateInDryRunAsync(Manifest manifest, CancellationToken cancellationToken) => Task.FromResult(manifest.Content);
 
-    /// <summary>Another Lease in kube-system than that of runs.</summary>
+    /// <summary>Returns access to the named Lease in kube-system, instead of the Lease that runs use as their lock.</summary>
     ILeases SelectLease(string name) => throw new NotSupportedException("this cluster has only the lease of runs");
 
     /// <summary>The newest revision of a helm release, in any state; null when there is none.</summary>
@@ -59,8 +63,8 @@ public interface ICluster : INodeWork, ILeases, IPods, IDisposable
     Task<IReadOnlyList<Workload>> WorkloadsAsync(string ns, CancellationToken cancellationToken);
 
     /// <summary>
-    /// A checksum of some objects: the present one, and then one after each event. An object's status does not count, except whether a Node
-    /// is ready. Ends when the server ends the watch, and after the first checksum while the kind is not served.
+    /// Yields a checksum of the selected objects: first the current one, then one after each event. Status is ignored, except a Node's
+    /// readiness. Ends when the server ends the watch, or after the first checksum if the kind is not served.
     /// </summary>
     IAsyncEnumerable<string> WatchChangesAsync(ObjectQuery objects, CancellationToken cancellationToken) => AsyncEnumerable.Empty<string>();
 }
@@ -83,22 +87,25 @@ public sealed record ObjectQuery(string ApiVersion, string Kind)
     public override string ToString() => string.Join('/', new[] { Kind, Namespace, Name, Labels }.Where(part => part.Length > 0));
 }
 
-/// <param name="Ready">Pods ready, of <paramref name="Desired"/>, at the current generation.</param>
+/// <param name="Ready">The number of ready pods at the current generation, out of <paramref name="Desired"/>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Workload(string Kind, string Name, int Desired, int Ready, bool Current)
 {
-    /// <summary>Of a DaemonSet's pod template; null until its controller has seen it.</summary>
+    /// <summary>The generation of a DaemonSet's pod template; null until its controller has observed it.</summary>
     internal string? TemplateGeneration { get; init; }
 
-    /// <summary>How many nodes a DaemonSet's rollout leaves without a ready pod; null when it has no rolling update.</summary>
+    /// <summary>
+    /// The maximum number of nodes that a DaemonSet's rollout may leave without a ready pod; null if it has no rolling update.
+    /// </summary>
     internal int? MaxUnavailable { get; init; }
 
-    /// <summary>How many pods of a DaemonSet its controller calls up to date.</summary>
+    /// <summary>The number of a DaemonSet's pods that its controller reports as up to date.</summary>
     internal int Updated { get; init; }
 
     /// <summary>
-    /// Finds the pods of this DaemonSet that Kubernetes wants to replace. After a change was undone, a pod of an older generation can have
-    /// the present template. A newer pod then has its hash, or the controller's count tells which hash it is.
+    /// Finds the pods of this DaemonSet that Kubernetes will replace. After a change is reverted, a pod of an older generation can match
+    /// the current template, so template hashes are compared. The current hash is taken from a pod of the current generation, or inferred
+    /// from the controller's count of updated pods.
     /// </summary>
     internal List<ClusterPod> FindOutdated(IEnumerable<ClusterPod> pods)
     {
@@ -116,7 +123,7 @@ public sealed record Workload(string Kind, string Name, int Desired, int Ready, 
     }
 }
 
-/// <summary>Owns the connections that it made.</summary>
+/// <summary>Creates connections to Kubernetes APIs, and disposes them when it is disposed.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IClusterConnector : IDisposable
 {

@@ -8,15 +8,15 @@ namespace Slipway.Core.Ports;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IHelm
 {
-    /// <summary><c>v4.1.4</c>; fails when there is no helm to run.</summary>
+    /// <summary>Returns Helm's version, such as <c>v4.1.4</c>. Fails if Helm cannot be run.</summary>
     Task<string> VersionAsync(CancellationToken cancellationToken);
 
-    /// <summary>Fails unless helm can get the chart, and in this version, from where it is to come.</summary>
+    /// <summary>Fails unless Helm can fetch this version of the chart from its source.</summary>
     Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken);
 
     /// <summary>Fails unless helm can get the chart, and the chart renders with these values. Changes nothing.</summary>
-    /// <param name="cluster">For a chart that renders only with what it looks up there; null while there is none.</param>
-    /// <returns>The chart's text files, by their path in it.</returns>
+    /// <param name="cluster">Cluster access for a chart that needs lookups to render; null if there is no cluster yet.</param>
+    /// <returns>The chart's text files, keyed by their path in the chart.</returns>
     async Task<IReadOnlyDictionary<string, string>> TryChartAsync(
         HelmRendering rendering,
         KubernetesAccess? cluster,
@@ -27,31 +27,34 @@ public interface IHelm
         return new Dictionary<string, string>();
     }
 
-    /// <summary><c>helm upgrade --install</c> without --wait: readiness is Slipway's own to judge.</summary>
+    /// <summary>Runs <c>helm upgrade --install</c> without --wait, because Slipway checks readiness itself.</summary>
     Task UpgradeAsync(HelmTarget target, HelmUpgrade upgrade, CancellationToken cancellationToken);
 
     /// <summary>
-    /// <c>helm rollback</c>: the release gets a new revision with the chart and values of a former one. Fails when helm's history does not
-    /// reach back to it.
+    /// Runs <c>helm rollback</c>, which creates a new revision with the chart and values of a previous one. Fails if that revision is no
+    /// longer in Helm's history.
     /// </summary>
     Task RollbackAsync(HelmTarget target, int revision, CancellationToken cancellationToken);
 
-    /// <summary>The manifests of a chart, as YAML. Asks no cluster.</summary>
+    /// <summary>Renders a chart's manifests as YAML, without contacting a cluster.</summary>
     Task<string> RenderAsync(HelmRendering rendering, CancellationToken cancellationToken);
 
-    /// <summary>Clears a release that a killed helm left pending: rolls back to the last deployed revision or forgets the record.</summary>
+    /// <summary>
+    /// Clears a release that a killed Helm process left pending, by rolling back to the last deployed revision or deleting the release
+    /// record.
+    /// </summary>
     Task ClearPendingAsync(HelmTarget target, ReleaseObservation pending, CancellationToken cancellationToken);
 }
 
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HelmTarget(string Release, string Namespace, KubernetesAccess Access);
 
-/// <param name="Values">YAML. The user's own may hold keys, so they lie on no disk.</param>
+/// <param name="Values">The values as YAML. They are never written to disk, because the user's own values may contain secret keys.</param>
 /// <param name="Progress">Called for each line that helm prints.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HelmUpgrade(ChartSource Chart, string ChartVersion, Sensitive Values, TimeSpan Timeout, Action<string> Progress)
 {
-    /// <summary>The number that the new revision will have, with which it is marked as Slipway's; null for no mark.</summary>
+    /// <summary>The number of the new revision, which is used to mark it as Slipway's; null to set no mark.</summary>
     internal int? Revision { get; init; }
 }
 

@@ -2,11 +2,13 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Ports;
 
-/// <summary>Builds the installers that are <see cref="NodeImage.IsBuiltByUp"/>.</summary>
+/// <summary>Builds the installer images for which <see cref="NodeImage.IsBuiltByUp"/> is true.</summary>
 internal interface IInstallerBuilder
 {
-    /// <summary>Checks that this machine has the programs and files for the build. Starts and contacts nothing.</summary>
-    /// <exception cref="SlipwayException">Preflight: one of them is missing.</exception>
+    /// <summary>
+    /// Checks that this machine has the programs and files for the build, without starting a process or using the network.
+    /// </summary>
+    /// <exception cref="SlipwayException">Preflight: a required program or file is missing.</exception>
     void Check(ClusterSpec spec, NodeImage image);
 
     /// <summary>Writes <see cref="NodeImage.Archive"/>. The file appears only when it is complete.</summary>

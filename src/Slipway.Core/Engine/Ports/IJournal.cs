@@ -3,8 +3,7 @@ using System.ComponentModel;
 namespace Slipway.Core.Ports;
 
 /// <summary>
-/// The record of one run. Each line is on disk before the call returns, so that kill -9 at any point loses nothing that
-/// was told.
+/// The journal of one run. Each line is written before the call returns, so that even kill -9 loses nothing that was recorded.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IJournal
@@ -19,10 +18,13 @@ public interface IJournal
 
     void Failed(EffectId effect, string reason);
 
-    /// <summary>Anything else worth keeping: observations, progress, warnings. No secrets.</summary>
+    /// <summary>Records other information, such as observations, progress and warnings. The payload must not contain secrets.</summary>
     void Note(string kind, object payload);
 
-    /// <summary>Keeps a file of mode 0600 beside the journal. Secrets only under <see cref="Journal.FileJournal.FormerFolder"/>.</summary>
+    /// <summary>
+    /// Writes a file with mode 0600 to the run's directory. Secrets may be stored only under
+    /// <see cref="Journal.FileJournal.FormerFolder"/>.
+    /// </summary>
     void Keep(string name, string content);
 }
 

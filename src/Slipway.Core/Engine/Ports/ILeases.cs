@@ -2,23 +2,25 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Ports;
 
-/// <summary>A Lease in kube-system. A cluster's own is <c>slipway</c>, by which runs on all machines know of each other.</summary>
+/// <summary>A Lease in kube-system. The cluster's Lease is named <c>slipway</c>, and coordinates runs from different machines.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ILeases
 {
     Task<SharedLease> LeaseAsync(CancellationToken cancellationToken);
 
-    /// <summary>Writes the lease if it still is as <paramref name="seen"/>; false when somebody was faster.</summary>
-    /// <param name="holder">Null gives it back.</param>
-    /// <param name="duration">For others who read it; nothing in Kubernetes ends it.</param>
+    /// <summary>
+    /// Writes the lease if it is unchanged since <paramref name="seen"/>. Returns false if another client changed it first.
+    /// </summary>
+    /// <param name="holder">The new holder; null to release the lease.</param>
+    /// <param name="duration">The duration that other clients should respect. Kubernetes itself never expires a Lease.</param>
     Task<bool> TryHoldAsync(SharedLease seen, string? holder, TimeSpan duration, CancellationToken cancellationToken);
 }
 
-/// <param name="Holder">Null while nobody has it.</param>
-/// <param name="Version">Another one after each write; null before the first.</param>
+/// <param name="Holder">Null if the lease is free.</param>
+/// <param name="Version">The resource version, which changes with each write; null before the first write.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SharedLease(string? Holder, string? Version)
 {
-    /// <summary>How long the holder asked others to wait for its next renewal; null when it did not say.</summary>
+    /// <summary>How long other clients should wait for the holder's next renewal; null if the holder set no duration.</summary>
     public TimeSpan? Duration { get; init; }
 }

@@ -4,24 +4,24 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Ports;
 
-/// <summary>Services of one Talos node, and what the node writes about its work.</summary>
+/// <summary>Access to the services, logs and events of one Talos node.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface INodeServices
 {
     Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken);
 
-    /// <summary>Talos refuses this for services that a node cannot do without.</summary>
-    /// <returns>The node's answer.</returns>
+    /// <summary>Starts, stops or restarts a service. Talos refuses this for essential services.</summary>
+    /// <returns>The node's response text.</returns>
     Task<string> ControlServiceAsync(string service, ServiceCommand command, CancellationToken cancellationToken);
 
     /// <summary>Lines of a service's log, or of the kernel's.</summary>
     /// <param name="service">Null for the kernel.</param>
-    /// <param name="past">Lines from before the call, at most; a service's past may be shorter than its log.</param>
-    /// <param name="follow">Goes on with new lines until it is cancelled or the connection ends.</param>
+    /// <param name="past">The maximum number of past lines. Fewer may be available than the service has logged.</param>
+    /// <param name="follow">True to stream new lines until the call is cancelled or the connection ends.</param>
     IAsyncEnumerable<string> LogAsync(string? service, int past, bool follow, CancellationToken cancellationToken);
 
-    /// <summary>Events of this boot, then new ones until it is cancelled or the connection ends.</summary>
-    /// <param name="past">Events from before the call, at most.</param>
+    /// <summary>Streams the events of the current boot, and then new events until the call is cancelled or the connection ends.</summary>
+    /// <param name="past">The maximum number of past events.</param>
     IAsyncEnumerable<NodeEvent> EventsAsync(int past, CancellationToken cancellationToken);
 }
 
@@ -32,8 +32,8 @@ public enum ServiceCommand
     Stop,
 }
 
-/// <param name="At">Null when the node does not tell.</param>
-/// <param name="Actor">The same for all events that one call caused; empty when none did.</param>
+/// <param name="At">The event's time; null if the node does not report it.</param>
+/// <param name="Actor">An ID shared by all events that one API call caused; empty if no call caused the event.</param>
 /// <param name="Kind">Such as <c>sequence</c> or <c>service</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeEvent(DateTimeOffset? At, string Actor, string Kind, string Text)

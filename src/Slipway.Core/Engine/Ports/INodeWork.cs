@@ -3,20 +3,22 @@ using Slipway.Core.Draining;
 
 namespace Slipway.Core.Ports;
 
-/// <summary>The work that Kubernetes puts on one node, and taking it away.</summary>
+/// <summary>The Kubernetes operations on one node, such as cordoning it and evicting its pods.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface INodeWork
 {
     /// <summary>
-    /// No new pods for the node, and our mark on it, in one change. A node that somebody else has cordoned is left as it is. May be
-    /// repeated.
+    /// Cordons the node and marks it as cordoned by Slipway, in a single update. A node that someone else cordoned is left unchanged. Safe
+    /// to repeat.
     /// </summary>
     Task<CordonOutcome> CordonAsync(string node, CancellationToken cancellationToken);
 
-    /// <summary>Takes back what <see cref="CordonAsync"/> did. A node without our mark, or none of that name, is left as it is.</summary>
+    /// <summary>Undoes <see cref="CordonAsync"/>. Does nothing if the node lacks Slipway's mark or does not exist.</summary>
     Task UncordonAsync(string node, CancellationToken cancellationToken);
 
-    /// <summary>Puts these taints in the place of those with their keys, and of those from a former machine config. Others stay.</summary>
+    /// <summary>
+    /// Sets these taints, replacing taints with the same keys and those from a previous machine config. Other taints are kept.
+    /// </summary>
     Task SetTaintsAsync(string node, IReadOnlyList<NodeTaint> taints, CancellationToken cancellationToken) =>
         throw new NotSupportedException("this cluster cannot set taints");
 
@@ -26,18 +28,18 @@ public interface INodeWork
     /// <summary>All pods that are bound to the node.</summary>
     Task<IReadOnlyList<NodePod>> PodsAsync(string node, CancellationToken cancellationToken);
 
-    /// <summary>Asks for the eviction of this very pod, which PodDisruptionBudgets may deny for now.</summary>
-    /// <returns>Null when it is granted or the pod is gone; else why not now, in the server's words.</returns>
+    /// <summary>Requests the eviction of this specific pod instance. A PodDisruptionBudget may deny it temporarily.</summary>
+    /// <returns>Null if the eviction is granted or the pod is gone; otherwise the server's reason for denying it.</returns>
     Task<string?> EvictAsync(NodePod pod, CancellationToken cancellationToken);
 }
 
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CordonOutcome
 {
-    /// <summary>By us: now, or in a run before.</summary>
+    /// <summary>Slipway cordoned the node, in this run or an earlier one.</summary>
     Ours,
 
-    /// <summary>Somebody else had cordoned it.</summary>
+    /// <summary>Someone else had already cordoned the node.</summary>
     Foreign,
 
     /// <summary>Kubernetes has no node of that name.</summary>

@@ -2,27 +2,32 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Ports;
 
-/// <summary>Access to a cluster's pods through its API server. Nothing needs to reach a pod's own address.</summary>
+/// <summary>Access to a cluster's pods through the API server, so that no direct route to a pod's address is needed.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPods
 {
-    /// <param name="labels">A selector as kubectl takes it: <c>k8s-app=cilium</c>; empty for all pods.</param>
+    /// <param name="labels">A label selector in kubectl syntax, such as <c>k8s-app=cilium</c>; empty for all pods.</param>
     Task<IReadOnlyList<ClusterPod>> FindPodsAsync(string ns, string labels, CancellationToken cancellationToken);
 
-    /// <summary>GET on a port of a pod through the API server's proxy, as for metrics.</summary>
-    /// <param name="path">With its leading slash: <c>/metrics</c>.</param>
-    /// <exception cref="Core.Failures.SlipwayException">Also when the pod answers with an error.</exception>
+    /// <summary>Sends an HTTP GET to a pod's port through the API server's proxy, for example to read metrics.</summary>
+    /// <param name="path">The URL path with its leading slash, such as <c>/metrics</c>.</param>
+    /// <exception cref="Core.Failures.SlipwayException">The request failed, or the pod responded with an error.</exception>
     Task<string> GetFromPodAsync(ClusterPod pod, int port, string path, CancellationToken cancellationToken);
 
     /// <summary>The last lines that a container wrote.</summary>
     Task<string> LogAsync(ClusterPod pod, string container, int lines, CancellationToken cancellationToken);
 
-    /// <summary>Runs a command in a container, as <c>kubectl exec -i</c>. A command that fails is a result, not an exception.</summary>
-    /// <param name="command">The program and its arguments; no shell takes part.</param>
+    /// <summary>
+    /// Runs a command in a container, like <c>kubectl exec -i</c>. A failed command returns a result instead of throwing.
+    /// </summary>
+    /// <param name="command">The program and its arguments, which are run without a shell.</param>
     /// <param name="input">
-    /// For the command's standard input. It stays open afterwards: a command that reads must know where to stop, as <c>head -c</c> does.
+    /// The command's standard input. The stream is not closed afterwards, so the command must know how much to read, as <c>head -c</c>
+    /// does.
     /// </param>
-    /// <param name="deadline">For all of it. The command itself may live on after that: give it an end of its own.</param>
+    /// <param name="deadline">
+    /// The timeout for the whole call. The command may keep running after it, so give the command its own time limit.
+    /// </param>
     Task<CommandResult> ExecAsync(
         ClusterPod pod,
         string container,
@@ -33,32 +38,34 @@ public interface IPods
     );
 }
 
-/// <param name="Node">The node that it is bound to; empty before that.</param>
-/// <param name="Address">Its IP address; empty before it has one.</param>
-/// <param name="Ready">By its own readiness probe.</param>
+/// <param name="Node">The node that the pod is bound to; empty until it is scheduled.</param>
+/// <param name="Address">The pod's IP address; empty until it has one.</param>
+/// <param name="Ready">True if the pod's readiness probe passes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterPod(string Namespace, string Name, string Node, string Address, bool Ready)
 {
-    /// <summary>Its containers have started; it may still not be ready.</summary>
+    /// <summary>True if the pod's containers have started. The pod may not be ready yet.</summary>
     public bool IsRunning { get; init; }
 
-    /// <summary>When its oldest running container started, as the kubelet wrote it; null while none runs. It tells runs apart.</summary>
+    /// <summary>
+    /// The start time of the pod's oldest running container, as the kubelet wrote it; null if none is running. Used to detect restarts.
+    /// </summary>
     internal string? Started { get; init; }
 
     internal bool IsTerminating { get; init; }
 
-    /// <summary>The name of the DaemonSet that made it; null for other pods.</summary>
+    /// <summary>The name of the DaemonSet that owns the pod; null for other pods.</summary>
     internal string? DaemonSet { get; init; }
 
-    /// <summary>Of that DaemonSet's template, when the pod was made.</summary>
+    /// <summary>The generation of the DaemonSet's template when the pod was created.</summary>
     internal string? TemplateGeneration { get; init; }
 
-    /// <summary>The same for all pods of equal templates, whatever their generation.</summary>
+    /// <summary>The hash of the pod's template, which is equal for identical templates regardless of their generation.</summary>
     internal string? TemplateHash { get; init; }
 
     /// <summary>
-    /// Why it does not run or is not ready, by its own status: <c>init container config: CrashLoopBackOff, last exit code 1</c>. Null when
-    /// the status names no reason.
+    /// Why the pod is not running or not ready according to its status, such as <c>init container config: CrashLoopBackOff, last exit code
+    /// 1</c>. Null if the status gives no reason.
     /// </summary>
     public string? Problem { get; init; }
 

@@ -3,7 +3,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Ports;
 
-/// <summary>Where the events of a run go. Called from several tasks at once; must not block for long and never throws.</summary>
+/// <summary>Receives the events of a run. It is called concurrently, and must neither block for long nor throw.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IReporter
 {

@@ -14,11 +14,12 @@ public interface ITalosNode : INodeServices
 {
     NodeSpec Spec { get; }
 
-    /// <summary>Asks the node what it is. Never fails for a node that is away: that is an observation too.</summary>
+    /// <summary>Reads the node's state. An unreachable node is returned as an observation instead of causing an exception.</summary>
     Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Gives up the connections: what is asked next goes over a new one. An old one may live on where none could be made any more.
+    /// Closes the connections, so that the next call opens a new one. An existing connection may keep working although new connections
+    /// would fail.
     /// </summary>
     void Disconnect();
 
@@ -26,145 +27,158 @@ public interface ITalosNode : INodeServices
     Task<ApplyOutcome> ApplyConfigurationAsync(ApplyRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// MachineStatus as it changes, starting with the present one. Ends quietly when the connection does, which a reboot is.
+    /// Streams the current MachineStatus and its changes. Ends without an error when the connection is lost, as in a reboot.
     /// </summary>
     IAsyncEnumerable<StageObservation> WatchStageAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// A checksum of the node's status, services and machine configs: the present one, and then one after each event. Fails when the
-    /// connection ends.
+    /// Yields a checksum of the node's status, services and machine configs: first the current one, then one after each event. Throws when
+    /// the connection ends.
     /// </summary>
     /// <param name="maintenance">True for a node in maintenance mode, which has only a status.</param>
     IAsyncEnumerable<string> WatchChangesAsync(bool maintenance, CancellationToken cancellationToken) => AsyncEnumerable.Empty<string>();
 
-    /// <summary>Starts a new etcd cluster on this node. The intent lives in the node's memory only: confirm by its members.</summary>
+    /// <summary>
+    /// Starts a new etcd cluster on this node. The node keeps the request only in memory, so confirm the result by listing etcd's members.
+    /// </summary>
     Task BootstrapEtcdAsync(CancellationToken cancellationToken);
 
-    /// <param name="local">Asks the etcd of this node and no other member's. It too answers only while there is a leader, so while there is
-    /// a quorum.</param>
+    /// <param name="local">
+    /// True to query only this node's etcd member. Even a local query succeeds only while etcd has a leader, which requires a quorum.
+    /// </param>
     Task<IReadOnlyList<EtcdMember>> EtcdMembersAsync(bool local, CancellationToken cancellationToken);
 
-    /// <summary>Hostnames of the control planes that Talos' cluster discovery knows, without etcd. Empty where it is turned off.</summary>
+    /// <summary>
+    /// Returns the hostnames of the control planes in Talos' cluster discovery, which works without etcd. Empty if discovery is disabled.
+    /// </summary>
     Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([]);
 
-    /// <summary>The addresses at which cluster discovery last saw one of those.</summary>
+    /// <summary>Returns the addresses at which cluster discovery last saw the control plane with this hostname.</summary>
     Task<IReadOnlyList<string>> DiscoveredAddressesAsync(string hostname, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([]);
 
-    /// <summary>The node's own etcd, with or without a leader.</summary>
+    /// <summary>Returns the status of the node's own etcd member. Works with or without a leader.</summary>
     Task<EtcdStatus> EtcdStatusAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Writes all data of etcd, and so all secrets of Kubernetes. The last 32 bytes are the SHA-256 of those before them.
+    /// Writes an etcd snapshot, which contains all Kubernetes secrets. Its last 32 bytes are the SHA-256 hash of the preceding bytes.
     /// </summary>
     Task EtcdSnapshotAsync(Stream target, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Wipes the partitions on which etcd, images and logs are (EPHEMERAL, and those of their own), and reboots. The node keeps its config.
-    /// Protects neither pods nor etcd.
+    /// Wipes the partitions that store etcd, images and logs (EPHEMERAL and any dedicated partitions), and reboots. The node keeps its
+    /// config. Neither drains pods nor leaves etcd first.
     /// </summary>
     Task WipeDataAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Starts a new etcd cluster on this node with the data of a snapshot. AlreadyDone: etcd has data here. As for
-    /// <see cref="BootstrapEtcdAsync"/>, confirm by its members: the node reads the snapshot later, and refuses a damaged one in its log
-    /// only.
+    /// Starts a new etcd cluster on this node from a snapshot. Fails with AlreadyDone if etcd has data on the node. As with
+    /// <see cref="BootstrapEtcdAsync"/>, confirm the result by listing the members: the node reads the snapshot later, and reports a
+    /// damaged snapshot only in its log.
     /// </summary>
     Task EtcdRecoverAsync(Stream snapshot, CancellationToken cancellationToken);
 
-    /// <summary>Reads the node's clock, without the help of its time server; null when it does not tell.</summary>
+    /// <summary>Reads the node's clock without querying its time server. Returns null if the node does not report the time.</summary>
     Task<ClockReading?> ClockAsync(CancellationToken cancellationToken);
 
-    /// <summary>The node's user volumes; null when it does not tell.</summary>
+    /// <summary>Returns the node's user volumes, or null if the node does not report them.</summary>
     Task<IReadOnlyList<VolumeObservation>?> VolumesAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<VolumeObservation>?>(null);
 
-    /// <summary>Size and free bytes of each user volume that is mounted, by its name; null when the node does not tell.</summary>
+    /// <summary>
+    /// Returns the size and free bytes of each mounted user volume, keyed by name, or null if the node does not report them.
+    /// </summary>
     Task<IReadOnlyDictionary<string, (long Size, long Free)>?> DiskSpaceAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyDictionary<string, (long Size, long Free)>?>(null);
 
-    /// <summary>Kubernetes' control plane on this node; empty on workers, and while etcd does not run here.</summary>
+    /// <summary>
+    /// Returns the Kubernetes control plane pods on this node. Empty on workers, and while etcd is not running on the node.
+    /// </summary>
     Task<IReadOnlyList<ControlPlanePod>> ControlPlanePodsAsync(CancellationToken cancellationToken);
 
     /// <summary>The names of the inline and downloaded manifests that a control plane has in its config, and has not applied.</summary>
     Task<IReadOnlyList<string>> PendingManifestsAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>
-    /// Gets an installer image onto the node, which disturbs nobody. Up to Talos 1.12 that is a part of the upgrade itself, and nothing is
-    /// done.
+    /// Pulls an installer image to the node, which is not disruptive. Does nothing up to Talos 1.12, where the upgrade itself pulls the
+    /// image.
     /// </summary>
     Task<PulledImage> PullAsync(string image, Action<string> progress, CancellationToken cancellationToken);
 
-    /// <summary>Gets an image onto the node that it will need later. An image that is there already is left as it is.</summary>
+    /// <summary>Pulls an image that the node will need later. Does nothing if the node already has the image.</summary>
     Task PrefetchAsync(string image, ImageStore store, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Gets an installer image onto the node without any registry. Since Talos 1.13, and only where the node has its config.
-    /// </summary>
+    /// <summary>Uploads an installer image to the node without a registry. Requires Talos 1.13 or later and a configured node.</summary>
     /// <param name="archive">OCI or docker archive, from its beginning. Read errors propagate unchanged.</param>
     Task<PulledImage> ImportAsync(Stream archive, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Puts another system beside the one that runs; it takes effect at the next boot. From Talos 1.13 on nobody but the
-    /// caller looks after etcd, drains and reboots; before, the node does all three.
+    /// Installs the image alongside the running system; it takes effect at the next boot. From Talos 1.13 on, the caller must protect etcd,
+    /// drain and reboot. Earlier versions do all three themselves.
     /// </summary>
-    /// <param name="progress">A line at a time of what the installer says.</param>
+    /// <param name="progress">Receives each line of the installer's output.</param>
     Task UpgradeAsync(PulledImage image, Action<string> progress, CancellationToken cancellationToken);
 
-    /// <summary>Since Talos 1.13: whether an installer runs. It goes on when the connection of its caller is lost.</summary>
+    /// <summary>
+    /// True if an installer is running on the node (Talos 1.13 and later). An installer keeps running when its caller's connection is lost.
+    /// </summary>
     Task<bool> RunsInstallerAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     Task RebootAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Makes the other boot entry the default, which holds the system from before the last upgrade, and reboots into it. Calling it again
-    /// goes back. Protects neither pods nor etcd.
+    /// Reboots into the other boot entry, which holds the system from before the last upgrade, and makes it the default. A second call
+    /// switches back. Neither drains pods nor protects etcd's quorum.
     /// </summary>
     Task RollbackAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Wipes config and data (the partition STATE, and those of <see cref="WipeDataAsync"/>) and reboots into maintenance mode. Volumes of
-    /// the user are left alone. The node answers before it begins, and looks after neither pods nor etcd.
+    /// Wipes the config and data (the STATE partition and those of <see cref="WipeDataAsync"/>) and reboots into maintenance mode. User
+    /// volumes are kept. The node responds before it starts, and neither drains pods nor leaves etcd.
     /// </summary>
     Task ResetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Writes the network in META, which applies at once and outlasts a wipe. The node must have a config.</summary>
-    /// <param name="value">Null deletes it, if it is there.</param>
+    /// <summary>
+    /// Writes the network configuration to the META partition, where it applies immediately and survives a wipe. The node must be
+    /// configured.
+    /// </summary>
+    /// <param name="value">The network configuration; null to delete it if it exists.</param>
     Task SetNetworkKeyAsync(string? value, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    /// <summary>Takes this node out of etcd and deletes its data. etcd refuses when it would lose its quorum.</summary>
+    /// <summary>Makes this node leave etcd and deletes its etcd data. etcd refuses if it would lose its quorum.</summary>
     Task EtcdLeaveAsync(CancellationToken cancellationToken);
 
-    /// <summary>Takes another member out of etcd, which may be dead. etcd refuses when it would lose its quorum.</summary>
+    /// <summary>Removes another member, which may be dead, from etcd. etcd refuses if it would lose its quorum.</summary>
     Task EtcdRemoveMemberAsync(ulong id, CancellationToken cancellationToken);
 
-    /// <summary>Its pods go on. A kubelet registers its node whenever it starts.</summary>
+    /// <summary>Restarts the kubelet, which makes it register its Node again. Pods keep running.</summary>
     Task RestartKubeletAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Reads the details that a checkup needs beyond an observation, as far as the node's mode tells it; files and folders are still empty.
+    /// Reads the details that a checkup needs in addition to an observation, as far as the node's mode allows. The result's files and
+    /// folders are left empty.
     /// </summary>
     Task<NodeDetail> DetailAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// The names in each folder that is there; one that is not, or may not be listed, is missing. From Talos 1.13 on in maintenance mode
-    /// too.
+    /// Lists the entries of each directory. Directories that do not exist or may not be listed are omitted. From Talos 1.13 on, this also
+    /// works in maintenance mode.
     /// </summary>
     Task<IReadOnlyDictionary<string, IReadOnlyList<string>>> ListFoldersAsync(
         IReadOnlyCollection<string> folders,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Every one of <paramref name="paths"/>, read or with the reason why not; needs the administrator's role.</summary>
+    /// <summary>Returns the content, or the read error, of each file in <paramref name="paths"/>. Requires the os:admin role.</summary>
     Task<IReadOnlyDictionary<string, FileContent>> ReadFilesAsync(IReadOnlyCollection<string> paths, CancellationToken cancellationToken);
 
-    /// <summary>Copies one file of any length; needs the administrator's role.</summary>
+    /// <summary>Copies one file of any size. Requires the os:admin role.</summary>
     Task CopyFileAsync(string path, Stream target, CancellationToken cancellationToken) =>
         throw new Failures.SlipwayException(Failures.FailureReason.NotSupported, $"{Spec.Name}: {path} cannot be copied");
 
-    /// <summary>Reads a log of any length, which never is in memory as a whole; needs the administrator's role.</summary>
-    /// <param name="read">Gets each line as it comes.</param>
+    /// <summary>Streams a log file of any size without loading all of it into memory. Requires the os:admin role.</summary>
+    /// <param name="read">Called for each line as it arrives.</param>
     Task ReadLinesAsync(string path, Action<string> read, CancellationToken cancellationToken);
 }
 
@@ -174,11 +188,11 @@ public enum ObservationDepth
     /// <summary>Mode, version and stage: cheap enough to poll.</summary>
     Stage,
 
-    /// <summary>Everything.</summary>
+    /// <summary>All the facts about the node.</summary>
     Full,
 }
 
-/// <summary>Modes of ApplyConfiguration. REBOOT, the wire's default, is refused by Talos 1.14 and not offered.</summary>
+/// <summary>The modes of ApplyConfiguration. REBOOT, the protocol's default, is omitted because Talos 1.14 refuses it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ApplyMode
 {
@@ -188,10 +202,10 @@ public enum ApplyMode
     Try,
 }
 
-/// <param name="Maintenance">True speaks to a node in maintenance mode.</param>
+/// <param name="Maintenance">True to connect to a node in maintenance mode.</param>
 /// <param name="Fingerprint">
-/// Fingerprint of the key by which that machine was identified: a dry run too sends the cluster's keys, and they go to the owner of this
-/// key or to nobody.
+/// The fingerprint of the key that identified the machine in maintenance mode. Even a dry run sends the cluster's keys, so the request goes
+/// only to the owner of this key.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ApplyRequest(
@@ -207,7 +221,7 @@ public sealed record ApplyRequest(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ApplyOutcome(bool RebootsNow, IReadOnlyList<string> Warnings, Sensitive Details);
 
-/// <summary>Where a node keeps an image: Talos' containers do not see those of Kubernetes, nor the other way round.</summary>
+/// <summary>The image stores of a node. Talos' own containers and Kubernetes pods cannot use each other's images.</summary>
 public enum ImageStore
 {
     /// <summary>Images of Talos' own containers, such as the kubelet.</summary>
@@ -217,14 +231,14 @@ public enum ImageStore
     Kubernetes,
 }
 
-/// <param name="Reference">As the node itself calls it.</param>
+/// <param name="Reference">The image reference as the node reports it.</param>
 /// <param name="DoesTheRest">True for a node that drains, installs and reboots by itself once it is asked to upgrade.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PulledImage(string Reference, bool DoesTheRest);
 
 /// <summary>
-/// The node's clock shows a time from <paramref name="Earliest"/> to <paramref name="Latest"/>: nodes only tell when they last did
-/// something.
+/// The node's clock is between <paramref name="Earliest"/> and <paramref name="Latest"/>. It is a range because nodes report only the time
+/// of their last activity.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClockReading(DateTimeOffset Earliest, DateTimeOffset Latest);

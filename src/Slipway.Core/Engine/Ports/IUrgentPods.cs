@@ -1,9 +1,9 @@
 namespace Slipway.Core.Ports;
 
-/// <summary>Offers faster forms of two calls of <see cref="ICluster"/>, for work in which each second costs votes.</summary>
+/// <summary>Faster variants of two <see cref="ICluster"/> calls, for operations in which every second costs votes.</summary>
 internal interface IUrgentPods
 {
-    /// <summary>As <see cref="IPods.ExecAsync"/>, but it connects and starts the command before the input is known.</summary>
+    /// <summary>Like <see cref="IPods.ExecAsync"/>, but connects and starts the command before its input is known.</summary>
     Task<IStartedCommand> StartAsync(
         ClusterPod pod,
         string container,
@@ -12,10 +12,12 @@ internal interface IUrgentPods
         CancellationToken cancellationToken
     );
 
-    /// <summary>Deletes a pod with the shortest grace period. The object stays until its kubelet has ended the containers.</summary>
+    /// <summary>
+    /// Deletes a pod with the shortest grace period. The Pod object remains until the kubelet has stopped its containers.
+    /// </summary>
     Task EndAsync(ManifestId pod, CancellationToken cancellationToken);
 
-    /// <summary>A cluster that lacks the faster forms gets the ordinary calls.</summary>
+    /// <summary>Returns the cluster's own implementation, or a fallback that uses the ordinary calls.</summary>
     static IUrgentPods For(ICluster cluster) => cluster as IUrgentPods ?? new OrdinaryPods(cluster);
 
     private sealed class OrdinaryPods(ICluster cluster) : IUrgentPods
@@ -43,7 +45,9 @@ internal interface IUrgentPods
     }
 }
 
-/// <summary>A command in a container waits for its input. When it is disposed before, it gets none.</summary>
+/// <summary>
+/// A command that is running in a container and waiting for its input. If it is disposed first, the command receives no input.
+/// </summary>
 internal interface IStartedCommand : IDisposable
 {
     Task<CommandResult> FinishAsync(ReadOnlyMemory<byte> input, CancellationToken cancellationToken);

@@ -5,7 +5,7 @@ namespace Slipway.Core.Ports;
 /// </summary>
 internal static class NodeHeartbeats
 {
-    /// <returns>For each Node, a text that changes with each renewal.</returns>
+    /// <returns>For each Node, the Lease's renewal time as text.</returns>
     public static async Task<Dictionary<string, string?>> ReadHeartbeatsAsync(
         this ICluster kubernetes,
         CancellationToken cancellationToken

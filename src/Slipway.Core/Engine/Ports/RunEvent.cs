@@ -27,7 +27,7 @@ public sealed record RunStarted(string Cluster, int Nodes, string JournalFolder)
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PhaseStarted(string Phase, string Title, int Number, int Of) : RunEvent
 {
-    /// <summary>True for a phase that never plans a change: its work is to wait for what earlier phases began.</summary>
+    /// <summary>True for a phase that never plans a change and only waits for what earlier phases started.</summary>
     internal bool OnlyWaits { get; init; }
 }
 
@@ -47,17 +47,17 @@ public enum PhaseOutcome
     Failed,
 }
 
-/// <summary>Where one node stands, in a few words: <c>installing</c>, <c>rebooting</c>, <c>running</c>.</summary>
+/// <summary>Reports a node's state in a few words, such as <c>installing</c>, <c>rebooting</c> or <c>running</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeProgress(string Node, string State, string? Detail = null) : RunEvent
 {
-    /// <summary>Set while the run waits for the node: how long it does so at most.</summary>
+    /// <summary>The timeout of the wait. Set only while the run waits for the node.</summary>
     internal TimeSpan? Timeout { get; init; }
 
-    /// <summary>The end of that wait, where <see cref="State"/> does not name it.</summary>
+    /// <summary>The condition that the run waits for, if <see cref="State"/> does not name it.</summary>
     internal string? Awaited { get; init; }
 
-    /// <summary>True when the node was only looked at, and is as the run needs it.</summary>
+    /// <summary>True if the node was only observed, not changed, and is in the state that the run needs.</summary>
     internal bool HasArrived { get; init; }
 }
 
@@ -70,10 +70,10 @@ public sealed record ActionFinished(PlannedAction Action, bool Succeeded, TimeSp
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConditionChanged(string Phase, string Description, ConditionState State, string? Reason = null) : RunEvent
 {
-    /// <summary>Replaces the description for people; null to show the description.</summary>
+    /// <summary>Replaces the description in human-readable output; null to show the description.</summary>
     internal string? DisplayText { get; init; }
 
-    /// <summary>The text to show to people.</summary>
+    /// <summary>The text for human-readable output.</summary>
     internal string Text => DisplayText ?? Description;
 
     /// <summary>How long the run waits for the condition at most.</summary>
@@ -83,7 +83,7 @@ public sealed record ConditionChanged(string Phase, string Description, Conditio
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Notice(bool IsWarning, string Message) : RunEvent
 {
-    /// <summary>True when it is of no interest once its phase has succeeded, such as a line of helm.</summary>
+    /// <summary>True if the notice is irrelevant once its phase has succeeded, such as a line of Helm's output.</summary>
     internal bool IsRemark { get; init; }
 
     /// <summary>True for a warning that the command also prints with its plan or as its error.</summary>

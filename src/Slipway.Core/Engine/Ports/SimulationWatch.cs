@@ -3,10 +3,12 @@ using System.ComponentModel;
 namespace Slipway.Core.Ports;
 
 /// <summary>
-/// Notices that a command talks to a simulated cluster. Simulated nodes and their Kubernetes API say so in a header of every answer.
-/// The watch follows the command's asynchronous flow, so that no connection and no output can be left out by mistake.
+/// Detects that a command is connected to a simulated cluster, whose nodes and Kubernetes API add a header to every response. The state is
+/// stored in an AsyncLocal, so that no connection or output of the command can be missed.
 /// </summary>
-/// <remarks>Any server can send the header: it may change how a result is worded and filed, never what is done to a cluster.</remarks>
+/// <remarks>
+/// Any server can send the header, so it may affect only how a result is worded and stored, never what is done to a cluster.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SimulationWatch
 {
@@ -24,20 +26,20 @@ public sealed class SimulationWatch
 
     private SimulationWatch(Action onFirst) => _onFirst = onFirst;
 
-    /// <summary>True once a simulated server has answered the running command.</summary>
+    /// <summary>True once a simulated server has responded to the running command.</summary>
     public static bool IsSimulated => s_current.Value is { _seen: 1 };
 
     /// <summary>Watches until the calling asynchronous method ends.</summary>
-    /// <param name="onFirst">Called once, before the first simulated answer is read.</param>
+    /// <param name="onFirst">Called once, before the first simulated response is read.</param>
     public static void Start(Action onFirst) => s_current.Value = new SimulationWatch(onFirst);
 
     /// <summary>
-    /// Names the command's spec to simulated machines on loopback addresses. They cannot look into an installer image, so they read its
-    /// contents from that file.
+    /// Sends the path of the command's spec to simulated machines on loopback addresses. They cannot inspect an installer image, so they
+    /// derive its contents from the spec.
     /// </summary>
     internal static void ShareSpec(string path) => s_current.Value?._specPath = path;
 
-    /// <summary>Returns a handler that reports simulated answers to the running command's watch.</summary>
+    /// <summary>Returns a handler that reports simulated responses to the running command's watch.</summary>
     public static HttpMessageHandler Wrap(HttpMessageHandler handler) =>
         s_current.Value is { } watch ? new Reader(watch, handler) : handler;
 

@@ -5,14 +5,16 @@ using System.Text;
 
 namespace Slipway.Core.Ports;
 
-/// <summary>The checksum that a watch reports: of a set of named texts, in any order. Keeps no text, because one may be a secret.</summary>
+/// <summary>
+/// Computes the checksum that a watch reports, over a set of named texts in any order. It stores only hashes, because a text may be secret.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WatchChecksum
 {
     private readonly Dictionary<string, UInt128> _parts = [];
     private UInt128 _sum;
 
-    /// <param name="content">Null for a part that is gone.</param>
+    /// <param name="content">The part's text; null to remove the part.</param>
     public void Set(string name, string? content)
     {
         _sum ^= _parts.Remove(name, out var old) ? old : 0;

@@ -3,10 +3,14 @@ using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Rollouts;
 
-/// <summary>Finds kernel arguments and extensions that a node lost in a boot. Those that a pending upgrade adds do not count.</summary>
+/// <summary>
+/// Finds kernel arguments and extensions that a node lost in a reboot. Those that a pending upgrade has yet to add do not count.
+/// </summary>
 internal static class BootLosses
 {
-    /// <summary>Returns the upgrade that left the node without arguments or extensions, while Slipway keeps the node cordoned.</summary>
+    /// <summary>
+    /// Returns the upgrade in which the node lost kernel arguments or extensions, if Slipway still keeps the node cordoned.
+    /// </summary>
     public static UpgradeRecord? FindHeld(NodeSpec node, ObservedState observed)
     {
         if (observed.Cluster.NodeFor(node) is not { IsCordoned: true, IsCordonedByUs: true })
@@ -19,8 +23,8 @@ internal static class BootLosses
     }
 
     /// <summary>
-    /// Describes what the node lacks, of everything that the spec still wants and that the node had before or is kept cordoned for. Returns
-    /// null if nothing is missing.
+    /// Describes the kernel arguments and extensions that the node lacks, or returns null. It considers those that the spec still wants and
+    /// that the node either had before or is kept cordoned for.
     /// </summary>
     public static string? Find(ClusterSpec spec, NodeSpec node, NodeObservation before, NodeObservation seen, UpgradeRecord? held)
     {

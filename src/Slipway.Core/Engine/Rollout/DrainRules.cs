@@ -46,10 +46,10 @@ public static class DrainRules
         return null;
     }
 
-    /// <summary>The pods of Cilium and of the daemon keep nothing of worth in their emptyDir volumes.</summary>
+    /// <summary>True if evicting the pod loses emptyDir data. The pods of Cilium and of the daemon store nothing important there.</summary>
     internal static bool LosesData(NodePod pod) => pod is { HasEmptyDir: true, IsFinished: false, IsOfCilium: false, IsOfDaemon: false };
 
-    /// <param name="consequence">Tells in which state the refusal leaves the node.</param>
+    /// <param name="consequence">Describes the state in which the refusal leaves the node.</param>
     /// <returns>Null when all pods may be evicted.</returns>
     internal static SlipwayException? FindRefusal(NodeSpec node, IReadOnlyList<NodePod> leaving, DrainOptions options, string consequence)
     {
@@ -73,7 +73,7 @@ public static class DrainRules
     }
 }
 
-/// <param name="Why">As a half sentence about the pod.</param>
-/// <param name="Option">An option of <c>slipway up</c>.</param>
+/// <param name="Why">The reason, as a sentence fragment about the pod.</param>
+/// <param name="Option">The option of <c>slipway up</c> that allows the eviction.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DrainRefusal(NodePod Pod, string Why, string Option);

@@ -1,9 +1,11 @@
 namespace Slipway.Core.Leaving;
 
-/// <summary>Members of etcd, when one of them leaves.</summary>
+/// <summary>Helpers for removing a member from etcd.</summary>
 internal static class EtcdRemoval
 {
-    /// <summary>Other control planes of the spec that have no vote in etcd, such as one that was wiped and is not back.</summary>
+    /// <summary>
+    /// Returns the spec's other control planes that are not voting etcd members, such as one that was wiped and has not rejoined.
+    /// </summary>
     public static IReadOnlyList<string> FindMissing(ClusterSpec wanted, ObservedState observed, NodeSpec leaving) =>
         [
             .. wanted

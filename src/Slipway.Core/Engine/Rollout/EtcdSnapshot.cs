@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <param name="Sha256">Checksum of the data, hexadecimal.</param>
-/// <param name="Age">When it was taken, as far as the file tells.</param>
-/// <param name="Authorities">Kubernetes CAs of its cluster; empty when it names none.</param>
+/// <param name="Age">When the snapshot was taken, as far as that can be determined from the file.</param>
+/// <param name="Authorities">The Kubernetes CA certificates found in the snapshot; empty if there are none.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdSnapshot(string Path, long Bytes, string Sha256, string Age, IReadOnlyCollection<string> Authorities)
 {
@@ -16,22 +16,25 @@ public sealed record EtcdSnapshot(string Path, long Bytes, string Sha256, string
     /// <inheritdoc cref="SnapshotMarks.Newest"/>
     internal DateTimeOffset? Newest { get; init; }
 
-    /// <summary>Whether it is of the cluster with this Kubernetes CA; null when the file does not tell.</summary>
+    /// <summary>True if the snapshot belongs to the cluster with this Kubernetes CA; null if the snapshot contains no CA.</summary>
     public bool? IsOf(string caPem) =>
         Authorities.Count == 0 ? null : Authorities.Any(pem => pem.Contains(SnapshotMarks.Normalize(caPem), StringComparison.Ordinal));
 }
 
 /// <summary>
-/// Identifies the cluster that a snapshot belongs to. Kubernetes writes its CA into every namespace, as the ConfigMap kube-root-ca.crt, and
-/// each kubelet renews its Lease every 10 seconds. Both are found by their keys in the pages: bbolt keeps a value in one piece behind its
-/// key.
+/// Finds a snapshot's cluster and time. Kubernetes writes its CA into every namespace as the ConfigMap kube-root-ca.crt, and each kubelet
+/// renews its Lease every 10 seconds. Both are found by searching the pages for their keys, because bbolt stores a value contiguously after
+/// its key.
 /// </summary>
 internal sealed partial class SnapshotMarks
 {
-    /// <summary>More than a key with such a value has: what two reads would cut apart is whole in the second one.</summary>
+    /// <summary>
+    /// The number of bytes by which consecutive reads overlap. It exceeds the size of a searched key and its value, so an entry that one
+    /// read splits is complete in the next.
+    /// </summary>
     public const int Overlap = 16 * 1024;
 
-    /// <summary>Certificates of Kubernetes CAs, as <see cref="Normalize"/> leaves them.</summary>
+    /// <summary>The Kubernetes CA certificates, in the form that <see cref="Normalize"/> returns.</summary>
     public HashSet<string> Authorities { get; } = [];
 
     /// <summary>When a kubelet last renewed its Lease; null when none did.</summary>
@@ -65,7 +68,7 @@ internal sealed partial class SnapshotMarks
     )]
     private static partial Regex RootCa();
 
-    /// <summary>The last time in the Lease, which is its renewTime: seconds since 1970 as a varint of five bytes.</summary>
+    /// <summary>Matches the Lease's last timestamp, renewTime, which is stored as Unix seconds in a five-byte varint.</summary>
     [GeneratedRegex(
         @"/registry/leases/kube-node-lease/(?:(?!/registry/).){0,2000}""[\x06-\x10]\x08([\x80-\xFF]{4}[\x05-\x0F])",
         RegexOptions.Singleline

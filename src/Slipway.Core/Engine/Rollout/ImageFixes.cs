@@ -1,6 +1,8 @@
 namespace Slipway.Core.Rollouts;
 
-/// <summary>The steps that lead away from a failed image. Each changes the spec, or the next 'up' would install that image again.</summary>
+/// <summary>
+/// The steps that recover from a failed image. Each one edits the spec, because the next 'up' would otherwise install that image again.
+/// </summary>
 internal static class ImageFixes
 {
     public static ManualStep.EditSpec SetInstaller(string node) => new(node, "talos.installer", null);
@@ -20,7 +22,7 @@ internal static class ImageFixes
 
     public static NextStep CorrectOrRollBack(string node) => Correct(node).Or(RollBack(node));
 
-    /// <summary>For a node that has not responded since it rebooted into a new image.</summary>
+    /// <summary>Returns the advice for a node that has not responded since it rebooted into a new image.</summary>
     public static NextStep AfterLostBoot(string node) =>
         NextStep.Do(
             SetInstaller(node),
@@ -28,14 +30,14 @@ internal static class ImageFixes
                 + "boot menu (see docs/reference/upgrades.md#an-image-that-does-not-boot). Then run the same command to continue"
         );
 
-    /// <summary>Puts the correction of a failed image before a step that would install it again.</summary>
+    /// <summary>Prefixes a step that would reinstall a failed image with the advice to correct the image first.</summary>
     public static NextStep CorrectFirst(string node, NextStep step) =>
         NextStep
             .Do(SetInstaller(node), $"the last upgrade of {node} failed: if the image was the cause, first correct it in the spec")
             .Append($"; after that: {step}");
 
-    /// <summary>For a node that runs its previous system again.</summary>
-    /// <param name="nodes">All observed nodes. Those with a newer minor version cannot go back.</param>
+    /// <summary>Returns the advice for keeping a node on the previous system that it is running again.</summary>
+    /// <param name="nodes">All observed nodes. Those that already run a newer minor version cannot be downgraded.</param>
     public static NextStep KeepRunning(NodeSpec node, ReleaseVersion? running, ReleaseVersion wanted, IEnumerable<NodeObservation> nodes)
     {
         var edit = running is null || running == wanted ? SetInstaller(node.Name) : SetVersion(node, running);

@@ -3,17 +3,19 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Finds out why the API server of a control plane does not start. Talos tells that while the Kubernetes API is away.</summary>
+/// <summary>
+/// Finds out why a control plane's API server does not start. It uses the Talos API, which works while the Kubernetes API is down.
+/// </summary>
 internal static partial class ApiServerPod
 {
-    /// <summary>Stands before the words of the kubelet's log.</summary>
+    /// <summary>The prefix of text that is quoted from the kubelet's log.</summary>
     public const string Quotes = "; kubelet: ";
 
     private const string Name = "kube-apiserver";
 
     private const string NoSandbox = "Failed to create sandbox for pod";
 
-    /// <returns>Null while the pod runs or is on its way, and while Talos has not defined it.</returns>
+    /// <returns>The problem, or null if the pod is running or starting, or Talos has not defined it yet.</returns>
     public static async Task<string?> FindProblemAsync(ITalosNode node, CancellationToken cancellationToken)
     {
         var pods = await node.ControlPlanePodsAsync(cancellationToken);
@@ -29,7 +31,7 @@ internal static partial class ApiServerPod
             : null;
     }
 
-    /// <summary>Reads a line of the kubelet's log, as JSON (Talos' default) or as text.</summary>
+    /// <summary>Extracts the cause from a line of the kubelet's log, which may be JSON (Talos' default) or plain text.</summary>
     private static string? FindCause(string line)
     {
         if (!line.Contains($"{Name}-", StringComparison.Ordinal) || Error().Match(line) is not { Success: true } match)
@@ -51,7 +53,7 @@ internal static partial class ApiServerPod
     [GeneratedRegex("""\\["\\nt]""", RegexOptions.CultureInvariant)]
     private static partial Regex Escape();
 
-    /// <summary>Errors that only follow from an earlier line.</summary>
+    /// <summary>Matches errors that are only consequences of an earlier error.</summary>
     [GeneratedRegex("CreatePodSandbox|BackOff", RegexOptions.CultureInvariant)]
     private static partial Regex Repetition();
 }

@@ -54,7 +54,7 @@ internal sealed class ClusterLock(
 
     /// <summary>Acquires the lease until the run ends. Does nothing if the run already holds it, or before etcd is bootstrapped.</summary>
     /// <returns>True if this call acquired the lease.</returns>
-    /// <exception cref="SlipwayException">Unsafe: another run has it.</exception>
+    /// <exception cref="SlipwayException">Unsafe: another run holds the lease.</exception>
     public async Task<bool> AcquireAsync(CancellationToken cancellationToken)
     {
         if (_held is not null || EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) != true)
@@ -85,7 +85,7 @@ internal sealed class ClusterLock(
     /// Call this before each effect. If the process was suspended for longer than the lease lasts, checks who holds the lease now, because
     /// the plan may be outdated. If the lease could not be acquired earlier, tries again.
     /// </summary>
-    /// <exception cref="SlipwayException">Unsafe: another run has the lease, or has had it since.</exception>
+    /// <exception cref="SlipwayException">Unsafe: another run holds the lease, or has held it in the meantime.</exception>
     public async Task ThrowIfLostAsync()
     {
         await RetryAcquireAsync();

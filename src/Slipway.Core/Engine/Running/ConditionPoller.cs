@@ -5,7 +5,9 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Looks at conditions until all are met, one fails, or time is up; tells each change of reason once.</summary>
+/// <summary>
+/// Polls conditions until all are met, one fails, or the timeout expires. Reports each change of a condition's verdict once.
+/// </summary>
 internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, RunOptions options, FailingServices? services = null)
 {
     public async Task WaitAsync(string phase, IReadOnlyList<Condition> conditions, TimeSpan timeout, CancellationToken cancellationToken)
@@ -28,8 +30,8 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                     failure = error;
                 }
 
-                // A failure stops the others: an operator waits for nothing. When time is up they end by themselves, and one of them
-                // may know the node.
+                // A failure cancels the other checks, so that the operator does not wait in vain. After the timeout they end by themselves,
+                // and one of their errors may name the node.
                 if (started.IsWithin(timeout))
                 {
                     await stop.CancelAsync();
@@ -121,7 +123,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
     private static SlipwayException Failure(FailureReason reason, string phase, Condition condition, Verdict verdict, TimeSpan timeout) =>
         new(
             reason,
-            // The description reads as if it were met, so a failure is told by its reason.
+            // The description is worded as if the condition were met, so a failure is reported with its reason instead.
             verdict.State == ConditionState.Waiting
                 ? $"timed out after {DurationText.Format(timeout)} waiting for: {condition.Text}"
                 : $"verification failed: {verdict.Reason}"
@@ -150,18 +152,20 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         };
 }
 
-/// <summary>Something that must become true, and how to look. Looking changes nothing.</summary>
-/// <param name="Description">As it reads when it is met: <c>etcd has 3 members</c>.</param>
-/// <param name="Node">The node that it is about, or null.</param>
+/// <summary>A condition that must become true, and a read-only function that checks it.</summary>
+/// <param name="Description">Worded as if the condition were met, such as <c>etcd has 3 members</c>.</param>
+/// <param name="Node">The node that the condition concerns, or null.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Condition(string Description, string? Node, Func<CancellationToken, Task<Verdict>> Check)
 {
-    /// <summary>True when one look asks every node or agent many questions. Such a condition is looked at less often.</summary>
+    /// <summary>True if one check sends many requests to every node or agent. Such a condition is polled less often.</summary>
     internal bool IsCostly { get; init; }
 
-    /// <summary>Replaces the description for people. The description identifies the condition in JSON and in journals.</summary>
+    /// <summary>
+    /// Replaces the description in human-readable output. The description identifies the condition in JSON and in journals.
+    /// </summary>
     internal string? DisplayText { get; init; }
 
-    /// <summary>The text to show to people.</summary>
+    /// <summary>The text for human-readable output.</summary>
     internal string Text => DisplayText ?? Description;
 }

@@ -5,7 +5,9 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>Keeps the <see cref="DaemonRecord"/> in a ConfigMap, which exists once a daemon has repaired or was paused.</summary>
+/// <summary>
+/// Stores the <see cref="DaemonRecord"/> in a ConfigMap, which is created when a daemon first makes a repair or is paused.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DaemonRecords(ICluster kubernetes)
 {
@@ -15,7 +17,7 @@ public sealed class DaemonRecords(ICluster kubernetes)
 
     public static ManifestId Id { get; } = new("v1", "ConfigMap", "kube-system", "slipway-daemon");
 
-    /// <summary>Who runs this process, as a <see cref="DaemonHold"/> names it.</summary>
+    /// <summary>The user and machine that run this process, as recorded in a <see cref="DaemonHold"/>.</summary>
     public static string User => $"{Environment.UserName}@{Environment.MachineName}";
 
     public static DaemonRecords For(RunContext run) => new(run.Kubernetes);
@@ -24,11 +26,11 @@ public sealed class DaemonRecords(ICluster kubernetes)
     public async Task<DaemonRecord?> FindAsync(CancellationToken cancellationToken) =>
         await kubernetes.GetAsync(Id, cancellationToken) is { } live ? Read(live) : null;
 
-    /// <summary>Creates the ConfigMap if needed, and writes only a record that differs.</summary>
-    /// <param name="change">Called again with the newer record when somebody else wrote in between.</param>
+    /// <summary>Updates the record, creating the ConfigMap if needed. Writes only if the record has changed.</summary>
+    /// <param name="change">Computes the new record. After a write conflict, it is called again with the newer record.</param>
     public async Task<DaemonRecord> UpdateAsync(Func<DaemonRecord, DaemonRecord> change, CancellationToken cancellationToken)
     {
-        // Applied without data, so that of two who create it, neither overwrites the other.
+        // The ConfigMap is created without data, so that two concurrent creators cannot overwrite each other's record.
         var live = await kubernetes.GetAsync(Id, cancellationToken) ?? await kubernetes.ApplyAsync(Empty(), cancellationToken);
         for (var tries = 1; ; tries++)
         {
@@ -84,7 +86,7 @@ public sealed class DaemonRecords(ICluster kubernetes)
         }
         catch (JsonException error)
         {
-            // It may hold a pause, so it does not count as empty.
+            // A damaged record may contain a pause, so it must not be treated as empty.
             throw new SlipwayException(FailureReason.Kubernetes, $"{Id} is damaged: {error.Message}", error)
             {
                 Hint = $"'kubectl -n {Id.Namespace} delete configmap {Id.Name}' lets the daemon start anew, without pause and holds",

@@ -11,7 +11,7 @@ namespace Slipway.Core.Running;
 /// <param name="windows">Null if maintenance windows do not apply.</param>
 /// <param name="held">The cluster lease; null if no other run can interfere.</param>
 /// <param name="supervisor">Null for an operator's run.</param>
-/// <param name="leader">Null unless a daemon makes the run.</param>
+/// <param name="leader">Null unless a daemon executes the run.</param>
 internal sealed class EffectRecorder(
     IJournal journal,
     RunLog log,
@@ -24,7 +24,7 @@ internal sealed class EffectRecorder(
     IdentityLock? identities = null
 )
 {
-    /// <summary>Every effect that the run has had so far, in the order in which they were done.</summary>
+    /// <summary>The effects that the run has completed, in order.</summary>
     public ConcurrentQueue<PlannedAction> Done { get; } = new();
 
     /// <summary>The effects that began and did not finish. Their steps may have changed the cluster.</summary>
@@ -36,7 +36,9 @@ internal sealed class EffectRecorder(
     /// <summary>Awaited before each effect is recorded.</summary>
     public Func<Task> BeforeEach { get; set; } = () => Task.CompletedTask;
 
-    /// <summary>Also cancelled when the run's supervisor stops it. For waits that can end at any time without harm.</summary>
+    /// <summary>
+    /// Returns a linked token source that is also cancelled when the supervisor stops the run. Use it for waits that are safe to abort.
+    /// </summary>
     public CancellationTokenSource UntilStopped(CancellationToken cancellationToken) =>
         CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, supervisor?.Stopping ?? CancellationToken.None);
 
@@ -44,7 +46,7 @@ internal sealed class EffectRecorder(
     public Task ThrowIfStoppedAsync() => supervisor?.ThrowIfStoppedAsync() ?? Task.CompletedTask;
 
     /// <summary>Performs one action. Journals the intent before it and the result after it, and reports both.</summary>
-    /// <exception cref="SlipwayException">As <see cref="ThrowIfNotApproved"/>.</exception>
+    /// <exception cref="SlipwayException">See <see cref="ThrowIfNotApproved"/>.</exception>
     public async Task EffectAsync(PlannedAction action, Func<Task> effect)
     {
         await ThrowIfStoppedAsync();
@@ -76,8 +78,8 @@ internal sealed class EffectRecorder(
     public void Keep(string name, string content) => journal.Keep(name, content);
 
     /// <summary>
-    /// Stores the previous state of something for 'slipway rollback'. Only the first content for a name is stored, because later contents
-    /// are the run's own changes. The content may contain keys.
+    /// Stores an object's previous state for 'slipway rollback'. Only the first content for a name is stored, because later contents
+    /// reflect the run's own changes. The content may contain secret keys.
     /// </summary>
     public void KeepFormer(string name, Sensitive content)
     {
@@ -89,7 +91,7 @@ internal sealed class EffectRecorder(
     }
 
     /// <exception cref="SlipwayException">
-    /// NotApproved: the plan that was approved does not show this. Unsafe: it must wait for a maintenance window.
+    /// NotApproved: the action is not in the approved plan. Unsafe: the action must wait for a maintenance window.
     /// </exception>
     public void ThrowIfNotApproved(PlannedAction action)
     {
@@ -102,7 +104,7 @@ internal sealed class EffectRecorder(
         ThrowIfUncovered(action);
     }
 
-    /// <exception cref="SlipwayException">NotApproved.</exception>
+    /// <exception cref="SlipwayException">NotApproved: the action is not in the approved plan.</exception>
     public void ThrowIfUncovered(PlannedAction action)
     {
         if (approved?.Covers(action) == false)

@@ -2,17 +2,19 @@ using System.Collections.Concurrent;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>The latest facts of a run, to read. Only classes that find facts get the <see cref="FactStore"/> behind them.</summary>
+/// <summary>A read-only view of a run's latest facts. Only classes that gather facts get the underlying <see cref="FactStore"/>.</summary>
 internal interface IFacts
 {
-    /// <summary>By name in the spec; a node that was not asked is missing.</summary>
+    /// <summary>The observations, keyed by node name in the spec. A node that was not observed has no entry.</summary>
     IReadOnlyDictionary<string, NodeObservation> Nodes { get; }
 
     ClusterObservation Cluster { get; }
 
     LocalObservation Local { get; }
 
-    /// <summary>Machines that were blank when the run began: what they could not tell is asked after their install.</summary>
+    /// <summary>
+    /// The machines that were blank when the run began. Facts that a blank machine cannot report are read after its installation.
+    /// </summary>
     IReadOnlySet<string> Blank { get; }
 
     ObservedState Snapshot();
@@ -21,7 +23,7 @@ internal interface IFacts
     bool IsInstalledNow(string node);
 }
 
-/// <summary>Holds what the gatherers of a run saw last, so that a plan and a run judge a cluster by the same facts.</summary>
+/// <summary>Stores a run's latest observations, so that the plan and the run evaluate the cluster with the same facts.</summary>
 internal sealed class FactStore : IFacts
 {
     public ConcurrentDictionary<string, NodeObservation> Nodes { get; } = new();
@@ -34,7 +36,7 @@ internal sealed class FactStore : IFacts
         set;
     } = new();
 
-    /// <summary>From Kubernetes' last answer: they stay known while it is away.</summary>
+    /// <summary>The upgrade marks from Kubernetes' last response. They are kept while the API is unreachable.</summary>
     public IReadOnlyDictionary<string, UpgradeMark>? UpgradeMarks { get; set; }
 
     public HashSet<string> Blank { get; } = [];

@@ -41,7 +41,8 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
             involved,
             async (NodeSpec node, CancellationToken token) =>
                 (await FindAsync(node, token))
-                    // Services of other nodes may wait for this one, as etcd does for its bootstrap.
+                    // Ignore services that are merely waiting on other nodes. They may be waiting for this node, as etcd does for its
+                    // bootstrap.
                     .Where(service => service.Failure is not null || timeout.Node is null || timeout.Node == node.Name)
                     .Select(service => (Node: node, Service: service)),
             cancellationToken
@@ -120,7 +121,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
     private IEnumerable<NodeSpec> Suspects(string? name) =>
         name is null ? desired.ActiveControlPlanes : desired.ActiveNodes.Where(node => node.Name == name);
 
-    /// <summary>The first query is delayed, because most waits end quickly.</summary>
+    /// <summary>Returns the periodic query of the node's services. The first query is delayed, because most waits end quickly.</summary>
     private SideQuestion<IReadOnlyList<ServiceObservation>> QuestionFor(NodeSpec node) =>
         _questions.GetOrAdd((log.Phase, node.Name), _ =>
             new(async token => await FindAsync(node, token), clock.Time, SideQuestion.Interval)

@@ -21,10 +21,10 @@ public static class FormerFiles
     private const string Policies = "policies.json";
     private const string Validators = "validators.json";
 
-    /// <summary>In the folder of a rollback: the name of the run that it undoes.</summary>
+    /// <summary>The file in a rollback's directory that names the run it undoes.</summary>
     private const string Undone = "undone-run";
 
-    /// <summary>In the folder of a run: the name of the unfinished one that it continued.</summary>
+    /// <summary>The file in a run's directory that names the unfinished run it resumed.</summary>
     private const string Continued = "continued-run";
 
     /// <param name="seen">The node before the first change.</param>
@@ -73,7 +73,7 @@ public static class FormerFiles
 
     /// <param name="runFolder">Folder of the run that is undone.</param>
     /// <param name="interrupted">
-    /// The directory of an interrupted rollback that this one resumes, or null. Undoing it restores the state before both.
+    /// The directory of an interrupted rollback that this rollback resumes, or null. Undoing this rollback restores the state before both.
     /// </param>
     internal static void KeepUndone(EffectRecorder effects, string runFolder, string? interrupted)
     {
@@ -100,10 +100,10 @@ public static class FormerFiles
         }
     }
 
-    /// <summary>Name of the run that this one undid, or began to undo; null when it was no rollback.</summary>
+    /// <summary>Returns the name of the run that this run undid or began to undo; null if this run was not a rollback.</summary>
     internal static string? FindUndone(string runFolder) => ReadName(runFolder, Undone);
 
-    /// <summary>Name of the run that is undone together with this one; null for none.</summary>
+    /// <summary>Returns the name of the run that this run resumed, which a rollback undoes too; null if there is none.</summary>
     public static string? FindContinued(string runFolder) => ReadName(runFolder, Continued);
 
     private static string? ReadName(string runFolder, string file) => ReadIfExists(Path.Combine(runFolder, file))?.Trim();

@@ -2,7 +2,7 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
-/// <summary>This class renews a lease that was just taken, and gives it back when it is disposed.</summary>
+/// <summary>Keeps renewing an acquired lease, and releases it on disposal.</summary>
 internal sealed class HeldLease : IAsyncDisposable
 {
     private static readonly TimeSpan s_brief = TimeSpan.FromSeconds(5);
@@ -28,10 +28,12 @@ internal sealed class HeldLease : IAsyncDisposable
         _renewal = RenewAsync();
     }
 
-    /// <summary>This is set when etcd gets other data, in which the lease has a holder of that time.</summary>
+    /// <summary>
+    /// Set when etcd is restored from a snapshot, in which the lease may still name its holder at the time of the snapshot.
+    /// </summary>
     public bool IsOfFormerData { get; set; }
 
-    /// <returns>Null when somebody has written the lease since it was seen.</returns>
+    /// <returns>Null if another client has written the lease since it was read.</returns>
     public static async Task<HeldLease?> TryTakeAsync(
         ILeases lease,
         SharedLease seen,
@@ -45,8 +47,8 @@ internal sealed class HeldLease : IAsyncDisposable
         return await lease.TryHoldAsync(seen, me, duration, cancellationToken) ? new(lease, me, duration, time, validity) : null;
     }
 
-    /// <summary>This method asks Kubernetes only when the lease was not renewed in time.</summary>
-    /// <returns>The holder that took over the lease; null while it is ours, and after it was given back.</returns>
+    /// <summary>Checks whether another run has taken the lease. Queries Kubernetes only if the lease was not renewed in time.</summary>
+    /// <returns>The holder that took over the lease; null while this instance holds it, and after it was released.</returns>
     public async Task<string?> FindSuccessorAsync()
     {
         if (_stop.IsCancellationRequested)
@@ -78,7 +80,7 @@ internal sealed class HeldLease : IAsyncDisposable
         using var brief = new CancellationTokenSource(s_brief, _time);
         try
         {
-            // A renewal that was cancelled may still land between the read and the write.
+            // Try twice, because a cancelled renewal may still be applied between the read and the write.
             if (!await TryGiveBackAsync(brief.Token))
             {
                 await TryGiveBackAsync(brief.Token);
@@ -86,7 +88,7 @@ internal sealed class HeldLease : IAsyncDisposable
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
-            // It ends by itself.
+            // The lease expires by itself.
         }
     }
 
@@ -96,7 +98,9 @@ internal sealed class HeldLease : IAsyncDisposable
         return seen.Holder != _me || await _lease.TryHoldAsync(seen, null, _duration, cancellationToken);
     }
 
-    /// <summary>Renewals overlap, so one that hangs holds up no other, and one that is only slow still counts.</summary>
+    /// <summary>
+    /// Renews the lease periodically. Renewals may overlap, so a hanging one does not block the next, and a slow one still counts.
+    /// </summary>
     private async Task RenewAsync()
     {
         List<Task> renewals = [];
@@ -126,7 +130,7 @@ internal sealed class HeldLease : IAsyncDisposable
             var seen = await _lease.LeaseAsync(cancellationToken);
             if (wasOfFormerData && !IsOfFormerData)
             {
-                // This answer may still tell the holder of the former data, whom another renewal has replaced.
+                // This response may still name the holder from the snapshot, which another renewal has replaced since.
                 return;
             }
 
@@ -142,7 +146,7 @@ internal sealed class HeldLease : IAsyncDisposable
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
-            // The API goes away with the control planes that are upgraded; nobody else can take the lease then either.
+            // The API is unavailable while control planes are upgraded. No other run can take the lease then either.
         }
     }
 }

@@ -1,15 +1,17 @@
 namespace Slipway.Core.Running;
 
-/// <summary>Stands in for the operator of a run that nobody watches: ends it at the next point at which no node is half changed.</summary>
+/// <summary>
+/// Takes the operator's role in an unattended run: it can stop the run at the next point at which no node is half changed.
+/// </summary>
 internal interface IRunSupervisor
 {
-    /// <summary>Ends waits, and lets no further action begin. A node whose drain has begun is brought back first.</summary>
+    /// <summary>Cancels waits and prevents further actions. A node whose drain has begun is returned to service first.</summary>
     CancellationToken Stopping { get; }
 
-    /// <summary>Why <see cref="Stopping"/> is cancelled; null before.</summary>
+    /// <summary>Why <see cref="Stopping"/> was cancelled; null until then.</summary>
     string? Reason { get; }
 
     /// <summary>Called right before an action or a drain begins.</summary>
-    /// <exception cref="OperationCanceledException">It must not begin.</exception>
+    /// <exception cref="OperationCanceledException">The run was stopped, so the action or drain must not begin.</exception>
     Task ThrowIfStoppedAsync();
 }

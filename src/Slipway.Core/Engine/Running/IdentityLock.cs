@@ -5,13 +5,13 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// This lock lets one run at a time move a validator's identity or stop one of its pods. It is a short lease for each validator, and is
-/// never held during a long wait, so a switch can run beside any other run.
+/// Lets only one run at a time move a validator's identity or stop one of its pods. Each validator has its own short lease, which is never
+/// held during a long wait, so a switch can run concurrently with any other run.
 /// </summary>
-/// <param name="me">Gives a name that no other living run has.</param>
+/// <param name="me">Returns a name that is unique among all active runs.</param>
 internal sealed class IdentityLock(Func<string, ILeases> leases, Func<string> me, RunLog log, TimeProvider time)
 {
-    /// <summary>A run that was killed in the middle of a switch holds up other computers for this long.</summary>
+    /// <summary>The lease duration. A run that is killed during a switch blocks runs on other machines for this long.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(12);
 
     private static readonly TimeSpan s_lockTimeout = TimeSpan.FromMinutes(5);
@@ -20,8 +20,10 @@ internal sealed class IdentityLock(Func<string, ILeases> leases, Func<string> me
 
     private readonly ConcurrentDictionary<string, HeldLease> _held = [];
 
-    /// <summary>This method waits for another run's switch to end. All that was observed before it returns may be out of date.</summary>
-    /// <exception cref="SlipwayException">Unsafe: the other switch did not end.</exception>
+    /// <summary>
+    /// Acquires the validator's lease, waiting for another run's switch to end. Anything observed before the call returns may be outdated.
+    /// </summary>
+    /// <exception cref="SlipwayException">Unsafe: the other run's switch did not end in time.</exception>
     public async Task<IAsyncDisposable> AcquireAsync(string validator, CancellationToken cancellationToken)
     {
         var lease = leases(LeaseName(validator));
@@ -52,7 +54,7 @@ internal sealed class IdentityLock(Func<string, ILeases> leases, Func<string> me
         }
     }
 
-    /// <summary>This check comes before each step. It costs no request while the leases are renewed in time.</summary>
+    /// <summary>Throws if a held lease was lost; call it before each step. Makes no request while the leases are renewed in time.</summary>
     /// <exception cref="SlipwayException">Unsafe: another run has taken a lease.</exception>
     public async Task ThrowIfLostAsync()
     {

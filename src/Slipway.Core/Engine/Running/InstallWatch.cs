@@ -5,14 +5,16 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
-/// Follows the events of nodes while they install. Talos tells why an installation failed in one event, stops its API at once and reboots
-/// without any record of it: whoever asks afterwards is too late. Up to 1.12 no API runs during an installation, and nothing is followed.
+/// Streams the events of nodes while they install. Talos reports why an installation failed in a single event, then stops its API and
+/// reboots without keeping a record, so the reason cannot be queried later. Up to Talos 1.12, no API runs during an installation, so
+/// nothing is streamed.
 /// </summary>
 internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock)
 {
     /// <summary>
-    /// The API of maintenance mode serves an open stream for 10 seconds after the config came, and the next API starts after that (Talos:
-    /// internal/app/apid). That is all there is of a worker before a control plane's trustd gives it a certificate.
+    /// How long a stream is reopened after the config is sent. The maintenance mode API keeps serving an open stream for 10 seconds, and
+    /// then the regular API starts (Talos: internal/app/apid). After that, a worker is unreachable until a control plane's trustd issues
+    /// its certificate.
     /// </summary>
     private static readonly TimeSpan s_handover = TimeSpan.FromSeconds(20);
 
@@ -31,7 +33,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     private readonly ConcurrentDictionary<string, bool> _warned = [];
     private readonly Lock _gate = new();
 
-    /// <returns>Talos' reason; null when none was heard.</returns>
+    /// <returns>The reason that Talos gave for a failed installation; null if none was received.</returns>
     public string? FindFailure(NodeSpec node)
     {
         if (!_failures.TryGetValue(node.Name, out var failure))
@@ -48,13 +50,18 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         return failure;
     }
 
-    /// <returns>The last error of a pull that Talos repeats; null when none was heard, or the installer ran since.</returns>
+    /// <returns>
+    /// The last error of an image pull that Talos keeps retrying; null if none was received, or if the installer has run since.
+    /// </returns>
     public string? FindPullFailure(NodeSpec node) => _pullFailures.GetValueOrDefault(node.Name);
 
-    /// <summary>Before a blank machine gets its config. Returns when the stream is open, or cannot be opened.</summary>
+    /// <summary>
+    /// Opens the event stream of a blank machine; call it before sending the config. Returns when the stream is open or cannot be opened.
+    /// </summary>
     public async Task BeginAsync(NodeSpec node, NodeObservation blank, CancellationToken cancellationToken)
     {
-        // A lease ends with the apply and closes no connection: a stream there would hang, and keep the next one from being opened.
+        // Skip a machine at a DHCP lease. The lease ends with the apply without closing connections, so the stream would hang and block the
+        // next one.
         if (blank.Talos?.IsAtLeast(1, 13) == true && blank.Lease is null)
         {
             var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -64,10 +71,10 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         }
     }
 
-    /// <summary>For a node that was seen installing. Opens no second stream beside one that is open.</summary>
+    /// <summary>Starts following a node that was observed installing. Does not open a second stream if one is already open.</summary>
     public void Follow(NodeSpec node) => Start(node, TimeSpan.Zero, new TaskCompletionSource());
 
-    /// <summary>Stops following all nodes. What was heard is kept, and nodes can be followed again.</summary>
+    /// <summary>Stops following all nodes. Recorded failures are kept, and nodes can be followed again.</summary>
     public async Task StopAsync()
     {
         List<(CancellationTokenSource Stop, Task Done)> followers;
@@ -103,7 +110,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     {
         lock (_gate)
         {
-            // The node's next API may come up just as its follower gives up.
+            // The node's regular API may come up just as this loop is about to give up.
             var wasSeenAgain = _seenAgain.Remove(node.Name);
             if ((isPatient || wasSeenAgain) && !cancellationToken.IsCancellationRequested)
             {
@@ -115,7 +122,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
         }
     }
 
-    /// <param name="reopenFor">For this long, a stream that ends is opened again.</param>
+    /// <param name="reopenFor">How long a stream that ends is reopened.</param>
     private async Task FollowAsync(NodeSpec node, TimeSpan reopenFor, TaskCompletionSource opened, CancellationToken cancellationToken)
     {
         var started = clock.Now;

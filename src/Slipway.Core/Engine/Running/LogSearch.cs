@@ -1,6 +1,9 @@
 namespace Slipway.Core.Running;
 
-/// <summary>Searches a node's log for the cause of a failure. A log that cannot be read, or does not end, only costs the cause.</summary>
+/// <summary>
+/// Searches a node's log for the cause of a failure. If the log cannot be read in time, the search returns what it has found instead of
+/// throwing.
+/// </summary>
 internal static class LogSearch
 {
     private const int LastLines = 5000;
@@ -8,7 +11,7 @@ internal static class LogSearch
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(10);
 
     /// <param name="service">Null for the kernel.</param>
-    /// <param name="find">Gives the cause in a line; null for a line without one.</param>
+    /// <param name="find">Extracts the cause from a line; returns null if the line has none.</param>
     /// <returns>The causes, oldest first.</returns>
     public static async Task<List<string>> FindAsync(
         ITalosNode node,

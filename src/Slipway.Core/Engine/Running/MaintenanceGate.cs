@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Slipway.Core.Maintenance.Effects;
 
-/// <summary>Lets nothing disruptive begin outside the spec's maintenance windows. Work in progress is finished.</summary>
+/// <summary>Prevents disruptive actions from starting outside the spec's maintenance windows. Work in progress is finished.</summary>
 internal sealed class MaintenanceGate(IReadOnlyList<MaintenanceWindow> windows, RunClock clock)
 {
     public static MaintenanceGate For(RunContext run) => new(run.Desired.Spec.MaintenanceWindows, run.Clock);
@@ -15,7 +15,7 @@ internal sealed class MaintenanceGate(IReadOnlyList<MaintenanceWindow> windows, 
         return refusal;
     }
 
-    /// <returns>Unsafe while the windows are closed to it, else null.</returns>
+    /// <returns>An Unsafe error if the action must wait for a maintenance window; otherwise null.</returns>
     public SlipwayException? FindRefusal(PlannedAction action)
     {
         if (

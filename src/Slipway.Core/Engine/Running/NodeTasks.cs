@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Running;
 
-/// <summary>The same for several nodes at once. When it fails on more than one, an operator hears of all of them.</summary>
+/// <summary>Runs the same task on several nodes concurrently, and reports every node on which it fails.</summary>
 internal static class NodeTasks
 {
     /// <exception cref="SlipwayException">The failure of the node that comes first in the spec; its message names the others.</exception>
@@ -40,13 +40,13 @@ internal static class NodeTasks
     }
 }
 
-/// <summary>Asks many at a time, but not all: each answer takes memory, and each node a connection.</summary>
+/// <summary>Runs requests with limited concurrency, because each response uses memory and each node needs a connection.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InParallel
 {
     public const int AtOnce = 8;
 
-    /// <returns>In the order of <paramref name="items"/>.</returns>
+    /// <returns>The results, in the order of <paramref name="items"/>.</returns>
     public static async Task<TResult[]> SelectAsync<T, TResult>(
         IReadOnlyList<T> items,
         Func<T, CancellationToken, Task<TResult>> work,

@@ -1,13 +1,13 @@
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// How long to wait between two looks at the same thing: short at first, since much is ready at once, then longer up to
-/// <see cref="RunOptions.PollInterval"/>, since the rest takes minutes; and what has taken long already is asked about less
-/// often still, since a look at 500 nodes is no small thing.
+/// Computes the delay between two polls. It starts short, because many conditions are met at once, and grows to
+/// <see cref="RunOptions.PollInterval"/>, because the rest take minutes. Very long waits poll even less often, because polling 500 nodes is
+/// expensive.
 /// </summary>
 internal sealed class Backoff
 {
-    /// <summary>A pause may grow beyond the interval, up to this part of the time that the wait has taken so far.</summary>
+    /// <summary>A delay may exceed the interval, up to this fraction of the time waited so far.</summary>
     private const double Lateness = 0.05;
 
     private readonly TimeProvider _time;
@@ -26,7 +26,8 @@ internal sealed class Backoff
     }
 
     /// <summary>
-    /// Creates the pauses for a look at the whole cluster. They grow to ten intervals, which by default gives 22 looks in five minutes.
+    /// Creates the backoff for polling the whole cluster. Its delays grow to ten intervals, which by default gives 22 polls in five
+    /// minutes.
     /// </summary>
     public static Backoff ForCostly(TimeProvider time, RunOptions options) =>
         new(time, first: options.PollInterval / 2, interval: options.PollInterval * 10);
@@ -40,7 +41,7 @@ internal sealed class Backoff
     }
 }
 
-/// <summary>Which failures pass by themselves while machines install, reboot and join.</summary>
+/// <summary>Identifies the failures that resolve by themselves while machines install, reboot and join.</summary>
 internal static class TransientFailures
 {
     public static bool IsTransient(FailureReason reason) =>
@@ -49,29 +50,33 @@ internal static class TransientFailures
                 or FailureReason.TimedOut
                 or FailureReason.NotYet
                 or FailureReason.MaintenanceMode
-                // A node changes from its own certificate to the cluster's while it takes its config.
+                // A node switches from its own certificate to the cluster's while it applies its config.
                 or FailureReason.UntrustedPeer
-                // A kind that a CRD is yet to define, a node that is yet to register.
+                // A CRD may not be installed yet, or a node may not have registered yet.
                 or FailureReason.NotFound;
 
-    /// <summary>The failure reason for a timed-out wait: if the last answer was a refusal, that is the cause.</summary>
-    /// <param name="last">Why the last look found nothing; null when it found something unfinished.</param>
+    /// <summary>
+    /// Returns the failure reason for a wait that timed out. If the last response was a refusal, its reason is used instead of TimedOut.
+    /// </summary>
+    /// <param name="last">Why the last poll failed; null if it succeeded but the condition was not met yet.</param>
     public static FailureReason OutOfTime(FailureReason? last) =>
         last is FailureReason.UntrustedPeer or FailureReason.PermissionDenied or FailureReason.WrongNode
             ? last.Value
             : FailureReason.TimedOut;
 }
 
-/// <summary>Retries a request that must not take effect twice: after a lost answer, the node is asked whether it arrived.</summary>
+/// <summary>
+/// Retries a request that must not take effect twice. After a lost response, it first checks whether the node received the request.
+/// </summary>
 internal static class Resend
 {
-    /// <summary>A connection that breaks this often is not going to carry the request.</summary>
+    /// <summary>The maximum number of attempts. A connection that fails this often is unlikely to succeed.</summary>
     public const int Attempts = 3;
 
-    /// <param name="hasArrived">Checks on the node, after each lost attempt but the last.</param>
-    /// <param name="giveUp">Gives the run's failure from that of the last attempt.</param>
-    /// <param name="alsoLost">One more reason that counts as a lost connection.</param>
-    /// <returns>True when the request arrived but its answer was lost; false when the node answered.</returns>
+    /// <param name="hasArrived">Checks whether the node received the request. Called after each failed attempt except the last.</param>
+    /// <param name="giveUp">Converts the last attempt's error into the error to throw.</param>
+    /// <param name="alsoLost">An additional failure reason that counts as a lost connection.</param>
+    /// <returns>True if the request arrived but its response was lost; false if the node responded.</returns>
     public static async Task<bool> UntilArrivedAsync(
         Func<Task> send,
         Func<SlipwayException, Task<bool>> hasArrived,

@@ -3,7 +3,7 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
-/// <summary>The clock of a run, and how long it waits for what.</summary>
+/// <summary>A run's clock, with its timeouts and retry helpers.</summary>
 internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? log = null)
 {
     public TimeProvider Time => time;
@@ -16,13 +16,13 @@ internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? lo
 
     public Task<(T Answer, Asked Asked)> AskAsync<T>(Func<Task<T>> question) => time.AskAsync(question);
 
-    /// <summary>This is the loop of <see cref="Polling"/> with the run's backoff.</summary>
+    /// <summary>Returns a <see cref="Polling"/> loop that uses the run's backoff.</summary>
     public IAsyncEnumerable<bool> AttemptsAsync(TimeSpan limit, CancellationToken cancellationToken) =>
         time.AttemptsAsync(limit, StartBackoff().WaitAsync, cancellationToken);
 
-    /// <summary>The same attempt again and again until it is done or out of time.</summary>
-    /// <param name="attempt">Null when it is done; else why not yet.</param>
-    /// <param name="outOfTime">Gives the run's failure on timeout, from the last reason.</param>
+    /// <summary>Repeats an attempt until it succeeds or the timeout expires.</summary>
+    /// <param name="attempt">Returns null on success; otherwise the reason to keep waiting.</param>
+    /// <param name="outOfTime">Creates the error to throw on a timeout, from the last reason.</param>
     public async Task RetryUntilAsync(
         TimeSpan timeout,
         Func<CancellationToken, Task<string?>> attempt,
@@ -36,8 +36,10 @@ internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? lo
         }
     }
 
-    /// <summary>As <see cref="RetryUntilAsync"/>. If it has to wait, it reports for what, why, and for how long at most.</summary>
-    /// <param name="awaited">As it reads when it is met: <c>the Kubernetes API answers</c>.</param>
+    /// <summary>
+    /// Like <see cref="RetryUntilAsync"/>, but while it waits, it also reports the condition, the reason and the timeout.
+    /// </summary>
+    /// <param name="awaited">The condition, worded as if it were met, such as <c>the Kubernetes API responds</c>.</param>
     public async Task WaitUntilAsync(
         string awaited,
         TimeSpan timeout,
@@ -62,7 +64,7 @@ internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? lo
         }
     }
 
-    /// <summary>For work on many nodes at once.</summary>
+    /// <summary>Returns the options for working on many nodes concurrently.</summary>
     public ParallelOptions Parallel(CancellationToken cancellationToken) =>
         new() { MaxDegreeOfParallelism = options.Parallelism, CancellationToken = cancellationToken };
 }

@@ -6,7 +6,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Inputs of a run: the cluster that is wanted, the ways to reach it, and where its state lies.</summary>
+/// <summary>The inputs of a run: the desired state, the clients that reach the cluster, and the state directory.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunContext
 {
@@ -23,13 +23,16 @@ public sealed class RunContext
     /// <summary>The plan that the operator approved; null approves whatever the run finds to do.</summary>
     public Plan? Approved { get; init; }
 
-    /// <summary>A rescue does not take the lease of runs.</summary>
+    /// <summary>True for a validator identity switch, which does not take the cluster lease.</summary>
     internal bool IsRescue { get; init; }
 
-    /// <summary>A rescue has a name of its own in leases while another run has the state folder's lock and name; else null.</summary>
+    /// <summary>
+    /// The lease holder name of an identity switch that runs while another run holds the state directory's lock and uses its name;
+    /// otherwise null.
+    /// </summary>
     internal string? UnlockedName { get; init; }
 
-    // The engine's own objects, one of each for the run. Parts take them in their static For(run) and pass them on by constructor.
+    // The engine's services, one instance per run. Other classes read them in their static For(run) and pass them on through constructors.
 
     /// <summary><see cref="Desired"/>, with the nodes that the run skips in <see cref="DesiredState.LeftOut"/>.</summary>
     internal DesiredState Wanted
@@ -40,16 +43,18 @@ public sealed class RunContext
 
     internal FactStore Facts { get; } = new();
 
-    /// <summary>Nodes that are not asked, because a watch has just failed to reach them; with what it saw.</summary>
+    /// <summary>The nodes that a watch has just failed to reach, with its observations. These nodes are not queried again.</summary>
     internal IReadOnlyDictionary<string, NodeObservation>? AwayNodes { get; set; }
 
-    /// <summary>The error that ends a run which has done all that it can without some nodes; null when it has them all.</summary>
+    /// <summary>The error that reports skipped nodes once the run has done all other work; null if no node was skipped.</summary>
     internal SlipwayException? Skipped { get; set; }
 
     /// <summary>The warnings that replace <see cref="Skipped"/> if the run ends with another error.</summary>
     internal IReadOnlyList<PlanWarning> SkipWarnings { get; set; } = [];
 
-    /// <summary>Workers that were unreachable when the run began, and are skipped only if they stay so after the bootstrap.</summary>
+    /// <summary>
+    /// Workers that were unreachable when the run began. They are skipped only if they are still unreachable after the bootstrap.
+    /// </summary>
     internal IReadOnlyList<NodeSpec> LateWorkers { get; set; } = [];
 
     internal RunLog Log => field ??= new(new CompositeReporter(Ports.Reporter, new JournalReporter(Journal)), Ports.Time);
@@ -95,7 +100,7 @@ public sealed class RunContext
         return copy;
     }
 
-    /// <summary>This context as a run has it that leaves these nodes out. It stays as it is itself.</summary>
+    /// <summary>Returns a context that skips these nodes, without changing this context.</summary>
     internal RunContext Without(IReadOnlyList<NodeSpec> nodes)
     {
         if (nodes.Count == 0)
@@ -108,7 +113,9 @@ public sealed class RunContext
         return narrowed;
     }
 
-    /// <summary>Goes on without the changes of these nodes. A blank one stays blank, so no phase may wait for it.</summary>
+    /// <summary>
+    /// Defers the changes of these nodes. A deferred blank node is not installed, so it is skipped entirely and no phase waits for it.
+    /// </summary>
     internal void Defer(Deferral deferral)
     {
         LeaveOut([.. Wanted.ActiveNodes.Where(node => deferral.Nodes.Contains(node.Name) && Facts.Nodes[node.Name].IsBlank)]);
@@ -126,7 +133,7 @@ public sealed class RunContext
     }
 }
 
-/// <summary>The outside world of a run.</summary>
+/// <summary>The interfaces through which a run accesses external systems.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunPorts
 {
@@ -136,13 +143,13 @@ public sealed record RunPorts
 
     public required IHelm Helm { get; init; }
 
-    /// <summary>Null where installers come from nowhere: in a rehearsal.</summary>
+    /// <summary>Null in a rehearsal, which uses no image factory.</summary>
     public IImageFactory? Factory { get; init; }
 
-    /// <summary>Null in the daemon, which builds nothing.</summary>
+    /// <summary>Null in the daemon, which does not build installers.</summary>
     internal IInstallerBuilder? Installers { get; init; }
 
-    /// <summary>Null unless a daemon makes the run.</summary>
+    /// <summary>Null unless a daemon executes the run.</summary>
     public ILeader? Leader { get; init; }
 
     public required IReporter Reporter { get; init; }

@@ -5,7 +5,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Running;
 
-/// <summary>How a run ended; kept as report.json beside its journal.</summary>
+/// <summary>The result of a run, stored as report.json in the run's directory.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunReport
 {
@@ -17,7 +17,7 @@ public sealed record RunReport
 
     public required IReadOnlyList<PhaseReport> Phases { get; init; }
 
-    /// <summary>Every effect that the run had, in order.</summary>
+    /// <summary>The actions that the run completed, in order.</summary>
     public required IReadOnlyList<PlannedAction> Done { get; init; }
 
     public required IReadOnlyList<NodeReport> Nodes { get; init; }
@@ -34,7 +34,7 @@ public sealed record RunReport
     /// <summary>What the XDP filter did on each validator node, when the run last observed it.</summary>
     internal IReadOnlyDictionary<string, FilterProtection> Filters { get; init; } = new Dictionary<string, FilterProtection>();
 
-    /// <summary>True when simulated machines answered; left out of JSON otherwise.</summary>
+    /// <summary>True if the run was against simulated machines; omitted from JSON otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Simulated { get; init; }
 }

@@ -6,7 +6,10 @@ using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Running;
 
-/// <summary>Encrypts the former machine configs of a cluster whose secrets are encrypted. A control plane's has all of them.</summary>
+/// <summary>
+/// Encrypts the stored previous machine configs if the cluster's secrets are encrypted, because a control plane's config contains all of
+/// those secrets.
+/// </summary>
 internal static class SealedConfig
 {
     private const string Header = "# Encrypted with a key from the cluster's secrets, for 'slipway rollback'.\n";
@@ -18,7 +21,7 @@ internal static class SealedConfig
             ? new(Header + Convert.ToBase64String(SealedFiles.For(desired).Seal(node, [new(node, config.Reveal(), default)])))
             : config;
 
-    /// <summary>Encrypts a file of another state folder's run, if that file is a former config.</summary>
+    /// <summary>Encrypts a file from a run of another state directory, if the file is a previous machine config.</summary>
     public static SealedFile Seal(DesiredState desired, SealedFile file) =>
         Path.GetDirectoryName(file.Name) == InRun
             ? file with
@@ -27,7 +30,9 @@ internal static class SealedConfig
             }
             : file;
 
-    /// <summary>Encrypts the configs of runs from before the move to SOPS. The caller holds the lock of the state folder.</summary>
+    /// <summary>
+    /// Encrypts the configs that runs stored before the secrets were moved to SOPS. The caller must hold the state directory's lock.
+    /// </summary>
     public static void SealEarlier(DesiredState desired, StateFolder folder)
     {
         foreach (var path in desired.HasEncryptedFiles ? ListPlain(folder) : [])
@@ -43,12 +48,12 @@ internal static class SealedConfig
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException or SlipwayException)
             {
-                // This must not stop a run: 'up' names the files that stay plain.
+                // This must not stop a run. 'up' reports the files that remain unencrypted.
             }
         }
     }
 
-    /// <summary>Lists the former configs of all runs that are not seen to be encrypted.</summary>
+    /// <summary>Lists the previous configs of all runs that are unencrypted or cannot be read.</summary>
     public static List<string> ListPlain(StateFolder folder)
     {
         var everywhere = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 };
@@ -68,7 +73,7 @@ internal static class SealedConfig
         }
     }
 
-    /// <summary>Returns a config that is not encrypted as it is.</summary>
+    /// <summary>Decrypts a stored config. An unencrypted config is returned unchanged.</summary>
     /// <exception cref="SlipwayException">The file is damaged, or the secrets have changed.</exception>
     public static Sensitive Open(DesiredState desired, string node, Sensitive kept)
     {

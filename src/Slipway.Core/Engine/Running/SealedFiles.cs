@@ -5,19 +5,22 @@ using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Running;
 
-/// <param name="Name">Relative to its folder.</param>
+/// <param name="Name">The file's path, relative to the packed directory.</param>
 internal sealed record SealedFile(string Name, string Text, DateTime Written);
 
 /// <summary>
-/// Packs files so that only holders of the cluster's secrets can read or write them. Former machine configs have the cluster's keys, and
-/// a rollback sends them to nodes: rights to Secrets in Kubernetes must be enough for neither.
+/// Packs and encrypts files, so that only holders of the cluster's secrets can read or forge them. Previous machine configs contain the
+/// cluster's keys, and a rollback sends them to nodes, so access to Kubernetes Secrets must not be enough to read or change them.
 /// </summary>
 internal sealed class SealedFiles(SecretsBundle secrets)
 {
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
 
-    /// <summary>From the key of the Talos CA, which only control planes and operators have. The label is the format's version.</summary>
+    /// <summary>
+    /// The encryption key, derived from the Talos CA key, which only control planes and operators have. The HKDF label includes the format
+    /// version.
+    /// </summary>
     private readonly byte[] _key = HKDF.DeriveKey(
         HashAlgorithmName.SHA256,
         Encoding.UTF8.GetBytes(secrets.Os.Key!.Reveal().ReplaceLineEndings("")),
@@ -27,7 +30,7 @@ internal sealed class SealedFiles(SecretsBundle secrets)
 
     public static SealedFiles For(DesiredState desired) => new(desired.ReadSecrets());
 
-    /// <param name="name">Needed to open it, so that one pack cannot pass for another.</param>
+    /// <param name="name">The pack's name, which is also required to open it, so that one pack cannot be substituted for another.</param>
     public byte[] Seal(string name, IReadOnlyList<SealedFile> files)
     {
         using var packed = new MemoryStream();
@@ -51,7 +54,7 @@ internal sealed class SealedFiles(SecretsBundle secrets)
         return [.. nonce, .. tag, .. cipher];
     }
 
-    /// <returns>Null when it was changed, or sealed with other secrets or under another name.</returns>
+    /// <returns>The files, or null if the pack was modified, or was sealed with other secrets or another name.</returns>
     public IReadOnlyList<SealedFile>? Open(string name, ReadOnlySpan<byte> pack)
     {
         if (pack.Length < NonceBytes + TagBytes)

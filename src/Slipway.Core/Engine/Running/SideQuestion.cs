@@ -3,10 +3,10 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// Asks why a wait takes long, beside the wait. An answer that does not come at once is picked up by a later look, so that a slow node
-/// never keeps the wait from seeing that it is over.
+/// Runs a diagnostic query in the background of a wait. A slow result is picked up by a later poll, so that a slow node never delays the
+/// end of the wait.
 /// </summary>
-/// <param name="delay">Before the question is asked for the first time.</param>
+/// <param name="delay">The delay before the first query.</param>
 internal sealed class SideQuestion<T>(Func<CancellationToken, Task<T?>> ask, TimeProvider time, TimeSpan delay)
     where T : class
 {
@@ -15,8 +15,8 @@ internal sealed class SideQuestion<T>(Func<CancellationToken, Task<T?>> ask, Tim
     private Task _open = Task.CompletedTask;
     private T? _answer;
 
-    /// <summary>Asks again if that is due, and if the last question has ended.</summary>
-    /// <returns>The latest answer; null before the first, and after a question that failed.</returns>
+    /// <summary>Starts a new query if one is due and the previous query has finished.</summary>
+    /// <returns>The latest result; null before the first result and after a failed query.</returns>
     public async Task<T?> PollAsync(CancellationToken cancellationToken)
     {
         var asked = Task.CompletedTask;
@@ -45,7 +45,7 @@ internal sealed class SideQuestion<T>(Func<CancellationToken, Task<T?>> ask, Tim
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException or ObjectDisposedException)
         {
-            // The wait itself tells of a node that does not answer, and it may have ended by now.
+            // The wait itself reports an unreachable node, and may already have ended.
             _answer = null;
         }
     }
@@ -53,9 +53,9 @@ internal sealed class SideQuestion<T>(Func<CancellationToken, Task<T?>> ask, Tim
 
 internal static class SideQuestion
 {
-    /// <summary>Between two questions.</summary>
+    /// <summary>The interval between two queries.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long the look that asks waits for the answer.</summary>
+    /// <summary>How long the poll that starts a query waits for its result.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 }

@@ -35,7 +35,9 @@ internal sealed class SpecHistoryStore(ICluster kubernetes, DesiredState desired
     }
 
     /// <summary>Records the run's spec. After the run's first change, further calls do nothing.</summary>
-    /// <param name="appliesAll">Only a run that applies all of an outdated spec makes it the current one again.</param>
+    /// <param name="appliesAll">
+    /// True if the run applies the whole spec. Only such a run makes an outdated spec the current one again.
+    /// </param>
     public async Task RecordAsync(bool changesCluster, bool appliesAll, CancellationToken cancellationToken)
     {
         if (_hasRecordedChange)

@@ -55,7 +55,10 @@ internal sealed class BlankNodes
             Approvals = [.. record.Approvals.Where(approval => !HasExpired(approval))],
         };
 
-    /// <summary>Replaces the held repairs of these nodes, which the general repair rules always leave to an operator.</summary>
+    /// <summary>
+    /// Adds the blank nodes to the state. Their entries replace those from the general repair rules, which always leave an install to an
+    /// operator.
+    /// </summary>
     public RepairState Into(RepairState state) =>
         state with
         {
@@ -112,7 +115,9 @@ internal sealed class BlankNodes
 
     private void Hold(ReinstallRequest request, HeldKind kind, string reason) => _held.Add(new(request.Node, Summary, kind, reason));
 
-    /// <summary>An automatic install backs off and stops like any repair. An operator's approval overrides both.</summary>
+    /// <summary>
+    /// Requires an approval while the node's repairs are backing off or stopped after a failure. An operator's approval overrides both.
+    /// </summary>
     private Reinstall.Prepared RequireApprovalAfterFailure(Reinstall.Prepared reinstall)
     {
         var failure = _record.Failures.FirstOrDefault(one => one.Target == reinstall.Node && (one.IsStopped || one.NextTry > _now));

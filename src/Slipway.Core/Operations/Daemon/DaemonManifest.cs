@@ -5,10 +5,10 @@ using System.Text.Unicode;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>A file that the daemon's pods get.</summary>
-/// <param name="Path">Below the folder that has all of them.</param>
-/// <param name="Key">Its name in the ConfigMap or the Secret.</param>
-/// <param name="Source">Its full path on this machine.</param>
+/// <summary>A file that is mounted into the daemon's pods.</summary>
+/// <param name="Path">The file's path, relative to the directory in which all the files are mounted.</param>
+/// <param name="Key">The file's key in the ConfigMap or Secret.</param>
+/// <param name="Source">The file's absolute path on this machine.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonFile(string Path, string Key, string Source, ReadOnlyMemory<byte> Content, bool IsSecret)
 {
@@ -17,11 +17,11 @@ public sealed record DaemonFile(string Path, string Key, string Source, ReadOnly
 }
 
 /// <summary>
-/// The Kubernetes objects that run 'slipway serve' in its own cluster. Unless it only observes by service accounts, the daemon signs
-/// its own certificates with the cluster's secrets, as every command does.
+/// The Kubernetes objects that run 'slipway serve' inside the cluster that it manages. Like every command, the daemon signs its own
+/// certificates with the cluster's secrets, unless it only observes through service accounts.
 /// </summary>
-/// <param name="Files">The spec first.</param>
-/// <param name="Nodes">The nodes that may run it; empty for the control planes, which have the cluster's keys anyway.</param>
+/// <param name="Files">The files to mount, starting with the spec.</param>
+/// <param name="Nodes">The nodes that may run the daemon; empty to use the control planes, which have the cluster's keys anyway.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyList<DaemonFile> Files, IReadOnlyList<NodeSpec> Nodes)
 {
@@ -38,16 +38,16 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
     /// <summary>True for a daemon that has <see cref="ReaderAccounts"/> in place of the cluster's keys.</summary>
     internal bool IsKeyless { get; init; }
 
-    /// <summary>'slipway serve' gets these arguments too.</summary>
+    /// <summary>Additional arguments for 'slipway serve'.</summary>
     internal IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>The keys of this Secret become variables. The operator makes it.</summary>
+    /// <summary>The name of a Secret, created by the operator, whose keys become environment variables.</summary>
     internal string? VariablesFrom { get; init; }
 
-    /// <summary>A second replica on the same node would be of no use.</summary>
+    /// <summary>Two replicas, or one if only one node is eligible, because a second replica on the same node adds nothing.</summary>
     public int Replicas => Math.Min(2, Nodes.Count > 0 ? Nodes.Count : Spec.ControlPlanes.Count());
 
-    /// <summary>True when enforced policies or Talos' firewall would keep the pods from a node's Talos API.</summary>
+    /// <summary>True if enforced network policies or Talos' firewall would block the pods' access to a node's Talos API.</summary>
     public bool IsCutOff =>
         !Spec.Daemon.InCluster
         && Spec.Nodes.Any(node =>
@@ -56,7 +56,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
 
     private bool HasIpv6 => Spec.Network.PodCidrs.Any(range => range.Contains(':', StringComparison.Ordinal));
 
-    /// <summary>In the order in which they have to be applied.</summary>
+    /// <summary>Returns the objects in the order in which they must be applied.</summary>
     public IReadOnlyList<Manifest> Create(bool withSecret) =>
         [
             CreateNamespace(),
@@ -97,7 +97,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
             {
                 ["replicas"] = Replicas,
                 ["selector"] = PolicyJson.Labels(DaemonPods.Label),
-                // There may be no node for a third pod.
+                // maxSurge is 0 because no node may be available for a third pod.
                 ["strategy"] = Parse("""{"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}"""),
                 ["template"] = new JsonObject
                 {
@@ -107,7 +107,10 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
             }
         );
 
-    /// <summary>A daemon that cannot see its cluster is not ready, and its page and metrics say why.</summary>
+    /// <summary>
+    /// Creates the Service. It includes pods that are not ready, because the status page and metrics of a daemon that cannot reach its
+    /// cluster show why.
+    /// </summary>
     private static Manifest CreateService() =>
         Create(
             "v1",
@@ -140,7 +143,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
         {
             ["automountServiceAccountToken"] = false,
             ["enableServiceLinks"] = false,
-            // The node's name servers: the daemon must find its endpoint also while the cluster's DNS is broken.
+            // Use the node's name servers, so that the daemon can resolve the cluster endpoint even while cluster DNS is broken.
             ["dnsPolicy"] = "Default",
             ["securityContext"] = Parse(
                 $$"""
@@ -208,7 +211,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
         return container;
     }
 
-    /// <summary>Kubernetes would put a variable in the place of $(NAME).</summary>
+    /// <summary>Escapes dollar signs, because Kubernetes expands $(NAME) in container arguments.</summary>
     private static string EscapeVariables(string argument) => argument.Replace("$", "$$", StringComparison.Ordinal);
 
     private JsonObject CreateContainer() =>
@@ -219,7 +222,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
             ["args"] = PolicyJson.Texts(
                 "serve",
                 $"--file={SpecFolder}/{EscapeVariables(Files[0].Path)}",
-                // Everybody may write to an emptyDir itself, so Slipway would refuse it.
+                // Use a subdirectory: the root of an emptyDir is world-writable, so Slipway would refuse it.
                 $"--state-dir={StateVolume}/state",
                 $"--listen={(HasIpv6 ? "[::]" : "0.0.0.0")}:{Port}",
                 "--runs-on=$(NODE_NAME),$(NODE_ADDRESS)"
@@ -235,7 +238,8 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
             ["startupProbe"] = Probe("/healthz", period: 2, failures: 150),
             ["livenessProbe"] = Probe("/healthz", period: 20, failures: 6),
             ["readinessProbe"] = Probe("/readyz", period: 5, failures: 3),
-            // A request below the limit keeps it in the shared CPUs: the kubelet gives a validator's CPUs to nobody else.
+            // A request below the limit keeps the pod in the shared CPU pool, which excludes the CPUs that the kubelet reserves for a
+            // validator.
             ["resources"] = Parse("""{"requests": {"cpu": "50m", "memory": "256Mi"}, "limits": {"cpu": "1", "memory": "1Gi"}}"""),
             ["securityContext"] = Parse(
                 """{"allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true, "capabilities": {"drop": ["ALL"]}}"""
@@ -251,7 +255,10 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
             ),
         };
 
-    /// <summary>No kubelet can give itself the label of control planes. A selector of a field takes one value.</summary>
+    /// <summary>
+    /// Returns the node affinity terms. The control plane label is safe to use, because a kubelet cannot set it on its own Node. Each named
+    /// node needs its own term, because a field selector accepts only one value.
+    /// </summary>
     private IEnumerable<JsonNode> NodeTerms() =>
         Nodes.Count == 0
             ? [Parse($$"""{"matchExpressions": [{"key": "{{ControlPlane}}", "operator": "Exists"}]}""")]
@@ -280,7 +287,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
     private static Manifest Create(string apiVersion, string kind, string key, JsonObject content) =>
         Unmanaged(PolicyJson.Object(apiVersion, kind, Namespace, Name, key, content));
 
-    /// <summary>The operator applies these objects: no run manages them.</summary>
+    /// <summary>Replaces the object's labels, so that runs do not manage it. The operator applies these objects.</summary>
     private static Manifest Unmanaged(Manifest manifest)
     {
         manifest.Content["metadata"]!["labels"] = Labels();
@@ -290,7 +297,9 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
     private static JsonObject Data(IEnumerable<DaemonFile> files, Func<byte[], string> encode) =>
         new(files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)encode(file.Content.ToArray()))));
 
-    /// <summary>YAML has its own ideas of other line breaks and of control characters.</summary>
+    /// <summary>
+    /// True if the content can be stored as YAML text unchanged. YAML alters or rejects control characters and line breaks other than LF.
+    /// </summary>
     private static bool IsPlainText(ReadOnlySpan<byte> content) =>
         Utf8.IsValid(content)
         && !Encoding

@@ -1,17 +1,19 @@
 namespace Slipway.Core.Daemon;
 
-/// <summary>The spec of this process, which may be older than that of the daemon that led before.</summary>
-/// <param name="isEdited">True when it replaced another in this process: then it is wanted, even if it is an old one.</param>
+/// <summary>Tracks this process's spec, which may be older than the previous leader's.</summary>
+/// <param name="isEdited">
+/// True if the spec replaced another while this process was running. It then counts as intended, even if it is an old spec.
+/// </param>
 internal sealed class OwnSpec(string checksum, bool isEdited)
 {
     private bool _isEdited = isEdited;
 
-    /// <summary>As it was when this spec was new, or last in force.</summary>
+    /// <summary>The daemon record from when this spec was first seen, or was last the active spec.</summary>
     private DaemonRecord? _known;
 
     public string Checksum => checksum;
 
-    /// <summary>Holds this daemon as after an operator's 'up' with the other daemon's spec.</summary>
+    /// <summary>Puts this daemon on hold if another daemon has used a newer spec, as if an operator had run 'up' with that spec.</summary>
     public DaemonRecord HoldIfOutdated(DaemonRecord record, DateTimeOffset now)
     {
         if (record.Spec == checksum)

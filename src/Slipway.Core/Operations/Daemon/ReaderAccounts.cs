@@ -3,17 +3,17 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>The two service accounts, of Kubernetes and of Talos, by which a daemon observes without the cluster's keys.</summary>
+/// <summary>The Kubernetes and Talos service accounts with which a daemon observes the cluster without having its keys.</summary>
 internal static class ReaderAccounts
 {
-    /// <summary>Pods find the files of both accounts below this folder.</summary>
+    /// <summary>The directory under which the credentials of both accounts are mounted in the pods.</summary>
     public const string Folder = "/var/run/secrets";
 
     public const string TalosFolder = "talos.dev";
 
     public const string KubernetesFolder = "kubernetes.io/serviceaccount";
 
-    /// <summary>Talos keeps a talosconfig in the Secret that is named like its ServiceAccount.</summary>
+    /// <summary>The name of the Talos ServiceAccount. Talos stores a talosconfig in a Secret with the same name.</summary>
     public const string TalosAccount = "slipway-talos";
 
     public const string Patch =

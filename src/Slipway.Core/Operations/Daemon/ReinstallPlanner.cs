@@ -16,7 +16,9 @@ internal abstract record Reinstall(string Node)
     /// </summary>
     public sealed record Unseen(string Node, string Reason) : Reinstall(Node);
 
-    /// <param name="Wanted">Pins the machine's fingerprint and identity, so that the run cannot install another machine.</param>
+    /// <param name="Wanted">
+    /// The desired state. It pins the machine's fingerprint and identity, so that the run cannot install another machine.
+    /// </param>
     public sealed record Prepared(ReinstallRequest Request, Departure Departure, DesiredState Wanted, Plan Plan) : Reinstall(Request.Node)
     {
         public required bool NeedsApproval { get; init; }
@@ -175,7 +177,10 @@ internal static class ReinstallPlanner
         return isChanged ? "it would get a new spec, which was not applied to it before" : null;
     }
 
-    /// <summary>A data disk that looks empty may hold data. Only an install disk with nothing but Talos is safe to overwrite.</summary>
+    /// <summary>
+    /// True if the plan may destroy data on the disk. A data disk that looks empty may hold data, so only an install disk with nothing but
+    /// Talos is safe to overwrite.
+    /// </summary>
     private static bool MayLoseData(PlannedDisk disk) => disk.Lost is not null && (!disk.GetsTalos || disk.Holds != "");
 
     /// <summary>Returns the lines that an operator approves. Data losses come last, where they are hardest to overlook.</summary>

@@ -2,13 +2,13 @@ using Slipway.Core.Identity;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>Reasons for the daemon to change nothing at all.</summary>
+/// <summary>Finds the reasons that prevent the daemon from making any change.</summary>
 internal static class RepairBlocks
 {
     /// <summary>How an operator ends a hold.</summary>
     private const string Remedy = "'slipway up' ends this hold, and so does 'slipway resume --all'";
 
-    /// <returns>Null unless an operator has paused the daemon, or has run a command that holds it.</returns>
+    /// <returns>The reason for the hold; null unless an operator has paused the daemon or run a command that puts it on hold.</returns>
     public static string? FindHold(DaemonRecord record, string checksum) =>
         record switch
         {
@@ -34,7 +34,7 @@ internal static class RepairBlocks
         return FindGap(plan with { Unknown = [.. plan.Unknown.Where(part => !spared.Contains(part.Node ?? ""))] }, observed);
     }
 
-    /// <returns>Null when the whole cluster was seen, and the spec knows all of it.</returns>
+    /// <returns>Null if the whole cluster was observed and the spec lists all of its nodes.</returns>
     private static string? FindGap(Plan plan, ObservedState observed)
     {
         if (!observed.Local.HasSecrets)
@@ -52,7 +52,7 @@ internal static class RepairBlocks
             return "there is no Kubernetes yet; 'slipway up' creates the cluster";
         }
 
-        // The firewalls, network policies and packet filters of this spec would lock out the nodes that it lacks.
+        // The spec's firewalls, network policies and packet filters would lock out the nodes that are missing from it.
         if (plan.Leftovers.Count > 0)
         {
             return $"the spec lacks {ShortList.Names([.. plan.LeftoverNames.Values.Distinct()], 3)}, so it may be old or cut short; "

@@ -6,7 +6,7 @@ using Slipway.Core.Maintenance;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>The inputs of a choice that are known only to the daemon's process.</summary>
+/// <summary>The inputs of a <see cref="RepairChoice"/> that exist only in the daemon's memory.</summary>
 /// <param name="Hold">Returns why another daemon must perform an action. Called only for actions that all other rules allow.</param>
 /// <param name="CanHandOver">False if no other daemon would perform those actions.</param>
 internal sealed record DaemonProcess(PartsInForce InForce, Func<PlannedAction, string?> Hold, bool CanHandOver);
@@ -27,7 +27,7 @@ internal sealed class RepairChoice
     private readonly List<HeldAction> _held = [];
     private readonly bool _runsAllPhases;
 
-    /// <param name="pending">The plan of 'up' for a cluster that was seen as a whole, except for missing nodes.</param>
+    /// <param name="pending">The plan of 'up' from a check that observed the whole cluster, except for missing nodes.</param>
     public RepairChoice(
         DesiredState spec,
         ObservedState observed,
@@ -70,7 +70,7 @@ internal sealed class RepairChoice
         Plan = new Plan(actions, []);
     }
 
-    /// <summary>The spec, limited to what is done now.</summary>
+    /// <summary>The desired state, limited to the actions that run now.</summary>
     public DesiredState Desired { get; }
 
     public Plan Plan { get; }
@@ -236,13 +236,19 @@ internal sealed class RepairChoice
             .OrderByDescending(failure => failure.IsAbout(action))
             .FirstOrDefault(failure => failure.IsAbout(action) || (failure.IsRisky && IsBlockedBy(action, failure)));
 
-    /// <summary>The failed node also stays cordoned, because its validator may have lost a disk or a kernel argument.</summary>
+    /// <summary>
+    /// True if a risky failure blocks the action. The failed node also stays cordoned, because its validator may have lost a disk or a
+    /// kernel argument.
+    /// </summary>
     private static bool IsBlockedBy(PlannedAction action, RepairFailure failure) =>
         action.Phase == failure.Phase
         || RepairRules.Disturbs(action)
         || (action.Phase == PhaseIds.Uncordon && action.Target == failure.Target);
 
-    /// <summary>Reboots and upgrades depend on each other, and need a cluster that can spare a node.</summary>
+    /// <summary>
+    /// Returns why reboots and upgrades must wait, or null. They depend on each other, and require a cluster that can tolerate a node's
+    /// downtime.
+    /// </summary>
     private string? FindDisruptionBlocker()
     {
         if (_held is [var first, ..])
@@ -275,7 +281,7 @@ internal sealed class RepairChoice
             }
         }
 
-        // The checks of a change to Cilium or policies need the validators, which a run knows only when they are in its scope.
+        // Checking a change to Cilium or policies requires the validator nodes, which a run knows only if they are in its scope.
         var nodesToCheck = _allowed.Exists(action => action.Phase is PhaseIds.Cilium or PhaseIds.Policies)
             ? _observed.Nodes.Values.Where(seen => seen.Mode == NodeMode.Configured).Select(seen => seen.Name)
             : [];

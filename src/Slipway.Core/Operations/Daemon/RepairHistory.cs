@@ -1,6 +1,6 @@
 namespace Slipway.Core.Daemon;
 
-/// <summary>What the daemon learns from its runs: when to try again, and when to stop.</summary>
+/// <summary>Records the results of the daemon's runs, and decides when to retry an action and when to stop.</summary>
 internal static class RepairHistory
 {
     private const int MaxRepeats = 3;
@@ -10,7 +10,7 @@ internal static class RepairHistory
     /// <summary>Keeps the record small after an upgrade of many nodes.</summary>
     private const int MaxSettings = 8;
 
-    /// <summary>The waits after the first and the second failure. The third stops the action.</summary>
+    /// <summary>The delays after the first and the second failure. After a third failure, the action is not retried.</summary>
     private static readonly TimeSpan[] s_backoff = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(5)];
 
     private static readonly TimeSpan s_repeatTime = TimeSpan.FromHours(6);
@@ -119,7 +119,10 @@ internal static class RepairHistory
             Settings = [.. action.Changes.Take(maxSettings).Select(change => SpecChecksum.Hash([change.Document, change.Path]))],
         };
 
-    /// <summary>One shared setting is enough: a repair may have made only part of a config's changes.</summary>
+    /// <summary>
+    /// True if both repairs are the same action. One shared setting is enough, because a repair may have made only part of a config's
+    /// changes.
+    /// </summary>
     private static bool IsRepeatedBy(DoneRepair repair, DoneRepair again) =>
         repair.Id == again.Id && (again.Settings.Count == 0 || repair.Settings.Intersect(again.Settings).Any());
 }

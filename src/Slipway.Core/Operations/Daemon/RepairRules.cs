@@ -25,10 +25,13 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
 
     public static bool IsConfig(PlannedAction action) => action.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers;
 
-    /// <summary>True for a change, false for a repair. If the last applied spec is unknown, the action counts as a change.</summary>
+    /// <summary>
+    /// True if the action comes from a new spec; false if it is a repair. If the last applied spec is unknown, the action counts as a
+    /// change.
+    /// </summary>
     public bool IsChange(PlannedAction action) => SpecParts.Find(action) is { } part && IsNew(part);
 
-    /// <returns>Why no policy allows the action; null when one does.</returns>
+    /// <returns>Why the action is not allowed under any repair policy; null if some policy allows it.</returns>
     public string? FindOperatorReason(PlannedAction action)
     {
         if (FindObstacle(action) is { } obstacle)
@@ -64,7 +67,8 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
         };
 
     /// <summary>
-    /// Finds a risk of a change. A live change can be harmful too, and unlike a reboot it does not wait for the validator.
+    /// Finds a risk that makes a change from a new spec require an operator. A live change can be harmful too, and unlike a reboot it does
+    /// not wait for the validator.
     /// </summary>
     private string? FindRisk(PlannedAction action) =>
         action switch
@@ -84,11 +88,17 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
     /// <summary>True when this part of the spec is not known to have been applied.</summary>
     public bool IsNew(string part) => record.FindApplied(part) != _parts[part];
 
-    /// <summary>Until a daemon has recorded the applied network policies, a missing one counts as deleted if others exist.</summary>
+    /// <summary>
+    /// True if the action recreates a deleted network policy. Until a daemon has recorded the applied policies, a missing policy counts as
+    /// deleted if others exist.
+    /// </summary>
     private bool IsDeletedPolicy(PlannedAction action) =>
         action.Kind == ActionKind.Create && record.Policies is null && observed.Cluster.OwnedPolicies.Count > 0;
 
-    /// <summary>Also checks the cluster and the node's live config, because an outdated spec may not list the validator.</summary>
+    /// <summary>
+    /// True if the node may run a validator. Also checks the cluster and the node's live config, because an outdated spec may not list the
+    /// validator.
+    /// </summary>
     private bool HasValidator(NodeSpec node) =>
         ValidatorNodes.Contains(node)
         || DeployedValidator.MayRunOn(node, observed.Cluster, observed.Cluster.Validators)
@@ -147,13 +157,13 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
             return $"someone cordoned {node.Name}";
         }
 
-        // A staged config that is the spec's own was left by an interrupted run.
+        // A staged config that matches the spec is no obstacle, because an interrupted run left it.
         if (seen is { ActiveConfig: not null, Config: { } saved } && ConfigDiff.Between(saved.Reveal(), wanted.Reveal()).Count > 0)
         {
             return $"someone is testing or has staged a config on {node.Name}";
         }
 
-        // 'slipway xdp mode observe' works without the Kubernetes API, and then cannot hold the daemon.
+        // 'slipway xdp mode observe' also works without the Kubernetes API, in which case it cannot put the daemon on hold.
         var live = seen.ActiveConfig ?? seen.Config;
         if (IsConfig(action) && live is not null && FilterSettings.DropsMore(wanted, live))
         {

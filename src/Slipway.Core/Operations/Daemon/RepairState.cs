@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>What the daemon does, and what it leaves undone.</summary>
+/// <summary>The daemon's current repair activity, and the changes that it holds back.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairState
 {
@@ -10,7 +10,7 @@ public sealed record RepairState
 
     public DaemonHold? Pause { get; init; }
 
-    /// <summary>Why nothing at all is changed now, such as a pause or a node that does not answer; null when repairs may run.</summary>
+    /// <summary>Why the daemon makes no changes at all, such as a pause or an unreachable node; null if repairs may run.</summary>
     public string? Blocked { get; init; }
 
     public RepairRun? Running { get; init; }
@@ -23,13 +23,15 @@ public sealed record RepairState
 
     public IReadOnlyList<RepairFailure> Failures { get; init; } = [];
 
-    /// <summary>When a backoff ends, a maintenance window opens, or a new spec has settled; null when nothing waits for a time.</summary>
+    /// <summary>
+    /// The next time at which a backoff ends, a maintenance window opens, or a new spec's debounce ends; null if there is none.
+    /// </summary>
     public DateTimeOffset? NextTry { get; init; }
 
-    /// <summary>True when reboots and upgrades could go on now, but only under another daemon.</summary>
+    /// <summary>True if reboots and upgrades could proceed, but only another daemon may perform them.</summary>
     public bool NeedsHandOver { get; init; }
 
-    /// <summary>Of this process, the newest first.</summary>
+    /// <summary>The recent runs of this process, newest first.</summary>
     public IReadOnlyList<RepairRun> LastRuns { get; init; } = [];
 }
 
@@ -40,7 +42,7 @@ public sealed record HeldRepair(string Target, string Summary, HeldKind Kind, st
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum HeldKind
 {
-    /// <summary>No policy allows it, or an operator's work is in its way.</summary>
+    /// <summary>The repair needs an operator, because no repair policy allows it or it would undo an operator's work.</summary>
     Operator,
 
     /// <summary>The policy <c>manage</c> would allow it.</summary>
@@ -48,10 +50,10 @@ public enum HeldKind
 
     Window,
 
-    /// <summary>For a backoff, for other repairs, or for the cluster to answer.</summary>
+    /// <summary>The repair waits for a backoff, for other repairs, or for the cluster to respond.</summary>
     Waiting,
 
-    /// <summary>For 'slipway resume'.</summary>
+    /// <summary>The repair waits for 'slipway resume'.</summary>
     Stopped,
 }
 
@@ -59,7 +61,7 @@ public enum HeldKind
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairRun(DateTimeOffset Started, IReadOnlyList<string> Actions)
 {
-    /// <summary>As 'slipway rollback' takes it; null until the journal is open.</summary>
+    /// <summary>The run's name, as passed to 'slipway rollback'; null until the journal is open.</summary>
     public string? Name { get; init; }
 
     /// <summary>What the run does or waits for; null when it has ended.</summary>
@@ -80,6 +82,6 @@ public enum RepairResult
     Succeeded,
     Failed,
 
-    /// <summary>It gave way to an operator, a new spec or another daemon. No failure is counted.</summary>
+    /// <summary>The run was stopped in favor of an operator, a new spec or another daemon. It does not count as a failure.</summary>
     Interrupted,
 }

@@ -11,6 +11,8 @@ internal sealed record SpecDebounce(string Checksum, DateTimeOffset Ends, bool I
     public static SpecDebounce Follow(SpecDebounce? last, string checksum, DateTimeOffset now) =>
         last?.Checksum == checksum ? last : new(checksum, now + s_length, IsFirst: last is null);
 
-    /// <summary>A daemon does not wait if it starts with the spec that the previous leader has already waited for.</summary>
+    /// <summary>
+    /// True if the delay has passed. There is no delay if the daemon started with a spec that the previous leader has already waited for.
+    /// </summary>
     public bool IsOver(DaemonRecord record, DateTimeOffset now) => now >= Ends || (IsFirst && record.Rested == Checksum);
 }

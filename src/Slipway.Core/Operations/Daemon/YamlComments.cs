@@ -6,8 +6,8 @@ namespace Slipway.Core.Daemon;
 
 internal static class YamlComments
 {
-    /// <summary>Removes the comments and keeps everything else on its line.</summary>
-    /// <returns>Null for a text that is no YAML, or that seems to have a comment inside a value, as a patch in a block has.</returns>
+    /// <summary>Removes the comments from a YAML text without changing its line numbers.</summary>
+    /// <returns>Null if the text is not valid YAML, or if a value seems to contain a comment, as a patch in a block scalar can.</returns>
     public static string? TryRemove(string yaml)
     {
         var plain = new StringBuilder();

@@ -8,15 +8,18 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Diagnosis;
 
 /// <summary>
-/// Runs the planner and the refusals of a suggested command on the facts that the advice was made of. The command is assumed to have the
-/// right fingerprints, and a replacement to be a suitable machine.
+/// Predicts whether a suggested command would be refused, by running its planner and checks on the facts behind the advice. It assumes that
+/// the command gets the right fingerprints and that a replacement machine is suitable.
 /// </summary>
-/// <param name="observed">With the machines as they responded, including those that a plan leaves out.</param>
+/// <param name="observed">The observed state with the machines as they responded, including those that a plan excludes.</param>
 /// <param name="plan">The plan of 'up'.</param>
 /// <param name="obstacles">Further reasons why 'up' would stop.</param>
 internal sealed class CommandRefusals(DesiredState desired, ObservedState observed, Plan plan, IReadOnlyList<Advice> obstacles)
 {
-    /// <summary>Each check but that of a plain 'up' plans the whole cluster again. The worst findings are checked first.</summary>
+    /// <summary>
+    /// The maximum number of commands to check, because each one except a plain 'up' plans the whole cluster again. The worst findings are
+    /// checked first.
+    /// </summary>
     private const int MaxCommands = 8;
 
     private readonly ConcurrentDictionary<AdvisedCommand, IReadOnlyList<ChangeRefusal>> _found = [];

@@ -13,8 +13,10 @@ namespace Slipway.Core.Guard.Effects;
 /// <see cref="SlipwayException"/>: Unsafe, or TimedOut if the machine does not respond.
 /// </summary>
 /// <param name="spec">The full spec, including nodes that are being removed and nodes that the run skips.</param>
-/// <param name="lost">Nodes that the operation left out before the run began.</param>
-/// <param name="approved">The approved plan. If it is null or lacks an action, the machine is compared with that action itself.</param>
+/// <param name="lost">Nodes that the operation excluded before the run began.</param>
+/// <param name="approved">
+/// The approved plan. If it is null or has no matching action, the machine is compared with the action being executed.
+/// </param>
 internal sealed class DataGuard(
     ClusterSpec spec,
     IReadOnlyList<NodeSpec> lost,
@@ -64,7 +66,7 @@ internal sealed class DataGuard(
         }
     }
 
-    /// <summary>Checks a machine before a config is sent, if the config names it, installs Talos or creates a volume.</summary>
+    /// <summary>Checks a machine before it receives a config that sets its node name, installs Talos or creates a volume.</summary>
     public async Task CheckConfigAsync(NodeSpec node, PlannedAction action, Sensitive config, CancellationToken cancellationToken)
     {
         await CheckNameAsync(node, cancellationToken);
@@ -125,7 +127,7 @@ internal sealed class DataGuard(
     }
 
     /// <summary>Checks a member before it is removed from etcd. The caller must have just refreshed the member list.</summary>
-    /// <param name="runs">True if the member's own machine is told to leave etcd, which deletes the etcd data on that machine.</param>
+    /// <param name="runs">True if the member's own machine is asked to leave etcd, which deletes the etcd data on that machine.</param>
     /// <param name="state">Tells the operator in which state a refusal leaves the node.</param>
     public async Task CheckRemovalAsync(
         NodeSpec node,
@@ -249,7 +251,8 @@ internal sealed class DataGuard(
     }
 
     /// <summary>
-    /// Finds data loss that no approved action of the node shows. For example, the config change before an upgrade may show the disk.
+    /// Finds data loss that none of the node's approved actions shows. All of them count because, for example, the disk may be listed under
+    /// the config change that precedes an upgrade.
     /// </summary>
     private ChangeRefusal? FindUnapprovedLoss(PlannedAction action, IEnumerable<PlannedDisk> disks)
     {

@@ -68,7 +68,10 @@ internal sealed class ConnectPhase(RunContext run) : Phase
         }
     }
 
-    /// <summary>Also asks etcd and Kubernetes, to distinguish a dead node from a booting one, and a wiped machine from a new one.</summary>
+    /// <summary>
+    /// Observes the nodes, and also queries etcd and Kubernetes to distinguish a dead node from a booting node and a wiped machine from a
+    /// new machine.
+    /// </summary>
     private async Task ObserveAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
@@ -92,7 +95,7 @@ internal sealed class ConnectPhase(RunContext run) : Phase
 
     private bool IsSkipped(NodeCondition condition) => SkippedNodes.IsSkipped(run.Wanted, condition);
 
-    /// <summary>True if the node is unreachable, or failed in a way that may pass, such as a proxy that cannot connect.</summary>
+    /// <summary>True if the node is unreachable or its error may be transient, such as a proxy that cannot connect.</summary>
     private static bool IsUnanswered(NodeCondition condition) => condition.IsSilent || condition.State == NodeState.Unknown;
 
     /// <summary>True if this phase keeps waiting for the node to respond.</summary>
@@ -112,7 +115,10 @@ internal sealed class ConnectPhase(RunContext run) : Phase
         return condition.State == NodeState.Unknown && run.Wanted.Concerns(condition.Node.Name);
     }
 
-    /// <summary>Such a worker stays in the run, which waits for it after the bootstrap.</summary>
+    /// <summary>
+    /// True if the worker may be unreachable only because etcd is not bootstrapped yet. The run keeps such a worker and waits for it after
+    /// the bootstrap.
+    /// </summary>
     private bool MayBeWaitingForBootstrap(NodeCondition condition) =>
         EtcdBootstrap.MayBeWaitingForBootstrap(run.Wanted.Spec, condition.Node, run.Facts.Snapshot());
 

@@ -2,12 +2,14 @@ using Slipway.Core.Etcd;
 
 namespace Slipway.Core.Identity.Effects;
 
-/// <summary>Stops a run before a config goes to a blank machine that nobody vouched for.</summary>
+/// <summary>Stops a run before it sends a config to a blank machine whose fingerprint still needs an operator's confirmation.</summary>
 internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desired, IFacts latest)
 {
     public static FingerprintGate For(RunContext run) => new(KubernetesFacts.For(run), run.Wanted, run.Facts);
 
-    /// <summary>As <see cref="ThrowIfUnproven"/>, after asking Kubernetes whether a blank worker was a node before.</summary>
+    /// <summary>
+    /// Like <see cref="ThrowIfUnproven"/>, but first queries Kubernetes to find out whether a blank worker was a node before.
+    /// </summary>
     public async Task ThrowIfUnprovenAsync(IReadOnlyCollection<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         if (
@@ -23,7 +25,7 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
         ThrowIfUnproven(nodes);
     }
 
-    /// <exception cref="SlipwayException">That of <see cref="FindRefusal"/>.</exception>
+    /// <exception cref="SlipwayException">The refusal that <see cref="FindRefusal"/> returns.</exception>
     public void ThrowIfUnproven(IReadOnlyCollection<NodeSpec> nodes)
     {
         if (FindRefusal(nodes) is { } refusal)
@@ -32,7 +34,9 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
         }
     }
 
-    /// <returns>Unsafe, with the fingerprints to compare and how to confirm them; null when every machine may get its config.</returns>
+    /// <returns>
+    /// An Unsafe error that lists the fingerprints and explains how to confirm them, or null if every machine may receive its config.
+    /// </returns>
     public SlipwayException? FindRefusal(IReadOnlyCollection<NodeSpec> nodes)
     {
         var observed = latest.Snapshot();
@@ -87,7 +91,7 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
         var options = string.Join(' ', unproven.Select(machine => machine.TrustOption));
         if (conditions is [{ State: NodeState.Wiped, CanBeSpared: true } wiped])
         {
-            // Only that command takes a wiped control plane's old member out of etcd.
+            // Only 'slipway reprovision' removes a wiped control plane's previous member from etcd.
             return new(text, AdvisedCommand.Reprovision(wiped.Node.Name, needsFingerprint: false).With(options));
         }
 

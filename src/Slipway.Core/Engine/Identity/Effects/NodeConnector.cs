@@ -2,7 +2,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Identity.Effects;
 
-/// <summary>Makes sure that nodes answer, and that each is the machine which the spec names.</summary>
+/// <summary>Waits until nodes respond, and verifies that each one is the machine that the spec describes.</summary>
 internal sealed class NodeConnector(
     NodeWaiter waiter,
     FingerprintGate gate,
@@ -57,7 +57,7 @@ internal sealed class NodeConnector(
         return seen;
     }
 
-    /// <summary>As <see cref="Identify"/>, and also for a machine that goes by the name of another node.</summary>
+    /// <summary>Like <see cref="Identify"/>, but also throws if the machine has the hostname of another node.</summary>
     public async Task ThrowIfOtherAsync(NodeSpec node, NodeObservation seen, CancellationToken cancellationToken)
     {
         Identify(node, seen);
@@ -94,7 +94,7 @@ internal sealed class NodeConnector(
         }
     }
 
-    /// <summary>Waits for a node that a config was sent to, and makes sure that it is still the same machine.</summary>
+    /// <summary>Waits for a node to respond after it received a config, and verifies that it is still the same machine.</summary>
     public async Task<NodeObservation> AwaitAnswerAsync(NodeSpec node, string expected, CancellationToken cancellationToken)
     {
         var seen = await waiter.WaitAsync(
@@ -109,7 +109,7 @@ internal sealed class NodeConnector(
         return seen;
     }
 
-    /// <summary>Throws unless the machine is the one that the spec names: nothing is sent to another.</summary>
+    /// <summary>Throws if the machine's identity differs from the spec, so that nothing is sent to the wrong machine.</summary>
     public static void Identify(NodeSpec node, NodeObservation seen)
     {
         if (NodeIdentityCheck.Mismatches(node, seen) is [_, ..] mismatches)
@@ -137,7 +137,10 @@ internal sealed class NodeConnector(
             Step = fix.After("nothing was sent to the machine"),
         };
 
-    /// <summary>Without the secrets file, every node of a running cluster appears to belong to another cluster.</summary>
+    /// <summary>
+    /// Creates the error for a missing secrets file. Without that file, every node of a running cluster appears to belong to another
+    /// cluster.
+    /// </summary>
     private SlipwayException SecretsMissing(NodeSpec node, NodeFailure failure) =>
         new(failure.Reason, $"{desired.Spec.SecretsFile} does not exist, but {node.Name} ({node.Address}) already belongs to a cluster")
         {

@@ -4,8 +4,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Rollouts;
 
 /// <summary>
-/// Waits for Cilium's agent on a node. A rebooted Node is Ready at once, because the CNI config file is still there, and the agent's
-/// pod has its status from before the reboot until the kubelet reports another.
+/// Waits for a node's Cilium agent after a reboot. The Node is Ready immediately because the CNI config file still exists, and the agent's
+/// pod keeps its status from before the reboot until the kubelet updates it.
 /// </summary>
 internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
@@ -19,8 +19,10 @@ internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFa
     public ClusterPod? Select(NodeSpec node, IEnumerable<ClusterPod> agents) =>
         CiliumPods.ByNode(agents).GetValueOrDefault(latest.Cluster.NodeFor(node)?.Name ?? node.Name);
 
-    /// <summary>Looks at the agent of a node that is about to go down.</summary>
-    /// <returns>Null when the node has none, and when the API does not answer: a reboot may be what repairs the API.</returns>
+    /// <summary>Returns the agent of a node that is about to go down.</summary>
+    /// <returns>
+    /// Null if the node has no agent or the API is unreachable. That is not an error, because the reboot may be what repairs the API.
+    /// </returns>
     public async Task<ClusterPod?> FindAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
@@ -36,9 +38,9 @@ internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFa
         }
     }
 
-    /// <summary>Returns when the node has a ready agent that has started since <paramref name="before"/> was seen.</summary>
+    /// <summary>Waits until the node has a ready agent that started after <paramref name="before"/> was observed.</summary>
     /// <param name="next">What to do once the agent is repaired.</param>
-    /// <exception cref="SlipwayException">TimedOut.</exception>
+    /// <exception cref="SlipwayException">TimedOut: the agent did not become ready in time.</exception>
     public Task WaitAsync(NodeSpec node, ClusterPod before, string next, CancellationToken cancellationToken)
     {
         string? lastReported = null;

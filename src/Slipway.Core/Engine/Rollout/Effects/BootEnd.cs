@@ -1,8 +1,8 @@
 namespace Slipway.Core.Rollouts;
 
 /// <summary>
-/// Waits for the end of a node's boot. Talos calls a node ready while the service of an extension still waits, and reboots it after 70
-/// minutes (Talos: controllers/runtime/machine_status.go; v1alpha1_sequencer_tasks.go, StartAllServices).
+/// Waits until a node has finished booting. Talos reports a node as ready while an extension's service is still waiting, and then reboots
+/// it after 70 minutes (Talos: controllers/runtime/machine_status.go; v1alpha1_sequencer_tasks.go, StartAllServices).
 /// </summary>
 internal sealed class BootEnd(NodeWaiter waiter, DesiredState desired, IFacts latest, RunOptions options)
 {

@@ -20,7 +20,7 @@ internal sealed class CheckGate(DesiredState desired, IFacts latest, StateFolder
             return;
         }
 
-        // The check may need the pod network, which only returns with the reboots that it would hold back.
+        // The check may need the pod network, which only recovers after the reboots that a failing check would block.
         if (latest.Cluster.Nodes?.Any(other => other is { Ready: true, HasOldNetwork: true }) == true)
         {
             log.Report(node, "skipping the check command until the pod network is replaced");

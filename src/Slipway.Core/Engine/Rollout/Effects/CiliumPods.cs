@@ -12,7 +12,9 @@ internal static class CiliumPods
     public static Task<IReadOnlyList<ClusterPod>> ListAsync(IPods kubernetes, CancellationToken cancellationToken) =>
         kubernetes.FindPodsAsync(Namespace, Labels, cancellationToken);
 
-    /// <summary>By Kubernetes' names of the nodes. While an agent is replaced a node has two, and the ready one counts.</summary>
+    /// <summary>
+    /// Returns the agents keyed by Kubernetes node name. A node has two agent pods during a replacement, and the ready one is chosen.
+    /// </summary>
     public static Dictionary<string, ClusterPod> ByNode(IEnumerable<ClusterPod> agents) =>
         agents
             .GroupBy(pod => pod.Node, StringComparer.Ordinal)

@@ -3,19 +3,19 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>
-/// Asks a node to go down: to reboot, or to wipe itself. When the connection is lost around the call, the node tells whether it went down,
-/// before it is asked again.
+/// Sends a reboot or wipe request to a node. If the connection is lost during the call, it checks whether the node went down before it
+/// sends the request again.
 /// </summary>
 internal sealed class DownRequest(NodeWaiter waiter, EffectRecorder effects, RunLog log, RunClock clock)
 {
     public static DownRequest For(RunContext run) => new(NodeWaiter.For(run), run.Effects, run.Log, run.Clock);
 
     /// <param name="before">The node before the call.</param>
-    /// <param name="ask">Not to be cancelled by Ctrl-C: a drained node that waits for its reboot helps nobody.</param>
+    /// <param name="ask">Sends the request. Ctrl-C must not cancel it, or the node would stay drained without being rebooted.</param>
     public Task SendAsync(NodeSpec node, NodeObservation before, Func<Task> ask, CancellationToken cancellationToken) =>
         Resend.UntilArrivedAsync(ask, async _ => HasGoneDown(before, await AwaitAnswerAsync(node, cancellationToken)), error => error);
 
-    /// <summary>The same as a step of the journal.</summary>
+    /// <summary>Like <see cref="SendAsync"/>, but also records the request as a step in the journal.</summary>
     public Task StepAsync(NodeSpec node, NodeObservation before, string step, Func<Task> ask, CancellationToken cancellationToken)
     {
         log.Report(node, step);

@@ -3,7 +3,7 @@ using Slipway.Core.Guard.Effects;
 
 namespace Slipway.Core.Draining.Effects;
 
-/// <summary>Looks at the pods of the nodes that a plan drains, before anybody approves it.</summary>
+/// <summary>Inspects the pods on the nodes that a plan drains, before the plan is approved.</summary>
 internal sealed class DrainSurvey(ICluster kubernetes, KubernetesFacts api, ClusterSpec spec, IFacts latest, DrainOptions options)
 {
     private const int MaxPods = 5;
@@ -11,7 +11,7 @@ internal sealed class DrainSurvey(ICluster kubernetes, KubernetesFacts api, Clus
     public static DrainSurvey For(RunContext run) =>
         new(run.Kubernetes, KubernetesFacts.For(run), run.Desired.Spec, run.Facts, run.Options.Drain);
 
-    /// <returns>The plan with the pods that lose data, and the refusal of a drain that would not begin.</returns>
+    /// <returns>The plan with notes about the pods that lose data, and the first refusal that a drain would raise, if any.</returns>
     public async Task<(Plan Plan, SlipwayException? Refusal)> DescribeAsync(Plan plan, CancellationToken cancellationToken)
     {
         var isUnobserved = latest.Cluster is { Nodes: null, Gaps.Kubernetes: null } && !latest.Local.IsDayZero;
@@ -52,7 +52,10 @@ internal sealed class DrainSurvey(ICluster kubernetes, KubernetesFacts api, Clus
     private static string Describe(List<NodePod> losing) =>
         $"the drain deletes the emptyDir volumes of {ShortList.Names([.. losing.Select(pod => $"{pod}")], MaxPods)}";
 
-    /// <summary>A wipe has a drain of its own before it, a restore has none, and a machine that is installed first has no pods.</summary>
+    /// <summary>
+    /// True if the action drains its node. A wipe is preceded by a separate drain action, a restore does not drain, and a newly installed
+    /// machine has no pods.
+    /// </summary>
     private static bool Drains(PlannedAction action, Plan plan) =>
         action.Phase == PhaseIds.Drain
         || (
@@ -60,7 +63,10 @@ internal sealed class DrainSurvey(ICluster kubernetes, KubernetesFacts api, Clus
             && !plan.Actions.Any(other => other.Cost == ActionCost.Install && other.Target == action.Target)
         );
 
-    /// <summary>Empty when Kubernetes does not answer: the drain itself waits for it, and asks again.</summary>
+    /// <summary>
+    /// Lists the pods to evict. Returns an empty list if Kubernetes is unreachable, because the drain itself waits for the API and lists
+    /// them again.
+    /// </summary>
     private async Task<IReadOnlyList<NodePod>> ListLeavingAsync(NodeSpec? node, CancellationToken cancellationToken)
     {
         try

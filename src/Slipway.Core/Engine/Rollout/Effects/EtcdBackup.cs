@@ -4,7 +4,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Saves etcd into the run's folder before the run touches control planes: what goes wrong there can cost all of Kubernetes.
+/// Saves an etcd snapshot in the run's directory before the run changes control planes, because a failure there can destroy all Kubernetes
+/// state.
 /// </summary>
 internal sealed class EtcdBackup(
     ITalosFleet fleet,
@@ -17,8 +18,8 @@ internal sealed class EtcdBackup(
 {
     public static EtcdBackup For(RunContext run) => new(run.Ports.Fleet, run.Journal, run.Wanted, run.Facts, run.Effects, run.Log);
 
-    /// <summary>Once for each phase. Does nothing where no cluster stands yet.</summary>
-    /// <exception cref="SlipwayException">Unsafe: no member gives a whole snapshot.</exception>
+    /// <summary>Saves a snapshot once per phase. Does nothing before etcd is bootstrapped.</summary>
+    /// <exception cref="SlipwayException">Unsafe: no member provides a complete snapshot.</exception>
     public async Task SaveAsync(CancellationToken cancellationToken)
     {
         var path = Path.Combine(journal.Folder, FileJournal.FormerFolder, $"etcd-{log.Phase}.db");
@@ -29,7 +30,7 @@ internal sealed class EtcdBackup(
 
         SlipwayException? first = null;
 
-        // An etcd that is slow or has no quorum tells no member id, and may still give a snapshot.
+        // An etcd member that is slow or has no quorum reports no member ID, but may still provide a snapshot.
         var up = desired.ActiveControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured);
         var stale = (await EtcdSurvey.AskAsync(fleet, [.. up], cancellationToken)).StaleMembers;
         foreach (var node in up.ExceptBy(stale, node => node.Name).OrderBy(node => latest.Nodes[node.Name].EtcdMemberId is null))

@@ -1,10 +1,12 @@
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>Saves the data of etcd's members, also without a quorum and while etcd does not run.</summary>
+/// <summary>Saves the data of etcd members, even without a quorum or while etcd is not running.</summary>
 internal static class MemberData
 {
-    /// <summary>Orders the members, those with the newest data first. Among equals, the leader has other work to do.</summary>
-    /// <param name="health">Has the same control planes, in their order.</param>
+    /// <summary>
+    /// Orders the members with the newest data first. Among equal members the leader comes last, because it has the most load.
+    /// </summary>
+    /// <param name="health">The health of the same control planes, in the same order.</param>
     public static IReadOnlyList<(NodeSpec Node, EtcdNode Member)> Rank(IEnumerable<NodeSpec> controlPlanes, EtcdHealth health) =>
         [
             .. controlPlanes
@@ -15,7 +17,7 @@ internal static class MemberData
                 .ThenBy(one => one.Member.Status?.LeaderId == one.Member.Status?.MemberId),
         ];
 
-    /// <summary>Finds those of <see cref="Rank"/> that have data, or are too slow to tell.</summary>
+    /// <summary>Returns the members from <see cref="Rank"/> that have data, or that timed out and so may have data.</summary>
     public static async Task<IReadOnlyList<(NodeSpec Node, EtcdNode Member)>> FindAsync(
         ITalosFleet fleet,
         IEnumerable<NodeSpec> controlPlanes,
@@ -34,7 +36,10 @@ internal static class MemberData
         return [.. members.Where((_, index) => hasData[index])];
     }
 
-    /// <summary>Saves a snapshot, which a member gives also without a leader, or else a copy of its database with its checksum.</summary>
+    /// <summary>
+    /// Saves a snapshot, which a member can provide even without a leader. If the member cannot, saves a copy of its database with a
+    /// checksum instead.
+    /// </summary>
     /// <inheritdoc cref="SnapshotFile.SaveAsync(ITalosNode, string, bool, CancellationToken)"/>
     public static Task<EtcdSnapshot> SaveAsync(
         ITalosNode node,
@@ -53,8 +58,9 @@ internal static class MemberData
         node.CopyFileAsync($"{EtcdSurvey.DatabaseFolder}/{EtcdSurvey.DatabaseFile}", target, cancellationToken);
 
     /// <summary>
-    /// Talos holds the call for a snapshot while etcd does not run, and older versions of etcd give none of a learner. A member that is
-    /// only slow may be writing, which would tear a copy. Without a quorum it commits nothing, and may never respond.
+    /// True to request a snapshot instead of copying the database. Talos blocks a snapshot request while etcd is not running, and older
+    /// etcd versions cannot snapshot a learner. A slow member may be writing, which would make a copy inconsistent; but without a quorum it
+    /// commits nothing and may never respond.
     /// </summary>
     public static bool GivesSnapshot(EtcdNode member, bool lacksQuorum) =>
         member.IsUnresponsive ? !lacksQuorum : member is { Status.IsLearner: false } or { IsLate: true };

@@ -1,91 +1,106 @@
 namespace Slipway.Core.Rollouts;
 
-/// <summary>One kind of change that a <see cref="Rollout"/> brings to nodes: an image, a config, a plain reboot.</summary>
+/// <summary>
+/// One kind of change that a <see cref="Rollout"/> applies to nodes, such as an image upgrade, a config change or a reboot.
+/// </summary>
 internal interface INodeChanger
 {
-    /// <summary>True for a node that takes the change alone, before the others of its role: the change may fail there.</summary>
+    /// <summary>
+    /// True if the node is a canary: it is changed alone, before the other nodes of its role, because the change may fail.
+    /// </summary>
     bool GoesAhead(NodeSpec node, PlannedAction action) => false;
 
-    /// <param name="before">The node, seen a moment ago.</param>
+    /// <param name="before">A fresh observation of the node.</param>
     /// <returns>Null when the node does not need the change any more.</returns>
     Task<NodeChange?> BeginAsync(NodeSpec node, PlannedAction action, NodeObservation before, CancellationToken cancellationToken);
 }
 
-/// <summary>The steps that change one node, in their order. The rollout puts its own between them.</summary>
+/// <summary>The steps that change one node, in order. The rollout inserts its own steps, such as the drain, between them.</summary>
 internal sealed record NodeChange
 {
-    /// <summary>Runs while the node still serves. Slow steps and those that may fail belong here: no pod is moved for them.</summary>
+    /// <summary>Runs before the drain. Steps that are slow or may fail belong here, so that no pods are evicted in vain.</summary>
     public Func<CancellationToken, Task<Takedown>>? Prepare { get; init; }
 
     /// <summary>Writes the change for the next boot of the drained node.</summary>
     public Func<CancellationToken, Task>? Stage { get; init; }
 
-    /// <summary>Returns when the change is in force, or the node is on its way down.</summary>
+    /// <summary>Applies the change. Returns when the change is active or the node has started to shut down.</summary>
     public required Func<CancellationToken, Task> Act { get; init; }
 
-    /// <summary>The node after its reboot, as it reads in an error.</summary>
+    /// <summary>The expected state of the node after its reboot, worded for an error message.</summary>
     public required string Expected { get; init; }
 
-    /// <summary>True where <see cref="Check"/> alone judges the boot. Otherwise the node must come back with all that it had.</summary>
+    /// <summary>
+    /// True if only <see cref="Check"/> validates the boot. Otherwise the node must come back with all its kernel arguments and extensions.
+    /// </summary>
     public bool BootsAnotherSystem { get; init; }
 
-    /// <summary>The advice for a node that does not come back; null for the usual one.</summary>
+    /// <summary>The advice for a node that does not come back; null for the default advice.</summary>
     public NextStep? IfLost { get; init; }
 
-    /// <summary>Throws when the node has booted without something that was wanted.</summary>
+    /// <summary>Throws if the node has booted without something that the change requires.</summary>
     public Func<NodeObservation, CancellationToken, Task>? Check { get; init; }
 
-    /// <summary>Returns when the node serves with the change.</summary>
+    /// <summary>Waits until the changed node is back in service.</summary>
     public Func<CancellationToken, Task>? AwaitServing { get; init; }
 }
 
-/// <summary>How a node gets to its reboot.</summary>
+/// <summary>How a node is drained before its reboot.</summary>
 internal enum Takedown
 {
     Drain,
 
-    /// <summary>Talos up to 1.12 drains a node for its upgrade. It uncordons only what it has cordoned itself.</summary>
+    /// <summary>
+    /// Talos drains the node itself, as it does for an upgrade up to 1.12. It uncordons only a node that it has cordoned.
+    /// </summary>
     DrainsItself,
 
-    /// <summary>A request whose answer was lost, or another operator's run, has sent it down already.</summary>
+    /// <summary>The node is already going down, because of a request whose response was lost or another operator's run.</summary>
     UnderWay,
 }
 
-/// <summary>Decides when validators may stop. One gate serves one rollout, and knows whom it has let through.</summary>
+/// <summary>
+/// Decides when validators may stop. Each rollout has its own gate, which tracks the validators that it has allowed to stop.
+/// </summary>
 internal interface IValidatorGate
 {
-    /// <summary>This method finds the node's place in the order of a rollout.</summary>
+    /// <summary>Returns the node's rank, which determines its position in the rollout.</summary>
     Task<ValidatorRank> RankAsync(NodeSpec node, CancellationToken cancellationToken);
 
     /// <summary>Refuses a node whose validator could not start again after a drain.</summary>
     Task CheckReturnAsync(NodeSpec node, CancellationToken cancellationToken);
 
-    /// <summary>Returns when the other validators are up and this node's is idle; at once where none runs.</summary>
+    /// <summary>
+    /// Waits until the other validators are up and this node's validator is idle. Returns immediately if the node runs no validator.
+    /// </summary>
     Task AwaitTurnAsync(NodeSpec node, CancellationToken cancellationToken);
 
-    /// <summary>This method keeps switches away until its result is disposed, while a validator is told to stop.</summary>
-    /// <exception cref="SlipwayException">Unsafe: the node has become the holder since it was let through.</exception>
+    /// <summary>Blocks identity switches while a validator is being stopped, until the result is disposed.</summary>
+    /// <exception cref="SlipwayException">Unsafe: the node has become the identity holder since the gate allowed it to stop.</exception>
     Task<IAsyncDisposable?> BlockSwitchesAsync(NodeSpec node, CancellationToken cancellationToken);
 
-    /// <summary>Returns when a validator that was let through has caught up again, unless it was down before.</summary>
+    /// <summary>Waits until a validator that the gate allowed to stop has caught up again, unless it was already down before.</summary>
     Task AwaitCaughtUpAsync(NodeSpec node, CancellationToken cancellationToken);
 
-    /// <summary>This wait ends a rollout. It is for the validators that were down before, and so must not hold up the others.</summary>
+    /// <summary>
+    /// Waits, at the end of a rollout, for the validators that were already down before it. They are awaited last so that they do not delay
+    /// the others.
+    /// </summary>
     Task AwaitLateAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>Validators go down in this order.</summary>
 internal enum ValidatorRank
 {
-    /// <summary>It may need this very change, and others may wait for it.</summary>
+    /// <summary>A validator that is not running goes first, because it may need this change and others may be waiting for it.</summary>
     Stopped,
 
     Ordinary,
 
-    /// <summary>Its spare has shown by then that the change works, and the identity moves only once.</summary>
+    /// <summary>The identity holder follows its spare, so that the change has been tested and the identity moves only once.</summary>
     Holder,
 
-    /// <summary>It or its partner is down or behind, so its wait may be long.</summary>
+    /// <summary>The validator or its partner is down or behind, so the wait for its turn may be long.</summary>
     Delayed,
 
     DelayedHolder,

@@ -12,7 +12,7 @@ namespace Slipway.Core.Draining.Effects;
 /// Cordons and drains a node before it goes down, and uncordons it afterwards, as kubectl does. Does nothing if the cluster has no
 /// Kubernetes yet.
 /// </summary>
-/// <param name="approved">Null approves whatever the run finds to do.</param>
+/// <param name="approved">The approved plan; null if every action is approved.</param>
 internal sealed class NodeDrain(
     IValidatorGate validators,
     ICluster kubernetes,
@@ -52,7 +52,7 @@ internal sealed class NodeDrain(
         && !EtcdBootstrap.IsCreatedByThisRun(desired.Spec, latest.Local, latest.Blank);
 
     /// <summary>Throws, before any node is touched, if a pod must not be evicted without the operator's consent.</summary>
-    /// <exception cref="SlipwayException">Unsafe.</exception>
+    /// <exception cref="SlipwayException">Unsafe: a pod must not be evicted.</exception>
     public async Task CheckAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         foreach (var node in nodes)
@@ -65,11 +65,11 @@ internal sealed class NodeDrain(
     }
 
     /// <summary>
-    /// Finishes the nodes that an earlier run drained and did not see come back. They must be ready, and take pods again, before other
-    /// nodes go down.
+    /// Waits for and uncordons the nodes that an earlier run drained but did not see come back. They must be ready and schedulable before
+    /// other nodes go down.
     /// </summary>
     /// <param name="next">The nodes that are to go down.</param>
-    /// <exception cref="SlipwayException">Unsafe: one of them is not back.</exception>
+    /// <exception cref="SlipwayException">Unsafe: a node that an earlier run drained is not ready.</exception>
     public async Task ResumeAsync(IReadOnlyList<NodeSpec> next, CancellationToken cancellationToken)
     {
         if (next.Count == 0 || !ShouldDrain)
@@ -97,11 +97,13 @@ internal sealed class NodeDrain(
         }
     }
 
-    /// <summary>For a node that is not drained: returns when its validator, if it has one, may be stopped.</summary>
+    /// <summary>Waits until the node's validator, if it has one, may be stopped. Used for a node that is not drained.</summary>
     public Task AwaitValidatorAsync(NodeSpec node, CancellationToken cancellationToken) =>
         validators.AwaitTurnAsync(node, cancellationToken);
 
-    /// <summary>Asks the validators' gate first, so that no pod moves for a refusal, and then empties the node.</summary>
+    /// <summary>
+    /// Waits for the validator gate and then drains the node. The gate comes first, so that no pod is evicted if it refuses.
+    /// </summary>
     public async Task DrainAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         await validators.AwaitTurnAsync(node, cancellationToken);
@@ -109,8 +111,8 @@ internal sealed class NodeDrain(
     }
 
     /// <summary>
-    /// Returns when every pod that can run elsewhere has left. The validator leaves last: it can run on no other node, so it would stay
-    /// down for as long as another pod holds up the drain.
+    /// Cordons the node and evicts every pod that can run elsewhere. The validator is evicted last: it cannot run on another node, so it
+    /// would stay down for as long as another pod blocks the drain.
     /// </summary>
     /// <exception cref="SlipwayException">
     /// TimedOut: the node stays cordoned, as after kubectl drain. Unsafe: an eviction needs the operator's consent.
@@ -216,7 +218,7 @@ internal sealed class NodeDrain(
     /// Finds the node's name in Kubernetes, and gives a kubelet that has just started the time to register. A node that Kubernetes does
     /// not know is not taken down, since what runs on it cannot be found.
     /// </summary>
-    /// <returns>Null where no drain is wanted, and for a machine that this run has installed and that has not joined yet.</returns>
+    /// <returns>Null if no drain is needed, or if this run installed the machine and it has not joined yet.</returns>
     private async Task<string?> FindNameAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (!ShouldDrain || DrainRules.HasOnlyOneNode(desired.Spec, latest.Cluster))
@@ -278,7 +280,7 @@ internal sealed class NodeDrain(
     /// Requests evictions until all are granted, and then waits for each pod's grace period. An eviction cannot be undone, so giving up
     /// earlier would leave the pod stopped and the node cordoned.
     /// </summary>
-    /// <param name="block">Is disposed as soon as all evictions are granted.</param>
+    /// <param name="block">The block on identity switches, which is disposed as soon as all evictions are granted.</param>
     private async Task EvictAsync(
         NodeSpec node,
         string name,
@@ -299,7 +301,7 @@ internal sealed class NodeDrain(
         await eviction.RetryUntilAsync(eviction.AreAllGone, terminationLimit, cancellationToken);
     }
 
-    /// <returns>Those of the pods that are still there, and why.</returns>
+    /// <returns>The pods that are still on the node, and the reasons.</returns>
     private async Task<(List<NodePod> Left, string Reason)> RequestEvictionsAsync(
         string name,
         List<NodePod> pods,
@@ -319,7 +321,9 @@ internal sealed class NodeDrain(
         return (left, ShortList.Sentences([.. reasons.Order(StringComparer.Ordinal)], 5));
     }
 
-    /// <summary>Negative for a pod that has been stuck since before this drain.</summary>
+    /// <summary>
+    /// Returns the pod's remaining grace period. Negative for a pod that has been stuck terminating since before this drain.
+    /// </summary>
     private TimeSpan GraceLeft(NodePod pod) =>
         pod.GraceEnds - clock.Time.GetUtcNow() is { } left && left < pod.GracePeriod ? left : pod.GracePeriod;
 
@@ -348,7 +352,9 @@ internal sealed class NodeDrain(
         }
     }
 
-    /// <summary>Updates the Kubernetes nodes in the facts. Every API call does that, so no further request is needed.</summary>
+    /// <summary>
+    /// Updates the Kubernetes nodes in the facts. The callback is empty because CallApiAsync always refreshes them first.
+    /// </summary>
     private Task RefreshNodesAsync(CancellationToken cancellationToken) => CallApiAsync(_ => Task.CompletedTask, cancellationToken);
 
     private void ThrowIfRefused(NodeSpec node, IReadOnlyList<NodePod> leaving, string consequence)

@@ -3,16 +3,16 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Keeps a control plane up while another is down, which Talos no longer checks since 1.13. The exceptions are a cluster without etcd
-/// members, which has nothing to lose, and a single member, which cannot reboot without an outage.
+/// Prevents a control plane from going down while another one is down, which Talos stopped checking in 1.13. The exceptions are a cluster
+/// without etcd members, which has no quorum to lose, and a single member, which cannot reboot without an outage.
 /// </summary>
 internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
     public static QuorumGuard For(RunContext run) => new(NodeFacts.For(run), run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
 
     /// <summary>
-    /// Whether etcd runs on the node, well or not. Talos withdraws the member id while etcd is slow or has no quorum
-    /// (controllers/etcd/member.go), so without one the service is asked.
+    /// True if etcd is running on the node, healthy or not. Talos withdraws the member ID while etcd is slow or has no quorum
+    /// (controllers/etcd/member.go), so the service state is checked if there is no ID.
     /// </summary>
     public async Task<bool> RunsEtcdAsync(NodeSpec node, CancellationToken cancellationToken) =>
         node.Role == NodeRole.ControlPlane
@@ -21,8 +21,8 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
             || (await fleet.Node(node).ServicesAsync(cancellationToken)).Any(service => service.IsRunningEtcd)
         );
 
-    /// <summary>Returns when every other member is up; refuses when that does not come true in time.</summary>
-    /// <exception cref="SlipwayException">Unsafe.</exception>
+    /// <summary>Waits until every other etcd member is up, and refuses the reboot on a timeout.</summary>
+    /// <exception cref="SlipwayException">Unsafe: etcd could lose its quorum.</exception>
     public Task AwaitAsync(NodeSpec node, CancellationToken cancellationToken) =>
         clock.RetryUntilAsync(
             clock.Options.EtcdTimeout,
@@ -31,8 +31,8 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
             cancellationToken
         );
 
-    /// <summary>After a node has come back: returns when its etcd has caught up with the others.</summary>
-    /// <exception cref="SlipwayException">TimedOut: it does not.</exception>
+    /// <summary>Waits until the etcd member of a rebooted node has caught up with the others.</summary>
+    /// <exception cref="SlipwayException">TimedOut: the member did not catch up in time.</exception>
     public Task AwaitReturnAsync(NodeSpec node, CancellationToken cancellationToken) =>
         latest.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is null
             ? Task.CompletedTask
@@ -59,7 +59,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
                 cancellationToken
             );
 
-    /// <summary>Returns null if the node may go down, and throws if waiting cannot help.</summary>
+    /// <summary>Returns why the node must wait, or null if it may go down. Throws if waiting cannot help.</summary>
     private async Task<string?> FindReasonToWaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (await FindQuorumRiskAsync(node, cancellationToken) is not { } reason)
@@ -90,7 +90,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
             Step = step.After("this node was not changed"),
         };
 
-    /// <summary>True when waiting brings no third member: every other control plane, if there is one, is still blank.</summary>
+    /// <summary>True if etcd has two members and waiting cannot add a third, because any other control plane is still blank.</summary>
     private bool StaysAtTwoMembers() =>
         latest.Cluster.Etcd is { Count: 2 } && desired.Spec.ControlPlanes.Count(node => !latest.Nodes[node.Name].IsBlank) == 2;
 

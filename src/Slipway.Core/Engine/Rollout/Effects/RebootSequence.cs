@@ -71,7 +71,8 @@ internal sealed class RebootSequence(
         };
         await AwaitQuorumAsync(reboot, stopBeforeDrain);
 
-        // A node that an earlier run began to take down has passed the check, and may be the reason why it fails now.
+        // Skip the operator's check for a node that an earlier run began to take down. It has already passed, and this node may be why it
+        // would fail now.
         var isUnderWay = reboot.IsResumed || before.Stage is NodeStage.Upgrading or NodeStage.Rebooting;
         var isNewCluster = !guardsEtcd;
         if (!isNewCluster && !isUnderWay)
@@ -121,7 +122,9 @@ internal sealed class RebootSequence(
         await validators.AwaitCaughtUpAsync(node, stop.Token);
     }
 
-    /// <summary>Waits until the validators and etcd can do without the node, and then checks that the run may still continue.</summary>
+    /// <summary>
+    /// Waits until the validators and etcd can tolerate the node's downtime, and then checks that the run may still continue.
+    /// </summary>
     private async Task PassGatesAsync(Reboot reboot, CancellationToken cancellationToken)
     {
         await validators.AwaitTurnAsync(reboot.Node, cancellationToken);
@@ -156,7 +159,7 @@ internal sealed class RebootSequence(
         }
     }
 
-    /// <summary>Tells the node to go down.</summary>
+    /// <summary>Sends the request that takes the node down.</summary>
     /// <returns>The node's Cilium agent, if it has restarted since the sequence began.</returns>
     private async Task<RestartedAgent?> ActAsync(Reboot reboot, CancellationToken cancellationToken)
     {
@@ -170,7 +173,10 @@ internal sealed class RebootSequence(
         return restarted;
     }
 
-    /// <summary>A gate can take hours. An agent that restarted in that time must not be mistaken for the agent of the next boot.</summary>
+    /// <summary>
+    /// Returns the node's Cilium agent if it restarted during the gates, which can take hours. That agent must not be mistaken for the
+    /// agent of the next boot.
+    /// </summary>
     private async Task<RestartedAgent?> FindRestartedAgentAsync(Reboot reboot, CancellationToken cancellationToken)
     {
         var current = await agents.FindAsync(reboot.Node, cancellationToken);
@@ -218,7 +224,7 @@ internal sealed class RebootSequence(
         }
     }
 
-    /// <summary>Waits until the node is as healthy as it was before the reboot, and serves with the change.</summary>
+    /// <summary>Waits until the node is as healthy as before the reboot, and is back in service with the change.</summary>
     private async Task AwaitServingAsync(Reboot reboot, CancellationToken cancellationToken)
     {
         var mustBeReady = reboot.Before.Ready && CanNodesBecomeReady();
@@ -239,7 +245,9 @@ internal sealed class RebootSequence(
         }
     }
 
-    /// <summary>No node becomes ready without etcd and a CNI, even if it reported ready during its install.</summary>
+    /// <summary>
+    /// False while the cluster lacks etcd or a CNI. No node can become ready then, even if it reported ready during its installation.
+    /// </summary>
     private bool CanNodesBecomeReady()
     {
         var awaitsCni = latest.Local.IsDayZero && latest.Cluster.Nodes?.Any(registered => registered.Ready) != true;
@@ -255,7 +263,8 @@ internal sealed class RebootSequence(
         CancellationToken cancellationToken
     )
     {
-        // An earlier step may already have made the last reboot. The restarted agent then belongs to this boot, and is the new one.
+        // An earlier step may already have performed the reboot. The restarted agent then belongs to the current boot and counts as the new
+        // agent.
         var previous = restarted is not null && restarted.BootId != booted.BootId ? restarted.Pod : reboot.Agent;
 
         // An agent that was broken before any run took its node down may need a later phase of this run, so it is not awaited.
@@ -302,7 +311,7 @@ internal sealed class RebootSequence(
 
         public required bool GuardsEtcd { get; init; }
 
-        /// <summary>An earlier upgrade because of which the node is kept cordoned; null if there is none.</summary>
+        /// <summary>The earlier failed upgrade for which the node is kept cordoned; null if there is none.</summary>
         public required UpgradeRecord? FailedUpgrade { get; init; }
 
         /// <summary>The node's Cilium agent; null if none was found.</summary>

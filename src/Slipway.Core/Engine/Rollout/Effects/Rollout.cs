@@ -42,7 +42,7 @@ internal sealed class Rollout(
             run.Clock
         );
 
-    /// <param name="actions">One for each node. Its cost says whether the node goes down.</param>
+    /// <param name="actions">One action per node. An action's cost determines whether its node goes down.</param>
     public async Task RunAsync(IReadOnlyList<PlannedAction> actions, INodeChanger changer, CancellationToken cancellationToken)
     {
         var nodes = desired.Spec.Nodes.ToDictionary(node => node.Name);
@@ -184,12 +184,16 @@ internal sealed class Rollout(
         var workers = desired.Spec.Workers.Count();
         var skipped = desired.LeftOut.Count(node => desired.Concerns(node.Name));
 
-        // A check between nodes would see nothing if several nodes passed it at the same moment.
+        // With a check command, default to one node at a time. If several nodes passed the check at once, it could not detect a problem
+        // between them.
         var limit = clock.Options.AtOnce ?? (clock.Options.Check is null ? defaultLimit : 1);
         return Math.Clamp((workers / 2) - skipped, 1, limit);
     }
 
-    /// <summary>A plain reboot must stay possible where etcd does not run and so cannot be saved.</summary>
+    /// <summary>
+    /// True if etcd must be saved before this action. A plain reboot needs a snapshot only if etcd is running, so that a node with a broken
+    /// etcd can still be rebooted.
+    /// </summary>
     private async ValueTask<bool> NeedsSnapshotAsync(RolloutTurn turn, CancellationToken cancellationToken) =>
         turn.Action.Kind == ActionKind.Execute
             ? await quorum.RunsEtcdAsync(turn.Node, cancellationToken)

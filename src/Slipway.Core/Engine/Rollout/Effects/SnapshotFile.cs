@@ -11,15 +11,15 @@ namespace Slipway.Core.Etcd.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SnapshotFile
 {
-    /// <summary>A database has pages of at least this size, and the checksum follows them (etcd: client/v3/snapshot).</summary>
+    /// <summary>The minimum page size of a database. A snapshot's checksum follows the last page (etcd: client/v3/snapshot).</summary>
     private const int Sector = 512;
 
-    /// <summary>Saves a snapshot of a node's etcd, once its checksum is proven.</summary>
+    /// <summary>Downloads a snapshot of a node's etcd, and saves it after verifying its checksum.</summary>
     /// <exception cref="SlipwayException">Unsafe: the file exists; Rejected: the node sent an incomplete snapshot.</exception>
     public static Task<EtcdSnapshot> SaveAsync(ITalosNode node, string path, bool replace, CancellationToken cancellationToken) =>
         SaveAsync(target => node.EtcdSnapshotAsync(target, cancellationToken), isCopy: false, path, replace, cancellationToken);
 
-    /// <param name="isCopy">True for a copy of etcd's database. It gets the checksum that a snapshot ends with.</param>
+    /// <param name="isCopy">True for a copy of etcd's database. A checksum is appended to it, as in a snapshot.</param>
     /// <inheritdoc cref="SaveAsync(ITalosNode, string, bool, CancellationToken)"/>
     internal static async Task<EtcdSnapshot> SaveAsync(
         Func<Stream, Task> write,
@@ -69,7 +69,7 @@ public static class SnapshotFile
         }
     }
 
-    /// <exception cref="SlipwayException">Rejected: the file is no whole snapshot; BadInput: it cannot be read.</exception>
+    /// <exception cref="SlipwayException">Rejected: the file is not a complete snapshot. BadInput: the file cannot be read.</exception>
     public static Task<EtcdSnapshot> CheckAsync(string path, CancellationToken cancellationToken) =>
         CheckAsync(path, mayBeCopy: false, cancellationToken);
 
@@ -108,7 +108,7 @@ public static class SnapshotFile
                 throw Damaged(path, "a checksum that does not match its data");
             }
 
-            // etcd computes the checksum of a snapshot from whatever its disk holds.
+            // A valid checksum does not rule out damage, because etcd computes it from whatever is on its disk.
             if (mayBeCopy && !isCopy && !BoltPages.AreWhole(file))
             {
                 throw Damaged(path, "a correct checksum, but pages of the database were damaged before the snapshot was taken");
@@ -126,7 +126,7 @@ public static class SnapshotFile
         }
     }
 
-    /// <summary>Reads the database once, to compute its checksum and to find the cluster and the time that it comes from.</summary>
+    /// <summary>Reads the database once to compute its checksum, and to find which cluster it belongs to and when it was taken.</summary>
     private static async Task<(byte[] Sha256, SnapshotMarks Marks)> ScanAsync(
         FileStream file,
         string path,
@@ -158,7 +158,7 @@ public static class SnapshotFile
         return (hash.GetHashAndReset(), marks);
     }
 
-    /// <summary>Prefers the time in the data, because a copied file has the time of the copy.</summary>
+    /// <summary>Formats the snapshot's time. Prefers the time in the data, because copying a file changes its modification time.</summary>
     private static string Age(SnapshotMarks marks, DateTime written) =>
         marks.Newest is { } newest
             ? newest.ToString("yyyy-MM-dd HH:mm'Z'", CultureInfo.InvariantCulture)

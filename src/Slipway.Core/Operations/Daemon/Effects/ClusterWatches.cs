@@ -8,20 +8,28 @@ namespace Slipway.Core.Daemon;
 
 /// <summary>Something that is watched for changes.</summary>
 /// <param name="Name">Unique within a cluster, such as <c>node w1</c>.</param>
-/// <param name="Open">Starts the watch. It yields a text for the present state, and a different one after a change.</param>
+/// <param name="Open">Starts the watch, which yields a string for the current state and a different string after each change.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Watch(string Name, Func<CancellationToken, IAsyncEnumerable<string>> Open);
 
-/// <summary>Checks a cluster, and names the watches that tell when the result may have changed. One for each set of connections.</summary>
+/// <summary>
+/// Checks a cluster, and lists the watches that signal when the result may have changed. Use one instance per set of connections.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterWatches
 {
     private readonly ConcurrentDictionary<string, NodeObservation> _away = [];
 
-    /// <summary>Without the cluster's keys no node is watched, because that reads its config. Its Node tells of an outage.</summary>
+    /// <summary>
+    /// True if the daemon lacks the cluster's keys. Talos nodes are then not watched, because that reads their config; the Kubernetes Node
+    /// still shows an outage.
+    /// </summary>
     internal bool IsKeyless { get; init; }
 
-    /// <summary>Does not wait for nodes that their watch cannot reach: one dead machine would delay the news of every edit.</summary>
+    /// <summary>
+    /// Checks the cluster without waiting for nodes that their watch cannot reach. Otherwise one dead machine would delay the detection of
+    /// every edit.
+    /// </summary>
     public Task<ClusterStatus> CheckAsync(RunContext check, CancellationToken cancellationToken)
     {
         check.AwayNodes = _away;
@@ -30,7 +38,7 @@ public sealed class ClusterWatches
             : CheckedAdvice.JudgeAsync(check, checkups: false, cancellationToken);
     }
 
-    /// <param name="check">Has gathered its facts, which name the objects of helm's release.</param>
+    /// <param name="check">The context of a completed check. Its facts list the objects of the Helm release.</param>
     public IReadOnlyList<Watch> List(RunContext check)
     {
         var kubernetes = check.Kubernetes;
@@ -45,7 +53,7 @@ public sealed class ClusterWatches
         ];
     }
 
-    /// <summary>No pods and no Leases: they change all the time.</summary>
+    /// <summary>Lists the objects to watch. Pods and Leases are excluded because they change constantly.</summary>
     private static IEnumerable<ObjectQuery> ListObjects(RunContext check) =>
         [
             new("v1", "Node"),
@@ -63,10 +71,13 @@ public sealed class ClusterWatches
             : ReleaseManifest
                 .Read(release)
                 .Objects.Select(recorded => recorded.Id)
-                // helm puts an object without a namespace into that of the release.
+                // Helm creates an object without a namespace in the release's namespace.
                 .Select(id => ObjectQuery.For(id.Namespace.Length > 0 ? id : id with { Namespace = release.Namespace }));
 
-    /// <summary>Ends at once for a node that is away, so that the next try asks again who answers at its address.</summary>
+    /// <summary>
+    /// Watches a node. Ends immediately if the node is unreachable, so that the next attempt checks again which machine responds at its
+    /// address.
+    /// </summary>
     private async IAsyncEnumerable<string> WatchNodeAsync(ITalosNode node, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var seen = await node.ObserveAsync(ObservationDepth.Stage, cancellationToken);

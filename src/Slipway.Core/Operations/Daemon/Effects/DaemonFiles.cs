@@ -9,24 +9,26 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Daemon.Effects;
 
-/// <summary>Collects the spec and the files that it names for the daemon's pods, and tells which of them may hold secrets.</summary>
+/// <summary>
+/// Collects the spec and the files that it references for the daemon's pods, and determines which of them may contain secrets.
+/// </summary>
 /// <param name="spec">The spec with unresolved paths.</param>
-/// <param name="hasKeys">Whether a text has one of the cluster's secrets.</param>
+/// <param name="hasKeys">Returns true if a text contains one of the cluster's secrets.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string, bool> hasKeys)
 {
     /// <summary>Kubernetes limits a ConfigMap or Secret to 1 MiB.</summary>
     private const int MaxBytes = 1000 * 1024;
 
-    /// <summary>True leaves out the secrets and the chart.</summary>
+    /// <summary>True to omit the secrets file and the chart.</summary>
     internal bool IsKeyless { get; init; }
 
-    /// <summary>The nodes whose installer is an archive. That is far too large to go with the other files.</summary>
+    /// <summary>The nodes whose installer is a local archive, which is far too large to include with the other files.</summary>
     public IReadOnlyList<NodeSpec> NodesWithArchive => [.. spec.Nodes.Where(node => NodeImage.Select(spec, node).Archive is not null)];
 
     /// <param name="specName">Name of the spec's file in its folder.</param>
     /// <returns>The files, starting with the spec.</returns>
-    /// <exception cref="BadInputException">A path is not relative, a file is missing, or all are too large.</exception>
+    /// <exception cref="BadInputException">A path is not relative, a file is missing, or the files together are too large.</exception>
     public IReadOnlyList<DaemonFile> Read(string specName, string specText)
     {
         List<SourceFile> files =
@@ -129,7 +131,7 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
             var text = RegularFile.Decode(content);
             var isOfChart =
                 spec.Cilium.Chart.Kind == ChartSourceKind.Folder && UserPaths.IsBelow(folder.Resolve(spec.Cilium.Chart.Location), source);
-            // The pods have neither sops nor its key.
+            // Decrypt the file here, because the pods have neither sops nor its key.
             return folder.Sops is { } sops && SopsFile.IsEncrypted(text) && !isOfChart
                 ? new(source, Encoding.UTF8.GetBytes(sops(source, text, [])), IsSecret: true, Ciphertext: text)
                 : Classify(source, content, isSecret);
@@ -140,7 +142,10 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
         }
     }
 
-    /// <summary>A comment may hold anything, such as last year's password, so no comment goes into a ConfigMap.</summary>
+    /// <summary>
+    /// Decides whether a file goes into the Secret or the ConfigMap. Comments are stripped for the ConfigMap, because they may contain
+    /// anything, such as an old password.
+    /// </summary>
     private static SourceFile Classify(string source, byte[] content, Func<string, bool> isSecret)
     {
         var text = Encoding.UTF8.GetString(content);
@@ -154,7 +159,10 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
 
     private bool HasSecrets(string text) => hasKeys(text) || ConfigRedactor.RedactMessage(text) != text;
 
-    /// <summary>A key has at most 253 letters, digits, '-', '_' and '.', and does not begin with two dots.</summary>
+    /// <summary>
+    /// Derives a unique ConfigMap or Secret key from a path. A key has at most 253 letters, digits, '-', '_' and '.', and must not begin
+    /// with two dots.
+    /// </summary>
     private static string ChooseKey(string path, HashSet<string> taken)
     {
         var letters = path.TakeLast(240).Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' ? letter : '_');

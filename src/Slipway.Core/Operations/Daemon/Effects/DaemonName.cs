@@ -6,17 +6,18 @@ using Slipway.Core.Journal;
 namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>
-/// A daemon's name in Leases, which no other living daemon has. It is derived from a lock on a file in the state folder. The kernel frees
-/// that lock when a process dies, but not when it is frozen. So a restarted daemon inherits name and Lease only from a dead one.
+/// A daemon's name in Leases, which is unique among running daemons. It is derived from a file lock in the state directory. The kernel
+/// releases that lock when a process dies but not when it is frozen, so a restarted daemon inherits the name and Lease only from a dead
+/// daemon.
 /// </summary>
 internal sealed class DaemonName : IDisposable
 {
-    /// <summary>Further daemons of one state folder get random names.</summary>
+    /// <summary>The number of lock files per state directory. Any further daemons get random names.</summary>
     private const int MaxLocks = 8;
 
     private readonly FileStream? _lock;
 
-    /// <param name="folder">The name is random without a folder, and wherever the kernel confirms no lock.</param>
+    /// <param name="folder">The state directory. The name is random if this is null, or if the kernel does not confirm a lock.</param>
     public DaemonName(StateFolder? folder)
     {
         for (var number = 0; folder is not null && _lock is null && number < MaxLocks; number++)
@@ -49,7 +50,9 @@ internal sealed class DaemonName : IDisposable
         }
     }
 
-    /// <summary>Tells this lock from one on a copy of the file, on a file that replaced it, and on another computer.</summary>
+    /// <summary>
+    /// Returns a string that distinguishes this lock from a lock on a copy of the file, on a replacement file, or on another computer.
+    /// </summary>
     private string? TryDescribeLock()
     {
         if (_lock is null)
@@ -59,11 +62,12 @@ internal sealed class DaemonName : IDisposable
 
         try
         {
-            // .NET goes on without a lock where it gets none. The line reads "lock: 1: FLOCK ADVISORY WRITE pid device:inode 0 EOF".
+            // .NET silently continues if it cannot lock a file, so confirm the lock. The line reads "lock: 1: FLOCK ADVISORY WRITE pid
+            // device:inode 0 EOF".
             var line = File.ReadLines($"/proc/self/fdinfo/{_lock.SafeFileHandle.DangerousGetHandle()}")
                 .FirstOrDefault(one => one.StartsWith("lock:", StringComparison.Ordinal));
 
-            // Subvolumes of Btrfs share their device and repeat inodes, so path and time count too.
+            // Btrfs subvolumes share a device and reuse inode numbers, so the path and the modification time are included too.
             var created = File.GetLastWriteTimeUtc(_lock.SafeFileHandle).Ticks;
             return line?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [.., "WRITE", _, var inode, _, _]
                 ? $"{File.ReadAllText("/proc/sys/kernel/random/boot_id")} {inode} {_lock.Name} {created}"

@@ -12,7 +12,10 @@ namespace Slipway.Core.Daemon;
 /// <summary>Compares a cluster with its spec as far as Talos' role os:reader and the Roles of <see cref="ReaderAccounts"/> allow.</summary>
 internal static class KeylessCheck
 {
-    /// <summary>Machine configs and helm's release hold keys. The rest needs a command in a pod, or a file of a node.</summary>
+    /// <summary>
+    /// What this check cannot cover. Machine configs and the Helm release contain secret keys, and the rest requires running a command in a
+    /// pod or reading a node's file.
+    /// </summary>
     public const string LeftOut =
         "machine configs, images, Cilium's values and objects, whether policies are in force, the XDP filter, and the validators' RPC";
 

@@ -3,13 +3,13 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Daemon.Effects;
 
-/// <summary>Who leads, as one daemon sees it.</summary>
+/// <summary>The state of the leader election, as one daemon sees it.</summary>
 /// <param name="Me">This daemon's name in the Lease.</param>
-/// <param name="Leader">Null while nobody leads or the Lease cannot be read, and when this daemon only observes.</param>
+/// <param name="Leader">The leader's name. Null if there is no leader, the Lease cannot be read, or this daemon only observes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeaderState(string Me, string? Leader, bool Leads)
 {
-    /// <summary>A daemon on another node that could take over. Only a leader that runs on a node looks for one.</summary>
+    /// <summary>A daemon on another node that could take over. Set only for a leader that runs on a cluster node.</summary>
     public string? Standby { get; init; }
 
     /// <summary>Why the Lease could not be read or written; null when it could.</summary>
@@ -17,8 +17,9 @@ public sealed record LeaderState(string Me, string? Leader, bool Leads)
 }
 
 /// <summary>
-/// Lets one daemon at a time lead, by a Lease. The others take it once they have seen it unchanged for its whole duration. The leader's
-/// term ends after two thirds of that, counted from before its last renewal was sent. So no two machines need agree on the time.
+/// Elects one leading daemon with a Lease. Other daemons take the Lease once they have seen it unchanged for its whole duration. The
+/// leader's term ends after two thirds of that duration, counted from before its last renewal was sent, so the machines' clocks need not
+/// agree.
 /// </summary>
 /// <param name="node">The node that this daemon runs on; null for a machine outside the cluster.</param>
 internal sealed class LeaderElection(string name, string? node, TimeSpan duration, TimeProvider time)
@@ -41,10 +42,12 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
     /// <summary>Null while this daemon must not act.</summary>
     public LeaderTerm? Term => _term is { IsOver: false } term ? term : null;
 
-    /// <summary>Renews the Lease, or takes it if it is free. One call at a time, as with <see cref="ResignAsync"/>.</summary>
+    /// <summary>
+    /// Renews the Lease, or takes it if it is free. Must not run concurrently with itself or with <see cref="ResignAsync"/>.
+    /// </summary>
     public async Task<LeaderState> StepAsync(Func<string, ILeases> leases, CancellationToken cancellationToken)
     {
-        // One call that hangs must leave time for another before the term ends.
+        // Limit each call, so that a hanging call leaves time for another before the term ends.
         using var limit = new CancellationTokenSource(duration / 3, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
@@ -56,7 +59,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
                 return new LeaderState(Me, Me, Leads: true) { Standby = standby };
             }
 
-            // A leader that runs on a node needs to know of a standby before it can have that node rebooted.
+            // Announce this daemon as a standby. A leader that runs on a cluster node needs a standby before that node can be rebooted.
             if (holder != Me && holder?.Contains('@', StringComparison.Ordinal) == true)
             {
                 var standby = leases(StandbyName);
@@ -76,7 +79,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
     }
 
     /// <summary>Releases the Lease. Call this only while no run of this daemon is active.</summary>
-    /// <param name="standsBack">Leaves the Lease to others for one duration.</param>
+    /// <param name="standsBack">True to stay out of the election for one lease duration, so that another daemon can take over.</param>
     public async Task ResignAsync(Func<string, ILeases> leases, bool standsBack)
     {
         if (_term is null)
@@ -158,12 +161,12 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
         private SharedLease? _seen;
         private Moment _since = new(time);
 
-        /// <summary>As of the last reading that found the Lease, as is <see cref="LastDuration"/>.</summary>
+        /// <summary>The holder at the last read in which the Lease existed. <see cref="LastDuration"/> is from the same read.</summary>
         public string? LastHolder { get; set; }
 
         public TimeSpan? LastDuration { get; private set; }
 
-        /// <summary>False until a write was seen: the first reading does not tell how old it is.</summary>
+        /// <summary>False until a change was observed, because the first read does not show how old the Lease is.</summary>
         public bool HasChanged { get; private set; }
 
         public TimeSpan Unchanged { get; private set; }

@@ -1,9 +1,12 @@
 namespace Slipway.Core.Daemon.Effects;
 
-/// <summary>One round of repairs by a leader: each effect needs the term and a saved journal, and spares the own node.</summary>
+/// <summary>
+/// One round of repairs by the leader. Before each effect, it checks that the term has not ended, saves the journal, and refuses to take
+/// down the daemon's own node.
+/// </summary>
 internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns stored, OwnNode own, TimeProvider time) : ILeader, IDisposable
 {
-    /// <summary>An API server restarts when its control plane gets a new config.</summary>
+    /// <summary>Enough attempts to outlast the restart of an API server whose control plane got a new config.</summary>
     private const int MaxAttempts = 30;
 
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(2);
@@ -29,7 +32,7 @@ internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns store
             await SaveAsync(runFolder);
             if (_runs.Add(runFolder))
             {
-                // Not at its end, which a run that is killed never reaches.
+                // Remove old runs at the start of a run, because a killed run never reaches its end.
                 await RemoveOldAsync();
             }
         }
@@ -41,7 +44,7 @@ internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns store
         ThrowIfOver();
     }
 
-    /// <summary>Saves how the round's runs ended. After the term that is left undone, and they count as interrupted.</summary>
+    /// <summary>Saves the results of the round's runs. If the term has ended, nothing is saved and the runs count as interrupted.</summary>
     public async Task FinishAsync()
     {
         foreach (var run in _runs)
@@ -78,7 +81,7 @@ internal sealed class LeaderRound(string name, LeaderTerm term, StoredRuns store
         }
         catch (SlipwayException)
         {
-            // No reason against a repair; the next one tries again.
+            // A failed cleanup must not block a repair. The next run tries again.
         }
     }
 

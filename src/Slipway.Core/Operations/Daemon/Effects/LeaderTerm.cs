@@ -2,7 +2,9 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Daemon.Effects;
 
-/// <summary>The time in which one daemon may act. It ends by itself unless it is extended, and never begins again.</summary>
+/// <summary>
+/// The period in which one daemon may act as the leader. It expires unless it is extended, and cannot restart once it has ended.
+/// </summary>
 internal sealed class LeaderTerm(TimeProvider time) : IDisposable
 {
     private readonly CancellationTokenSource _ended = new(Timeout.InfiniteTimeSpan, time);
@@ -10,7 +12,10 @@ internal sealed class LeaderTerm(TimeProvider time) : IDisposable
 
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Asks the clocks: the timer behind <see cref="Ended"/> is late in a process that was frozen or starved.</summary>
+    /// <summary>
+    /// True if the term has ended. Reads the clocks, because the timer behind <see cref="Ended"/> fires late in a process that was frozen
+    /// or starved of CPU.
+    /// </summary>
     public bool IsOver
     {
         get
@@ -33,6 +38,6 @@ internal sealed class LeaderTerm(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>Ends the term. A run may go on asking it.</summary>
+    /// <summary>Ends the term. A run can still query it afterwards.</summary>
     public void Dispose() => _ended.Cancel();
 }

@@ -17,7 +17,7 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
     /// <summary>The term in which the runs of previous leaders were fetched into the state directory.</summary>
     private LeaderTerm? _fetchedForTerm;
 
-    /// <summary>Leads under a name that outlasts a restart. The name must be kept until this object is disposed.</summary>
+    /// <summary>Creates an instance whose name survives a restart. The caller must not dispose the name before this object.</summary>
     internal Leadership(DaemonName name, IReadOnlyList<string> runsOn, TimeSpan lease, TimeProvider time)
         : this(runsOn, lease, time) => _election = new(name.Text, runsOn is [var node, ..] ? node : null, lease, time);
 
@@ -30,10 +30,10 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
     /// <inheritdoc cref="LeaderElection.Pause"/>
     public TimeSpan Pause => _election.Pause;
 
-    /// <summary>Is cancelled when this daemon must stop acting; null while it does not lead.</summary>
+    /// <summary>A token that is cancelled when this daemon must stop acting; null while it is not the leader.</summary>
     public CancellationToken? Term => _election.Term?.Ended;
 
-    /// <summary>Takes, renews or gives back the Lease. One call at a time.</summary>
+    /// <summary>Takes, renews or releases the Lease. Must not be called concurrently.</summary>
     public async Task StepAsync(ICluster cluster, LeaderWish wish, CancellationToken cancellationToken)
     {
         var handsOver = wish == LeaderWish.HandOver && State.Standby is not null;
@@ -60,14 +60,14 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
             ? $"this daemon does not have the installer archive {Path.GetFileName(archive)}; run 'slipway up' where it is"
             : new OwnNode(spec, runsOn).FindHold(action, State.Standby);
 
-    /// <summary>True if this daemon runs on a node that is not in the spec. It then holds every reboot and upgrade.</summary>
+    /// <summary>True if this daemon runs on a node that is not in the spec. It then performs no reboot or upgrade.</summary>
     public bool IsOnUnknownNode(ClusterSpec spec) => runsOn.Count > 0 && !new OwnNode(spec, runsOn).IsKnown;
 
-    /// <summary>False when another replica would hold the same actions back: the two would hand over in turn for ever.</summary>
+    /// <summary>False if another replica would hold back the same actions, so that the two would hand over to each other forever.</summary>
     public bool CanHandOverHelp(ClusterSpec spec, Plan pending) =>
         new OwnNode(spec, runsOn).IsKnown && pending.Actions.All(action => FindMissingArchive(spec, action) is null);
 
-    /// <summary>Lets <paramref name="repair"/> act while this daemon leads, and keeps its runs in the cluster.</summary>
+    /// <summary>Runs <paramref name="repair"/> if this daemon is the leader, and stores its runs in the cluster.</summary>
     public async Task RunAsync(OperationRunner runner, Func<OperationRunner, Task> repair, CancellationToken cancellationToken)
     {
         await _idle.WaitAsync(cancellationToken);
@@ -124,11 +124,13 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum LeaderWish
 {
-    /// <summary>It only observes, cannot see the cluster, or is stopping.</summary>
+    /// <summary>The daemon does not want to lead, because it only observes, cannot reach the cluster, or is stopping.</summary>
     StayOut,
 
     Lead,
 
-    /// <summary>Only a change of its own node is left. It goes on leading until a daemon elsewhere is ready.</summary>
+    /// <summary>
+    /// Only a change to the daemon's own node is left. The daemon remains the leader until a daemon on another node is ready to take over.
+    /// </summary>
     HandOver,
 }

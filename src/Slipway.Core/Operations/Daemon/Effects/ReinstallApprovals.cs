@@ -5,7 +5,9 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>The operator's side of an install by the daemon. No message names the fingerprint that the daemon has seen.</summary>
+/// <summary>
+/// Lets an operator list and approve the installs that the daemon has planned. No message reveals the fingerprint that the daemon has seen.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet, DaemonSpec daemon, TimeProvider time)
 {
@@ -20,13 +22,13 @@ public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet,
             ? [.. record.Reinstalls.Where(request => !record.Approvals.Any(approval => approval.Allows(request, time.GetUtcNow())))]
             : [];
 
-    /// <exception cref="SlipwayException">Unsafe: no plan waits for this node, with the reason.</exception>
+    /// <exception cref="SlipwayException">Unsafe: no plan for this node is waiting for approval. The message gives the reason.</exception>
     public async Task<ReinstallRequest> FindAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         var record = await records.FindAsync(cancellationToken);
         if (record?.Reinstalls.FirstOrDefault(one => one.Node == node.Name) is { } request)
         {
-            // A daemon that only observes by now does not withdraw its plan.
+            // A daemon that has been switched to the policy 'observe' does not withdraw its plan.
             return daemon.Policy == DaemonPolicy.Manage
                 ? request
                 : throw new SlipwayException(
@@ -48,7 +50,7 @@ public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet,
         };
     }
 
-    /// <param name="fingerprint">As the operator has read it from the console.</param>
+    /// <param name="fingerprint">The fingerprint that the operator read from the machine's console.</param>
     /// <exception cref="SlipwayException">Unsafe: the daemon has seen another fingerprint.</exception>
     public async Task<ReinstallApproval> GiveAsync(ReinstallRequest request, string fingerprint, CancellationToken cancellationToken)
     {
@@ -71,8 +73,10 @@ public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet,
         return approval;
     }
 
-    /// <summary>Returns when a daemon has begun the install.</summary>
-    /// <exception cref="SlipwayException">Unsafe: the plan does not hold any more. TimedOut: no daemon has begun.</exception>
+    /// <summary>Waits until a daemon has started the install.</summary>
+    /// <exception cref="SlipwayException">
+    /// Unsafe: the daemon has withdrawn the plan. TimedOut: no daemon has started the install.
+    /// </exception>
     public async Task AwaitUseAsync(ReinstallApproval given, TimeSpan timeout, CancellationToken cancellationToken)
     {
         await foreach (var _ in time.AttemptsAsync(timeout, s_interval, cancellationToken))

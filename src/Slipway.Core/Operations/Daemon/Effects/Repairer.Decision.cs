@@ -112,7 +112,7 @@ public sealed partial class Repairer
             return record;
         }
 
-        // Learn what is applied even during a pause or the debounce, because manual edits may follow immediately.
+        // Record which parts of the spec are applied even during a pause or the debounce, because manual edits may follow immediately.
         record = _inForce.Learn(record, review.Desired, review.Pending);
         var isActive = record.Spec == checksum && record.Pause is null;
         return isActive ? RepairHistory.Review(record, review.Pending, review.Now) : record;

@@ -86,7 +86,10 @@ public sealed partial class Repairer
         return [.. blank.Select(node => ReinstallPlanner.Plan(check.Desired, node, observed, record, now))];
     }
 
-    /// <summary>The run is limited to this plan, so it cannot wipe a machine that has received a config in the meantime.</summary>
+    /// <summary>
+    /// Creates the proposal for a reinstall. The run is limited to the prepared plan, so it cannot wipe a machine that has received a
+    /// config in the meantime.
+    /// </summary>
     private static Proposal Propose(Reinstall.Prepared reinstall)
     {
         var leaving = new LeavingRun([reinstall.Departure], GoesOn: true);

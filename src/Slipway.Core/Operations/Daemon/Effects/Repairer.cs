@@ -31,7 +31,7 @@ public sealed partial class Repairer(TimeProvider time)
 
     private RunSupervisor? _supervisor;
 
-    /// <summary>Raised on any thread.</summary>
+    /// <summary>Raised when the state changes, on any thread.</summary>
     public event EventHandler? Changed;
 
     public RepairState State { get; private set; } = new();
@@ -39,13 +39,15 @@ public sealed partial class Repairer(TimeProvider time)
     /// <summary>Returns why another daemon must perform an action, or null. Called only for actions that all other rules allow.</summary>
     public Func<PlannedAction, string?> Hold { get; set; } = _ => null;
 
-    /// <summary>False when no other daemon would carry out what <see cref="Hold"/> leaves to it.</summary>
+    /// <summary>False if no other daemon would perform the actions that <see cref="Hold"/> holds back.</summary>
     internal bool CanHandOver { get; set; } = true;
 
     /// <summary>Removes secrets from an error's message before it is kept in the cluster.</summary>
     public Func<string, string> Redact { get; init; } = text => text;
 
-    /// <summary>Updates <see cref="State"/>, and stops a repair whose spec is outdated. Sends no request under <c>observe</c>.</summary>
+    /// <summary>
+    /// Updates <see cref="State"/>, and stops a repair whose spec is outdated. Makes no requests under the policy <c>observe</c>.
+    /// </summary>
     /// <param name="check">The context that gathered <paramref name="seen"/>.</param>
     /// <param name="leads">False for a standby, which writes nothing to the cluster.</param>
     /// <returns>True when <see cref="RepairAsync"/> has something to do.</returns>
@@ -71,7 +73,7 @@ public sealed partial class Repairer(TimeProvider time)
 
     /// <summary>Observes the cluster again and makes the changes that are due. The result is in <see cref="State"/>.</summary>
     /// <param name="runner">A runner with a freshly read spec and ports that stay open until the end. Its approver is replaced.</param>
-    /// <exception cref="OperationCanceledException">Only for <paramref name="cancellationToken"/>.</exception>
+    /// <exception cref="OperationCanceledException">Thrown only if <paramref name="cancellationToken"/> is cancelled.</exception>
     public Task RepairAsync(OperationRunner runner, CancellationToken cancellationToken)
     {
         var policy =
@@ -95,7 +97,9 @@ public sealed partial class Repairer(TimeProvider time)
         }
     }
 
-    /// <summary>Counts a repair that failed before it could plan, as on a full disk. The next try is a minute later.</summary>
+    /// <summary>
+    /// Records a repair that failed before it could plan, for example because the disk is full. The next attempt is a minute later.
+    /// </summary>
     public void CountFailedStart(string message)
     {
         var now = time.GetUtcNow();
@@ -109,7 +113,9 @@ public sealed partial class Repairer(TimeProvider time)
         UpdateState(state => state with { LastRuns = [run, .. state.LastRuns.Take(MaxRuns - 1)] });
     }
 
-    /// <summary>Runs one operation with the runner's approver. Supervises it, shows it in the state, and counts its result.</summary>
+    /// <summary>
+    /// Runs and supervises one operation with the runner's approver, publishes its progress in the state, and records its result.
+    /// </summary>
     private async Task RunAsync(OperationRunner runner, Operation operation, CancellationToken cancellationToken)
     {
         var records = DaemonRecords.For(runner.ReadOnlyContext());
@@ -122,7 +128,7 @@ public sealed partial class Repairer(TimeProvider time)
         {
             await RunSupervisedAsync(runner, operation, supervisor, cancellationToken);
         }
-#pragma warning disable CA1031 // Whatever went wrong, it is counted, and the daemon goes on watching.
+#pragma warning disable CA1031 // Every error is recorded as a failure, and the daemon keeps running.
         catch (Exception error)
 #pragma warning restore CA1031
         {

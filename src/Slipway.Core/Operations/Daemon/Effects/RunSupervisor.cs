@@ -48,8 +48,8 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
     }
 
     /// <summary>
-    /// Polls for a reason to stop. A run can wait for hours until a validator may be stopped, and must not keep the lease from an operator
-    /// for that long.
+    /// Polls for a reason to stop the run. A run can wait for hours until a validator may be stopped, and must not block an operator from
+    /// taking the lease for that long.
     /// </summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
@@ -81,7 +81,7 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
         Stopping.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Finds the action that a run's error counts against; null if the plan had no action left to blame.</summary>
+    /// <summary>Finds the action to which a run's error is attributed; null if the plan has no such action.</summary>
     public FailedAction? FindFailedAction(SlipwayException? error)
     {
         var unfinished = _begun.Except(_done).ToList();

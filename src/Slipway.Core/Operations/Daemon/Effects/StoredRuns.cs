@@ -8,13 +8,13 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>
-/// The daemon's state folder in the cluster: a Secret for each of its last runs, and one for what the folder remembers of nodes. The next
-/// leader goes on from them, and 'slipway rollback' finds them from any machine.
+/// Stores the daemon's state directory in the cluster: one Secret for each recent run, and one for the per-node records. The next leader
+/// resumes from them, and 'slipway rollback' can read them from any machine.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFolder folder, TimeProvider time)
 {
-    /// <summary>Kubernetes takes 1 MiB in a Secret.</summary>
+    /// <summary>Stays below Kubernetes' limit of 1 MiB per Secret.</summary>
     internal const int MaxBytes = 900 * 1024;
 
     private const string Namespace = "kube-system";
@@ -27,29 +27,30 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
 
     private IEnumerable<string> RecordFiles => [folder.UpgradeRecord, folder.ValidatorRecord, folder.ResetRecord];
 
-    /// <summary>Copies the daemon's runs into an operator's state folder. The operator's next run does not continue them.</summary>
-    /// <returns>A sentence for each Secret that cannot be used.</returns>
+    /// <summary>Copies the daemon's runs into an operator's state directory. The operator's next run does not resume them.</summary>
+    /// <returns>A warning for each Secret that cannot be used.</returns>
     public Task<IReadOnlyList<string>> FetchForRollbackAsync(CancellationToken cancellationToken) =>
         FetchAsync(isLeader: false, cancellationToken);
 
-    /// <summary>Gives a new leader all that the former ones knew.</summary>
+    /// <summary>Copies the runs and node records of previous leaders into a new leader's state directory.</summary>
     /// <inheritdoc cref="FetchForRollbackAsync"/>
     internal Task<IReadOnlyList<string>> FetchForLeaderAsync(CancellationToken cancellationToken) =>
         FetchAsync(isLeader: true, cancellationToken);
 
-    /// <summary>Saves what has changed since the last call. One call at a time.</summary>
+    /// <summary>Saves the files that have changed since the last call. Must not be called concurrently.</summary>
     /// <exception cref="SlipwayException">Unsafe: the run is too large.</exception>
     internal async Task SaveAsync(string runFolder, CancellationToken cancellationToken)
     {
         await SaveAsync(Records, ReadFiles(folder.Path, RecordFiles.Where(File.Exists)), cancellationToken);
-        // A snapshot of etcd is too large, and no use inside etcd. Names with a dot are files that are being written.
+        // Skip etcd snapshots, which are too large and useless when stored in etcd itself. Also skip dot files, which are still being
+        // written.
         var files = Directory
             .EnumerateFiles(runFolder, "*", SearchOption.AllDirectories)
             .Where(path => Path.GetFileName(path)[0] != '.' && Path.GetExtension(path) != ".db");
         await SaveAsync(RunPrefix + Path.GetFileName(runFolder).ToLowerInvariant(), ReadFiles(runFolder, files), cancellationToken);
     }
 
-    /// <summary>Keeps as many runs, and as long, as a state folder does for 'slipway rollback'.</summary>
+    /// <summary>Deletes old runs, with the same count and age limits that a state directory uses for 'slipway rollback'.</summary>
     internal async Task RemoveOldAsync(CancellationToken cancellationToken)
     {
         var runs = (await ListAsync(cancellationToken)).FindAll(secret => secret.Id.Name != Records);
@@ -71,7 +72,7 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
             }
             else if (secret.Id.Name == Records)
             {
-                // An operator who shares the daemon's folder may have written a newer one.
+                // Keep a newer local file, which an operator who shares the daemon's state directory may have written.
                 WriteFiles(folder.Path, files.Where(file => File.GetLastWriteTimeUtc(Path.Combine(folder.Path, file.Name)) < file.Written));
             }
             else
@@ -84,7 +85,9 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
         return problems;
     }
 
-    /// <summary>Replaces an earlier copy, and never a run that was made in this folder.</summary>
+    /// <summary>
+    /// Writes a run into the state directory. It replaces an earlier copy, but never a run that was executed from this directory.
+    /// </summary>
     private void CopyRun(string name, List<SealedFile> files)
     {
         var path = Path.Combine(folder.Runs, name);
@@ -100,17 +103,17 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
                 return;
             }
 
-            // Another run that began in the same second.
+            // The existing directory belongs to a different run that started in the same second.
             path += "-daemon";
         }
 
         PrivateFiles.Write(Path.Combine(folder.Path, ".gitignore"), "*\n");
-        // Whole or not there: half of a run would be undone by half.
+        // Write to a temporary directory and rename it, because a partial copy would cause a partial rollback.
         var draft = Path.Combine(folder.Runs, $".{name}");
         PrivateFiles.Guard(path, () =>
         {
             Delete(draft);
-            // A daemon in the cluster has plain secrets, also when the operator's are in SOPS.
+            // Encrypt the configs here, because a daemon in the cluster has unencrypted secrets even if the operator uses SOPS.
             WriteFiles(draft, files.Select(file => SealedConfig.Seal(desired, file)));
             Delete(path);
             Directory.Move(draft, path);
@@ -150,7 +153,7 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
         _saved[name] = files;
     }
 
-    /// <summary>Leaves the effects, how the run ended, and all that a rollback reads.</summary>
+    /// <summary>Drops logs and progress events. Keeps the effects, the run's result, and everything that a rollback reads.</summary>
     private static List<SealedFile> WithoutProgress(List<SealedFile> files) =>
         [
             .. files
@@ -168,7 +171,7 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
     private static bool IsEssential(string line) =>
         JournalReader.TryRead(line) is { Kind: not JournalLineKind.Note } or { Text: JournalReporter.Up or JournalReporter.Finished };
 
-    /// <summary>The oldest run first.</summary>
+    /// <summary>Lists the stored Secrets, with the oldest run first.</summary>
     private async Task<List<Manifest>> ListAsync(CancellationToken cancellationToken) =>
         [
             .. (await cluster.OwnedAsync("v1", "Secret", cancellationToken))

@@ -2,10 +2,12 @@ using Slipway.Core.Verdicts;
 
 namespace Slipway.Core.Diagnosis.Effects;
 
-/// <summary>Makes a status and an error suggest only commands that Slipway would accept.</summary>
+/// <summary>Ensures that a status or an error suggests only commands that Slipway would accept.</summary>
 internal static class CheckedAdvice
 {
-    /// <summary>Like <see cref="ClusterStatus.JudgeAsync"/>, with failing components and with checked advice.</summary>
+    /// <summary>
+    /// Like <see cref="ClusterStatus.JudgeAsync"/>, but also reports failing control plane components and checks the advice.
+    /// </summary>
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, bool checkups, CancellationToken cancellationToken)
     {
         var seen = await ClusterStatus.JudgeAsync(run, checkups, cancellationToken);
@@ -14,7 +16,7 @@ internal static class CheckedAdvice
 
     /// <summary>Checks the advice of an error against the cluster as the failed command has left it.</summary>
     /// <param name="readOnly">A context without facts, for the whole spec.</param>
-    /// <returns>The same error if its advice holds, or if the cluster cannot be observed.</returns>
+    /// <returns>The error with corrected advice, or the same error if its advice is valid or the cluster cannot be observed.</returns>
     public static async Task<SlipwayException> CorrectAsync(
         RunContext readOnly,
         SlipwayException error,
@@ -54,7 +56,9 @@ internal static class CheckedAdvice
         return seen with { UpgradeFindings = [.. components, .. seen.UpgradeFindings], AdviceCheck = new(refusals.Find) };
     }
 
-    /// <summary>No control plane is changed while a component of another one fails.</summary>
+    /// <summary>
+    /// True if the failing component would stop 'up', which changes no control plane while a component on another control plane is failing.
+    /// </summary>
     private static bool StopsUp(ClusterFinding component, ClusterStatus seen)
     {
         var others = seen

@@ -150,7 +150,7 @@ public static class ClusterExaminer
         return line with { IsExplained = verdict.Findings.All(finding => finding.Kind != FindingKind.Pending) };
     }
 
-    /// <summary>Returns a warning, so that the node's own checks decide the exit code.</summary>
+    /// <summary>Reports a missing node as a warning only, so that the node's own checks decide the exit code.</summary>
     private static CheckLine DescribeMissing(NodeCondition condition)
     {
         var verdict = Verdict.Warn($"{condition.Node.Name} is running", condition.Problem!, condition.Fix);
