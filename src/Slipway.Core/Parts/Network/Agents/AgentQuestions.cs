@@ -22,7 +22,7 @@ public static class AgentQuestions
     /// <summary>Metric: flows that Hubble saw.</summary>
     public const string Flows = "hubble_flows_processed_total";
 
-    /// <summary>Metric: what the limits in the agent's programs discarded since the node booted, by <c>usage</c>.</summary>
+    /// <summary>Metric: items that the rate limits in the agent's eBPF programs dropped since the node booted, by <c>usage</c>.</summary>
     internal const string RateLimited = "cilium_bpf_ratelimit_dropped_total";
 
     /// <summary>Metric: events that Hubble lost since the agent started, by <c>source</c>.</summary>
@@ -30,7 +30,7 @@ public static class AgentQuestions
 
     public static IReadOnlyList<string> Status { get; } = ["cilium-dbg", "status", "-o", "json"];
 
-    /// <summary>Only of the node itself: a list of all endpoints has some 50 KB for each pod.</summary>
+    /// <summary>Gets only the host endpoint, because the list of all endpoints takes about 50 KB per pod.</summary>
     public static IReadOnlyList<string> Host { get; } = ["cilium-dbg", "endpoint", "get", "-l", "reserved:host", "-o", "json"];
 
     internal static IReadOnlyList<string> Endpoints { get; } = ["cilium-dbg", "endpoint", "list", "-o", "json"];
@@ -45,12 +45,17 @@ public static class AgentQuestions
 
     public static IReadOnlyList<string> Queues { get; } = ["tc", "qdisc", "show"];
 
-    /// <summary>The newest are last.</summary>
+    /// <summary>Lists the last 100 flows that policies dropped or audited, oldest first.</summary>
     public static IReadOnlyList<string> Refused { get; } =
     ["hubble", "observe", "--type", "policy-verdict", "--verdict", "DROPPED", "--verdict", "AUDIT", "--last", "100", "-o", "jsonpb"];
 
-    /// <summary>Asks Hubble's relay for its nodes. The program hands any scheme but tls:// on to gRPC, which refuses tcp://.</summary>
-    /// <param name="hasTls">The relay then has the chart's name for it, signed by the CA that the agent has for Hubble.</param>
+    /// <summary>
+    /// Builds the command that lists the nodes of Hubble Relay. A plaintext address has no scheme, because the hubble CLI passes every
+    /// scheme except tls:// to gRPC, which rejects tcp://.
+    /// </summary>
+    /// <param name="hasTls">
+    /// True if the relay serves TLS. Its certificate has the server name from the chart and is signed by the agent's Hubble CA.
+    /// </param>
     internal static IReadOnlyList<string> RelayNodes(IPEndPoint relay, bool hasTls)
     {
         const string Authority = "/var/lib/cilium/tls/hubble/client-ca.crt";
@@ -60,7 +65,7 @@ public static class AgentQuestions
         return ["hubble", "list", "nodes", "--server", .. server, "-o", "json"];
     }
 
-    /// <summary>Verdicts on connections from one address, which a flood from others cannot push out of the answer.</summary>
+    /// <summary>Lists the policy verdicts for one source address, so that a flood from other addresses cannot displace them.</summary>
     internal static IReadOnlyList<string> Verdicts(IPAddress source) =>
         ["hubble", "observe", "--type", "policy-verdict", "--from-ip", $"{source}", "--last", "20", "-o", "jsonpb"];
 }

@@ -5,10 +5,12 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>
-/// These are the settings that an agent has started with. An init container copies them from the ConfigMap, one file each, so a later
-/// change does not show there (Cilium: pkg/option/resolver).
+/// The settings that an agent started with. An init container copies them from the ConfigMap into one file each, so later changes to the
+/// ConfigMap do not appear in the files (Cilium: pkg/option/resolver).
 /// </summary>
-/// <param name="Checksums">SHA-256 by the setting's name: a value may be secret, or have several lines.</param>
+/// <param name="Checksums">
+/// The SHA-256 of each value, by setting name. Values are hashed because they may be secret or span several lines.
+/// </param>
 internal sealed record AgentSettings(IReadOnlyDictionary<string, string> Checksums)
 {
     public const string ScriptName = "slipway-settings";
@@ -25,8 +27,8 @@ internal sealed record AgentSettings(IReadOnlyDictionary<string, string> Checksu
     }
 }
 
-/// <summary>These are the settings that an agent would start with now.</summary>
-/// <param name="Overridden">The names that a CiliumNodeConfig sets for some nodes.</param>
+/// <summary>The settings that an agent would get if it restarted now.</summary>
+/// <param name="Overridden">The names of the settings that a CiliumNodeConfig overrides on some nodes.</param>
 internal sealed record WantedSettings(JsonObject Data, IReadOnlyList<string> Overridden)
 {
     public static WantedSettings? Read(JsonObject? configMap, IEnumerable<Manifest> nodeConfigs)
@@ -41,7 +43,7 @@ internal sealed record WantedSettings(JsonObject Data, IReadOnlyList<string> Ove
             .. Data.Select(setting => setting.Key)
                 .Union(agent.Checksums.Keys)
                 .Except(Overridden)
-                // The init container notes here where the settings came from.
+                // The init container uses these keys to record where the settings came from.
                 .Where(name => !name.StartsWith("config-sources", StringComparison.Ordinal))
                 .Where(name => Checksum(name) != agent.Checksums.GetValueOrDefault(name)),
         ];

@@ -3,9 +3,9 @@ using System.ComponentModel;
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>The result of a query.</summary>
-/// <param name="Command">As somebody would type it.</param>
-/// <param name="Value">Null when there was no answer, or none that could be read.</param>
-/// <param name="Problem">Why not.</param>
+/// <param name="Command">The command line, as a user would type it.</param>
+/// <param name="Value">Null if the query failed or its response could not be parsed.</param>
+/// <param name="Problem">The reason why the value is null.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Answer<T>(string Command, T? Value, string? Problem = null)
     where T : class

@@ -5,13 +5,13 @@ using System.Text.Json.Serialization.Metadata;
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>
-/// Reads JSON that a node or a pod wrote as a record. The serializer puts null into any list, whatever its elements are, and the first
-/// reader of the list would end the whole command: a list with a null makes the text unreadable instead.
+/// Deserializes JSON from a node or a pod. JSON with a null in a list is rejected: the serializer accepts null elements in any list, and
+/// the first code to read such an element would crash the command.
 /// </summary>
 internal static class AnswerJson
 {
     /// <param name="type">Its options must respect nullable annotations.</param>
-    /// <returns>Null for a text that is no such record.</returns>
+    /// <returns>Null if the text is not valid JSON for this type.</returns>
     public static T? Read<T>(string text, JsonTypeInfo<T> type)
         where T : class
     {

@@ -8,16 +8,16 @@ namespace Slipway.Core.Evidence.Answers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CiliumAgentStatus
 {
-    /// <summary>Name of a component.</summary>
+    /// <summary>The name of the Hubble component.</summary>
     public const string Hubble = "hubble";
 
-    /// <summary>Name of a component. The agent leaves it out of its status when it is off.</summary>
+    /// <summary>The name of the health check component. The agent omits it from its status when health checks are disabled.</summary>
     public const string HealthChecks = "health checks";
 
-    /// <summary>Cilium, its connection to Kubernetes, Hubble and the health checks between nodes.</summary>
+    /// <summary>The states of Cilium, its connection to Kubernetes, Hubble and the health checks between nodes.</summary>
     public required IReadOnlyList<ComponentState> Components { get; init; }
 
-    /// <summary><c>True</c> when Cilium serves all services.</summary>
+    /// <summary><c>True</c> if Cilium fully replaces kube-proxy.</summary>
     public string? KubeProxyReplacement { get; init; }
 
     public IReadOnlyList<string> Devices { get; init; } = [];
@@ -27,25 +27,25 @@ public sealed record CiliumAgentStatus
     /// <summary><c>DSR</c>, <c>SNAT</c> or <c>Hybrid</c>.</summary>
     public string? NodePortMode { get; init; }
 
-    /// <summary>Null when pods keep their address; else <c>BPF</c> or <c>iptables</c>.</summary>
+    /// <summary>The masquerading mode, <c>BPF</c> or <c>iptables</c>; null if masquerading is disabled.</summary>
     public string? Masquerading { get; init; }
 
-    /// <summary>Between nodes: <c>Native</c> or <c>Tunnel</c>.</summary>
+    /// <summary>The routing mode between nodes: <c>Native</c> or <c>Tunnel</c>.</summary>
     public string? Routing { get; init; }
 
-    /// <summary>Between pods and the NIC: <c>BPF</c> or <c>Legacy</c>.</summary>
+    /// <summary>The routing mode between pods and the NIC: <c>BPF</c> or <c>Legacy</c>.</summary>
     internal string? HostRouting { get; init; }
 
     /// <summary>Null when Hubble is off.</summary>
     internal HubbleBuffer? Buffer { get; init; }
 
-    /// <summary>Devices that the bandwidth manager looks after; empty when it is off.</summary>
+    /// <summary>The devices that the bandwidth manager manages; empty if it is disabled.</summary>
     public IReadOnlyList<string> BandwidthDevices { get; init; } = [];
 
     /// <summary>Names of controllers whose last attempts failed.</summary>
     public IReadOnlyList<string> FailingControllers { get; init; } = [];
 
-    /// <summary>Parts of this answer that are too old to go by.</summary>
+    /// <summary>The sections of the status that the agent marks as stale.</summary>
     public IReadOnlyList<string> Stale { get; init; } = [];
 
     /// <summary>Parses the status; null if the text is not a valid status.</summary>
@@ -70,7 +70,7 @@ public sealed record CiliumAgentStatus
                 Component(HealthChecks, status["cluster"]["ciliumHealth"]),
             ],
             KubeProxyReplacement = services["mode"].Text,
-            // Releases before 1.20 tell the names in a list of their own, too.
+            // Cilium versions before 1.20 also report the device names in a separate list.
             Devices =
             [
                 .. services["deviceList"].Items.Select(device => device["name"].Text).OfType<string>().Union(services["devices"].Texts),
@@ -96,17 +96,17 @@ public sealed record CiliumAgentStatus
     private static ComponentState Component(string name, JsonAnswer state) => new(name, state["state"].Text, state["msg"].Text);
 }
 
-/// <param name="State"><c>Ok</c>, <c>Warning</c>, <c>Failure</c> or <c>Disabled</c>; null when the agent does not tell.</param>
+/// <param name="State"><c>Ok</c>, <c>Warning</c>, <c>Failure</c> or <c>Disabled</c>; null if the agent reports no state.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ComponentState(string Name, string? State, string? Message);
 
-/// <summary>Hubble's ring of the newest flows, of all verdicts.</summary>
-/// <param name="Uptime">Since the agent started.</param>
-/// <param name="IsFull">Each new flow pushes the oldest one out.</param>
-/// <param name="Seen">Flows since the agent started.</param>
+/// <summary>The state of Hubble's ring buffer, which holds the most recent flows regardless of verdict.</summary>
+/// <param name="Uptime">The time since the agent started.</param>
+/// <param name="IsFull">True if each new flow overwrites the oldest flow.</param>
+/// <param name="Seen">The number of flows since the agent started.</param>
 internal sealed partial record HubbleBuffer(TimeSpan Uptime, bool IsFull, long Seen)
 {
-    /// <summary>The agent leaves out a number that is zero.</summary>
+    /// <summary>Parses the status of Hubble's observer. The agent omits numbers that are zero.</summary>
     public static HubbleBuffer? Read(JsonAnswer observer)
     {
         var uptime = GoDuration().Match(observer["uptime"].Text ?? "");
@@ -123,7 +123,7 @@ internal sealed partial record HubbleBuffer(TimeSpan Uptime, bool IsFull, long S
     private static long Part(Match duration, string unit) =>
         duration.Groups[unit] is { Success: true } digits ? long.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : 0;
 
-    /// <summary>Such as <c>26h3m9.96s</c>; fractions of a second are left out.</summary>
+    /// <summary>Matches a Go duration such as <c>26h3m9.96s</c>. Fractions of a second are not captured.</summary>
     [GeneratedRegex(@"^((?<h>[0-9]{1,6})h)?((?<m>[0-9]{1,6})m)?((?<s>[0-9]{1,9})(\.[0-9]+)?s|[0-9.]+[mµn]s)?$")]
     private static partial Regex GoDuration();
 }

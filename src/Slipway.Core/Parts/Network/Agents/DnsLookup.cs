@@ -4,15 +4,15 @@ using System.Net;
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>
-/// This is a DNS server's answer about a name that does not exist, and that no cache has. CoreDNS can deny such a name only when its
-/// upstream resolver answers.
+/// A DNS server's response to a query for a nonexistent, uncached name. CoreDNS can return NXDOMAIN for such a name only if its upstream
+/// resolver responds.
 /// </summary>
 /// <param name="Code">The RCODE of RFC 1035.</param>
 internal sealed record DnsLookup(int Code)
 {
     public const string ScriptName = "slipway-lookup";
 
-    /// <summary>Asks for LABEL.invalid, and prints the answer's first four bytes. Cilium's image has no program for DNS.</summary>
+    /// <summary>Queries LABEL.invalid and prints the first four bytes of the response. Cilium's image has no DNS client.</summary>
     private const string Script = """
         set -o pipefail
         exec 3<>"/dev/udp/$1/$2" && printf '\x51\x1b\1\0\0\1\0\0\0\0\0\0\x10%s\7invalid\0\0\1\0\1' "$3" >&3 &&
@@ -22,7 +22,7 @@ internal sealed record DnsLookup(int Code)
     /// <summary>The code is NOERROR or NXDOMAIN.</summary>
     public bool IsResolved => Code is 0 or 3;
 
-    /// <param name="label">Another number for each lookup.</param>
+    /// <param name="label">A number that differs for each lookup, so that the name is not cached.</param>
     public static IReadOnlyList<string> Command(IPEndPoint server, long label) =>
         ["bash", "-c", Script, ScriptName, $"{server.Address}", $"{server.Port}", $"{label:x16}"];
 

@@ -3,18 +3,18 @@ using System.ComponentModel;
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>
-/// Which policies hold for an endpoint, by <c>cilium-dbg endpoint list -o json</c> or <c>endpoint get</c>. An agent calls itself ready
-/// some seconds before they do.
+/// The policy state of an endpoint, from <c>cilium-dbg endpoint list -o json</c> or <c>endpoint get</c>. An agent reports ready a few
+/// seconds before the policies take effect.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EndpointPolicy
 {
-    /// <summary>The identity of the node itself: processes in the host's network, validators among them.</summary>
+    /// <summary>The reserved identity of the node, which covers all processes in the host network, including validators.</summary>
     private const long Host = 1;
 
     private const string PolicyName = "k8s:io.cilium.k8s.policy.name=";
 
-    /// <summary>By which commands name it.</summary>
+    /// <summary>The endpoint ID that cilium-dbg commands accept.</summary>
     public required long Id { get; init; }
 
     public required long Identity { get; init; }
@@ -23,22 +23,24 @@ public sealed record EndpointPolicy
     public string? State { get; init; }
 
     /// <summary>
-    /// Directions that are judged now: <c>none</c>, <c>ingress</c>, <c>egress</c> or <c>both</c>; in audit mode after <c>audit-</c>.
+    /// The directions in which policies apply: <c>none</c>, <c>ingress</c>, <c>egress</c> or <c>both</c>. Audit mode adds the prefix
+    /// <c>audit-</c>.
     /// </summary>
     public string? Enabled { get; init; }
 
-    /// <summary>Revision of the policies in force.</summary>
+    /// <summary>The realized policy revision.</summary>
     public long? Revision { get; init; }
 
-    /// <summary>Revision of the policies that were asked for.</summary>
+    /// <summary>The desired policy revision.</summary>
     public long? WantedRevision { get; init; }
 
-    /// <summary>Policies that the rules in force come from; empty where the agent does not tell.</summary>
+    /// <summary>The names of the policies that the realized rules derive from; empty if the agent does not report them.</summary>
     public IReadOnlyCollection<string> Policies { get; init; } = [];
 
     /// <summary>
-    /// The node's programs were built from these rules. Until then the old ones hold. A policy for other endpoints raises only the revision
-    /// in force, which is then above the wanted one (Cilium: pkg/endpoint, setPolicyRevision).
+    /// True once the endpoint's eBPF programs reflect the desired rules; until then the previous rules apply. The realized revision can
+    /// exceed the desired one, because a policy for other endpoints raises only the realized revision (Cilium: pkg/endpoint,
+    /// setPolicyRevision).
     /// </summary>
     public bool IsSettled => State == "ready" && Revision >= WantedRevision;
 
@@ -51,7 +53,7 @@ public sealed record EndpointPolicy
 
     public bool JudgesIngress => Enabled is "ingress" or "both" or "audit-ingress" or "audit-both";
 
-    /// <summary>Null for what is no list of endpoints.</summary>
+    /// <summary>Parses a list of endpoints; null if the text is not such a list.</summary>
     public static IReadOnlyList<EndpointPolicy>? Read(string text) =>
         JsonAnswer.Read<IReadOnlyList<EndpointPolicy>>(text, answer =>
             answer.IsList

@@ -3,18 +3,18 @@ using Slipway.Core.Probes;
 
 namespace Slipway.Core.Flows;
 
-/// <summary>A packet that Hubble saw, as far as somebody needs it who asks why a connection fails.</summary>
+/// <summary>A packet that Hubble observed, with the fields needed to diagnose a failing connection.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Flow
 {
     public DateTimeOffset Time { get; init; }
 
-    /// <summary>Name of the node that saw it, without the cluster's name.</summary>
+    /// <summary>The node that observed the packet, without the cluster name prefix.</summary>
     public string Node { get; init; } = "";
 
     public FlowVerdict Verdict { get; init; }
 
-    /// <summary>Cilium's word, such as <c>POLICY_DENIED</c>; empty when it gives none.</summary>
+    /// <summary>Cilium's drop reason, such as <c>POLICY_DENIED</c>; empty if there is none.</summary>
     public string Reason { get; init; } = "";
 
     public FlowEvent Event { get; init; }
@@ -37,21 +37,21 @@ public sealed record Flow
     /// <summary>The name that a pod looked up; null for other packets.</summary>
     public string? DnsName { get; init; }
 
-    /// <summary>A rule of a policy matched. A packet that is refused all the same met a deny rule.</summary>
+    /// <summary>True if a policy rule matched. If the packet was still denied, the rule was a deny rule.</summary>
     public bool Matched { get; init; }
 
-    /// <summary>The policies whose deny rules matched; Cilium names them from 1.17 on.</summary>
+    /// <summary>The policies whose deny rules matched. Cilium 1.17 and later report them.</summary>
     public IReadOnlyList<string> DeniedBy { get; init; } = [];
 
     public bool IsPolicy =>
         Verdict == FlowVerdict.Audit || Event is FlowEvent.PolicyVerdict or FlowEvent.Name || Reason is "POLICY_DENIED" or "POLICY_DENY";
 
-    /// <summary>Sent by a pod that Slipway placed to try what policies refuse.</summary>
+    /// <summary>True if the packet comes from a probe pod that Slipway created to test the network policies.</summary>
     public bool IsProbe => Source.Pod?.StartsWith(ProbeMarks.Prefix, StringComparison.Ordinal) == true;
 
     /// <summary>
-    /// Packets that nobody misses. IPv6 looks for a router on every link, and Cilium refuses it while its IPv6 is off. Switches send frames
-    /// that are no IP at all, such as spanning tree's.
+    /// True for harmless drops: IPv6 router solicitations, which Cilium drops while IPv6 is disabled, and non-IP frames from switches, such
+    /// as spanning tree frames.
     /// </summary>
     public bool IsNoise => Reason == "UNSUPPORTED_L2_PROTOCOL" || (Reason == "UNSUPPORTED_L3_PROTOCOL" && (Protocol is "ICMPv6" or ""));
 }
@@ -69,7 +69,7 @@ public sealed record FlowPeer
     /// <summary>Cilium's reserved identity, such as <c>world</c>, <c>host</c> or <c>remote-node</c>; null for a pod.</summary>
     public string? Entity { get; init; }
 
-    /// <summary>DNS names by which pods know the address.</summary>
+    /// <summary>The DNS names that pods resolved to this address.</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 }
 
@@ -81,12 +81,12 @@ public enum FlowVerdict
     Forwarded,
     Dropped,
 
-    /// <summary>Forwarded, because policies only count: it would have been dropped.</summary>
+    /// <summary>Forwarded only because of audit mode; an enforced policy would have dropped the packet.</summary>
     Audit,
 }
 
 /// <summary>
-/// The event that made Hubble report a packet. A refused packet is often reported twice: by the policy's verdict and as a drop.
+/// The event that made Hubble report a packet. A denied packet is often reported twice: as a policy verdict and as a drop.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum FlowEvent
@@ -95,6 +95,6 @@ public enum FlowEvent
     Drop,
     PolicyVerdict,
 
-    /// <summary>By the DNS proxy.</summary>
+    /// <summary>An event from the DNS proxy.</summary>
     Name,
 }

@@ -5,17 +5,17 @@ using Slipway.Core.Evidence.Answers;
 namespace Slipway.Core.Flows;
 
 /// <summary>
-/// Reads what <c>hubble observe -o jsonpb</c> prints, a JSON object a line. Fields that are missing or strange are left out.
+/// Parses the output of <c>hubble observe -o jsonpb</c>, which has one JSON object per line. Missing or malformed fields are ignored.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FlowReader
 {
-    /// <summary>A flow has 2 KB; much longer input is not a flow.</summary>
+    /// <summary>A flow takes about 2 KB, so a much longer line is not a flow.</summary>
     private const int LongestLine = 256 * 1024;
 
     private const int MaxNames = 8;
 
-    /// <summary>Null for an answer that holds something else than flows.</summary>
+    /// <summary>Parses the output; null if it has unparsable lines and no flows.</summary>
     public static FlowLog? ReadAnswer(string text)
     {
         var log = Read(text);
@@ -47,7 +47,7 @@ public static class FlowReader
         return new FlowLog(flows, lost, damaged);
     }
 
-    /// <summary>Null for what is none of Hubble's lines. Its older form has no envelope around a flow.</summary>
+    /// <summary>Parses one line; null if it is not Hubble output. Hubble's older format has no envelope around a flow.</summary>
     private static Line? ReadLine(JsonAnswer line) =>
         line["flow"].IsObject ? new Line(Read(line["flow"], line["node_name"].Text), 0)
         : line["verdict"].Text is not null ? new Line(Read(line, null), 0)
@@ -112,7 +112,7 @@ public static class FlowReader
             Address = address.Text ?? "",
             Namespace = peer["namespace"].Text,
             Pod = pod,
-            // A control plane is both remote-node and kube-apiserver: what it is matters more than what it runs.
+            // A control plane has both identities, remote-node and kube-apiserver. Prefer the identity of the node.
             Entity = pod is not null ? null : entities.Find(entity => entity != "kube-apiserver") ?? entities.FirstOrDefault(),
             Names = [.. names.Texts.Take(MaxNames)],
         };
@@ -123,11 +123,11 @@ public static class FlowReader
     private static string? PolicyName(JsonAnswer policy) =>
         policy["namespace"].Text is { Length: > 0 } ns ? $"{ns}/{policy["name"].Text}" : policy["name"].Text;
 
-    /// <param name="Flow">Null for a line about something else.</param>
+    /// <param name="Flow">Null for a line that reports lost events or a node's status.</param>
     private sealed record Line(Flow? Flow, long Lost);
 }
 
-/// <param name="Lost">Events that Hubble could not keep: the flows are not complete.</param>
-/// <param name="DamagedLines">Lines that are no flow.</param>
+/// <param name="Lost">The number of events that Hubble lost. If it is above zero, the list of flows is incomplete.</param>
+/// <param name="DamagedLines">The number of lines that could not be parsed.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FlowLog(IReadOnlyList<Flow> Flows, long Lost, int DamagedLines);

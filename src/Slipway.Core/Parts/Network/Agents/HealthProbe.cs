@@ -4,15 +4,15 @@ using System.Globalization;
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>Whether an agent reaches another node and the health endpoint on it: <c>cilium-health status -o json</c>.</summary>
-/// <param name="Node">Without the cluster's name before it.</param>
-/// <param name="Problem">The error of the first address that does not answer; null when all do.</param>
+/// <param name="Node">The node name, without the cluster name prefix.</param>
+/// <param name="Problem">The error for the first unreachable address; null if all addresses respond.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HealthProbe(string Node, string? Problem)
 {
     /// <summary>True if no probe has failed, but the agent has not probed all of the node's addresses yet.</summary>
     internal bool IsPending { get; private init; }
 
-    /// <summary>When the round of probes began, in whole seconds of the node's clock; null when the report does not say.</summary>
+    /// <summary>The start of the probe round by the node's clock, in whole seconds; null if the report has no timestamp.</summary>
     internal DateTimeOffset? Began { get; init; }
 
     /// <summary>Parses the output of cilium-health; null if it is invalid. The list is empty during an agent's first minute.</summary>
@@ -50,8 +50,8 @@ public sealed record HealthProbe(string Node, string? Problem)
     }
 
     /// <summary>
-    /// Selects the results that count for one address. Talos' firewall admits five pings a second from all senders together, so a lost
-    /// ping means nothing when the same address answered by HTTP.
+    /// Selects the relevant results for one address. Talos' firewall allows five pings per second from all senders together, so a lost ping
+    /// is ignored if the same address responded over HTTP.
     /// </summary>
     private static JsonAnswer[] SelectPaths(JsonAnswer address) =>
         address["http"]["latency"].Number > 0

@@ -9,12 +9,12 @@ namespace Slipway.Core.Evidence.Answers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record IptablesRule(string Table, string Chain, string? Target, string? Comment)
 {
-    /// <summary>Whether some tables were left out, because an older kernel interface holds them.</summary>
+    /// <summary>True if the output of iptables-save warns that it omits iptables-legacy tables.</summary>
     public static bool HidesLegacyTables(string text) =>
         text.Contains("iptables-legacy tables present", StringComparison.Ordinal)
         || text.Contains("ip6tables-legacy tables present", StringComparison.Ordinal);
 
-    /// <summary>Null for what did not come from iptables-save. No text at all is what it says of a kernel without tables.</summary>
+    /// <summary>Parses the output of iptables-save; null for any other text. Empty output means that the kernel has no tables.</summary>
     public static IReadOnlyList<IptablesRule>? Read(string text)
     {
         var rules = new List<IptablesRule>();
@@ -35,7 +35,7 @@ public sealed partial record IptablesRule(string Table, string Chain, string? Ta
             }
             else if (line[0] != ':')
             {
-                // With -c, counters stand before the rule.
+                // With -c, each rule is prefixed with its counters.
                 if (Rule().Match(line) is not { Success: true } rule)
                 {
                     return null;
@@ -46,7 +46,7 @@ public sealed partial record IptablesRule(string Table, string Chain, string? Ta
                     new IptablesRule(
                         table,
                         rule.Groups["chain"].Value,
-                        // A comment may hold anything, also what looks like an option.
+                        // Remove comments first, because a comment may contain text that looks like an option.
                         Jump().Match(Comments().Replace(options, ""))
                             is { Success: true } jump
                             ? jump.Groups[1].Value
@@ -57,7 +57,7 @@ public sealed partial record IptablesRule(string Table, string Chain, string? Ta
             }
         }
 
-        // A table without its end was cut off, and what follows is unknown.
+        // A table without COMMIT means that the output was truncated.
         return table is null ? rules : null;
     }
 

@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>
-/// JSON of a program that may have another version than expected: a field that is missing, or of another kind, is null and never an
-/// exception.
+/// Reads JSON leniently, because the program that wrote it may have an unexpected version. A field that is missing or has another type
+/// reads as null instead of throwing.
 /// </summary>
 internal readonly struct JsonAnswer
 {
@@ -36,10 +36,10 @@ internal readonly struct JsonAnswer
         }
     }
 
-    /// <summary>The whole text, for a field that holds a document of its own.</summary>
+    /// <summary>The untruncated string value, for a field that contains a nested document.</summary>
     public string Document => _element.ValueKind == JsonValueKind.String ? _element.GetString()! : "";
 
-    /// <summary>Protobuf's JSON writes large numbers as text.</summary>
+    /// <summary>The integer value. Also accepts a string, because Protobuf's JSON format writes large numbers as strings.</summary>
     public long? Number =>
         _element.ValueKind switch
         {
@@ -66,7 +66,7 @@ internal readonly struct JsonAnswer
     public IEnumerable<string> Names =>
         _element.ValueKind == JsonValueKind.Object ? _element.EnumerateObject().Select(item => item.Name) : [];
 
-    /// <summary>Null when the text is no JSON, or <paramref name="read"/> does not know it.</summary>
+    /// <summary>Parses the text; null if it is not JSON or if <paramref name="read"/> does not recognize it.</summary>
     public static T? Read<T>(string text, Func<JsonAnswer, T?> read)
         where T : class
     {
@@ -77,7 +77,7 @@ internal readonly struct JsonAnswer
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            // The latter for half a surrogate pair in a text.
+            // InvalidOperationException is thrown for a string with an unpaired surrogate.
             return null;
         }
     }

@@ -1,12 +1,12 @@
 namespace Slipway.Core.Evidence.Answers;
 
-/// <summary>These are the policies that an agent has accepted, by <c>cilium-dbg policy get -o json</c>.</summary>
-/// <param name="Revision">It grows with each change. An endpoint with a lower one may still have older rules.</param>
+/// <summary>The policies that an agent has loaded, from <c>cilium-dbg policy get -o json</c>.</summary>
+/// <param name="Revision">Increases with each change. An endpoint with a lower revision may still have older rules.</param>
 internal sealed record LoadedPolicies(long Revision, IReadOnlySet<PolicyVersion> Versions)
 {
     private const string Origin = "io.cilium.k8s.policy.";
 
-    /// <returns>Null for any other text.</returns>
+    /// <returns>Null if the text is not the output of that command.</returns>
     public static LoadedPolicies? Read(string text) =>
         JsonAnswer.Read(text, answer =>
             JsonAnswer.Read(answer["policy"].Document, rules =>
@@ -16,7 +16,9 @@ internal sealed record LoadedPolicies(long Revision, IReadOnlySet<PolicyVersion>
             )
         );
 
-    /// <summary>Reads only a rule's labels: its other fields differ between releases of Cilium, and so does the name of this one.</summary>
+    /// <summary>
+    /// Reads only a rule's labels, because its other fields differ between Cilium versions. So does the capitalization of the labels field.
+    /// </summary>
     private static PolicyVersion ReadVersion(JsonAnswer rule)
     {
         var labels = rule["labels"].Items.Concat(rule["Labels"].Items).ToLookup(label => label["key"].Text, label => label["value"].Text);
@@ -27,7 +29,7 @@ internal sealed record LoadedPolicies(long Revision, IReadOnlySet<PolicyVersion>
     }
 }
 
-/// <summary>This names one write of a policy.</summary>
+/// <summary>Identifies one version of a network policy.</summary>
 /// <param name="Stamp">Empty for a policy without the label.</param>
 internal sealed record PolicyVersion(ManifestId Id, string Uid, string Stamp)
 {

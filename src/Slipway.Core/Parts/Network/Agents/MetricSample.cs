@@ -8,12 +8,14 @@ namespace Slipway.Core.Evidence.Answers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record MetricSample(string Name, IReadOnlyDictionary<string, string> Labels, double Value)
 {
-    /// <summary>Limit on samples of those that are asked for; an agent has some thousand others.</summary>
+    /// <summary>
+    /// The maximum number of samples to keep. It counts only the requested metrics; an agent exports thousands of others.
+    /// </summary>
     private const int Max = 10_000;
 
     public string? Label(string name) => Labels.GetValueOrDefault(name);
 
-    /// <summary>Null for what holds no line in that format.</summary>
+    /// <summary>Parses the requested metrics; null if the text is not in Prometheus' text format.</summary>
     /// <param name="names">Metrics that are wanted; others are skipped.</param>
     public static IReadOnlyList<MetricSample>? Read(string text, params IReadOnlyCollection<string> names)
     {
@@ -49,7 +51,7 @@ public sealed partial record MetricSample(string Name, IReadOnlyDictionary<strin
         return isMetrics ? samples : null;
     }
 
-    /// <param name="rest">Labels, value, and perhaps a time or an exemplar.</param>
+    /// <param name="rest">The text after the metric name: labels, value, and an optional timestamp or exemplar.</param>
     private static MetricSample? Read(string name, ReadOnlySpan<char> rest)
     {
         var labels = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -82,7 +84,7 @@ public sealed partial record MetricSample(string Name, IReadOnlyDictionary<strin
             _ => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? value : null,
         };
 
-    /// <summary>Quoted values may hold every character that otherwise means something. Atomic groups keep the time linear.</summary>
+    /// <summary>Matches a label list, whose quoted values may contain any delimiter. Atomic groups keep the matching time linear.</summary>
     [GeneratedRegex("""^\{(?>\s*)(?>(?!\})(?>(?<name>.*?)=")(?<value>(?>[^"\\]+|\\.)*)"[ ,]*)*\}""", RegexOptions.CultureInvariant)]
     private static partial Regex LabelList();
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Probes;
 
-/// <summary>Recognizes the objects of probes among those of a cluster.</summary>
+/// <summary>Identifies the Kubernetes objects that belong to Slipway's network probes.</summary>
 internal static class ProbeMarks
 {
     public const string Label = "slipway.dev/probe";
@@ -11,25 +11,31 @@ internal static class ProbeMarks
     /// <summary>Prefix of the names of pods, Services and namespaces.</summary>
     public const string Prefix = "slipway-probe-";
 
-    /// <summary>After that the node ends a pod that nobody removed.</summary>
+    /// <summary>The maximum lifetime of a probe pod. The node then terminates the pod, even if Slipway did not delete it.</summary>
     public const int LongestSeconds = 600;
 
-    /// <summary>Matches label and name: anyone could set the label alone to make us delete an object that they may not.</summary>
+    /// <summary>
+    /// True if the object has both the probe label and the name prefix. If the label sufficed, a user could add it to make Slipway delete
+    /// an object that the user is not allowed to delete.
+    /// </summary>
     public static bool IsOfProbes(JsonObject live) =>
         live["metadata"]?["labels"]?[Label] is not null && Name(live)?.StartsWith(Prefix, StringComparison.Ordinal) == true;
 
-    /// <summary>Whether the nodes have ended what was created then. All times are the API server's, so no clock has to agree.</summary>
+    /// <summary>
+    /// True if the object has exceeded the maximum lifetime. The current time is the creation time of <paramref name="now"/>, so both times
+    /// come from the API server and clock skew does not matter.
+    /// </summary>
     public static bool IsOver(JsonObject live, JsonObject now) => CreatedAt(now) is { } present && IsOver(live, present);
 
     /// <summary>
-    /// The same for somebody who creates nothing, and so does not learn the API server's time. A clock that is minutes ahead may end a
-    /// measurement, which can be repeated.
+    /// True for an expired probe object that is not being deleted yet. Uses the local time, for callers that create no object and so cannot
+    /// learn the API server's time. A clock that is minutes ahead may abort a running probe, which can be repeated.
     /// </summary>
     public static bool IsLeftOver(JsonObject live, DateTimeOffset now) => IsOfProbes(live) && !IsEnding(live) && IsOver(live, now);
 
     public static bool IsEnding(JsonObject live) => live["metadata"]?["deletionTimestamp"] is not null;
 
-    /// <summary>Of two runs that start at once, one is the first.</summary>
+    /// <summary>Orders objects by creation time and then by name, which breaks the tie between runs that start simultaneously.</summary>
     public static bool IsBefore(JsonObject live, JsonObject other) =>
         (CreatedAt(live), Name(live)).CompareTo((CreatedAt(other), Name(other))) < 0;
 

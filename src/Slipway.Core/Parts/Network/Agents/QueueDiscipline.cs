@@ -3,18 +3,17 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Evidence.Answers;
 
-/// <summary>How a device queues what it sends, a line of <c>tc qdisc show</c>.</summary>
+/// <summary>A queueing discipline (qdisc) of a device, parsed from a line of <c>tc qdisc show</c>.</summary>
 /// <param name="Kind"><c>fq</c>, <c>mq</c>, <c>pfifo_fast</c> …</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record QueueDiscipline(string Kind, string Device)
 {
-    /// <summary>Holds others, one for each queue of the NIC, and queues nothing itself.</summary>
+    /// <summary>True for a qdisc that only holds a child qdisc for each NIC queue and queues no packets itself.</summary>
     public bool IsParent => Kind is "mq" or "mqprio";
 
-    /// <summary>For packets that come in.</summary>
     public bool IsIngress => Kind is "clsact" or "ingress";
 
-    /// <summary>Null for what did not come from tc.</summary>
+    /// <summary>Parses the output of tc; null if it lists no qdisc.</summary>
     public static IReadOnlyList<QueueDiscipline>? Read(string text)
     {
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)

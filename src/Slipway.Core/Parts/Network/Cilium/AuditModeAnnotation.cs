@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// Restarts the Cilium agents when the audit mode changes. Agents read the mode only when they start, and the chart restarts them only
-/// with rollOutCiliumPods. Without that value, a pod annotation that counts the changes of mode changes the pod template instead. The
-/// annotation is part of the same helm revision as the mode, so neither an interrupted run nor a rollback can separate the two.
+/// Restarts the Cilium agents when the audit mode changes. Agents read the mode only at startup, and the chart restarts them only if
+/// rollOutCiliumPods is set. Otherwise, a pod annotation that counts the mode changes triggers the rollout. The annotation is part of the
+/// same helm revision as the mode, so neither an interrupted run nor a rollback can separate the two.
 /// </summary>
 internal static class AuditModeAnnotation
 {

@@ -4,12 +4,12 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// The defaults of Cilium's chart, for the values that keys of the spec decide and those that shape the pod network. They are the same
-/// from 1.16 to 1.20 (Cilium: install/kubernetes/cilium/values.yaml; where it has none, the agent's default for that setting).
+/// The Cilium chart's defaults for the values that the spec controls and the values that define the pod network. They are the same from
+/// 1.16 to 1.20 (Cilium: install/kubernetes/cilium/values.yaml, or the agent's default where that file has none).
 /// </summary>
 internal static class ChartDefaults
 {
-    /// <summary>By the value's path: its key in the ConfigMap cilium-config, and its default.</summary>
+    /// <summary>Maps the path of a helm value to its key in the ConfigMap cilium-config and to its default.</summary>
     private static readonly Dictionary<string, (string Setting, JsonNode Value)> s_all = new(StringComparer.Ordinal)
     {
         ["cluster/name"] = ("cluster-name", "default"),
@@ -39,7 +39,7 @@ internal static class ChartDefaults
         ["hubble/enabled"] = ("enable-hubble", true),
     };
 
-    /// <summary>Further settings that shape the pod network. They are off, or the agent chooses, until somebody sets them.</summary>
+    /// <summary>Further settings that affect the pod network. By default they are disabled or chosen by the agent.</summary>
     private static readonly Dictionary<string, string> s_optional = new(StringComparer.Ordinal)
     {
         ["underlayProtocol"] = "underlay-protocol",
@@ -50,13 +50,13 @@ internal static class ChartDefaults
         ["bpf/vlanBypass"] = "vlan-bpf-bypass",
     };
 
-    /// <summary>The key of cilium-config that a value sets; null where Slipway does not know it.</summary>
+    /// <summary>Returns the cilium-config key that a helm value sets; null if Slipway does not know the key.</summary>
     public static string? Setting(string path) =>
         s_all.TryGetValue(path, out var known) ? known.Setting : s_optional.GetValueOrDefault(path);
 
     public static bool Knows(string path) => s_all.ContainsKey(path);
 
-    /// <summary>The value that the agents work with, as in cilium-config. An entry of extraConfig wins over the value.</summary>
+    /// <summary>Returns the effective value, formatted as in cilium-config. An entry in extraConfig overrides the helm value.</summary>
     public static string InForce(JsonObject values, string path)
     {
         var text = Format(new ValueReader(values).Node(path));
@@ -68,8 +68,8 @@ internal static class ChartDefaults
     public static bool IsOn(JsonObject values, string path) => InForce(values, path) == "true";
 
     /// <summary>
-    /// A copy of <paramref name="values"/> with the chart's default wherever only <paramref name="other"/> has a value, and in the place
-    /// of "" and null, by which the chart's own values.yaml says "the default".
+    /// Returns a copy of <paramref name="values"/> with the chart's default filled in wherever only <paramref name="other"/> has a value.
+    /// Also replaces "" and null, which mean "use the default" in the chart's values.yaml.
     /// </summary>
     public static JsonObject Complete(JsonObject values, JsonObject other)
     {
@@ -82,7 +82,7 @@ internal static class ChartDefaults
         return copy;
     }
 
-    /// <summary>A copy of the values that agrees with the data of cilium-config, wherever the default is known.</summary>
+    /// <summary>Returns a copy of the values that is updated to match cilium-config, for all values with a known default.</summary>
     public static JsonObject Correct(JsonObject values, JsonObject settings)
     {
         var copy = values.DeepClone().AsObject();
@@ -109,7 +109,10 @@ internal static class ChartDefaults
         return copy;
     }
 
-    /// <summary>Clusters that began with Cilium 1.8 or 1.9 keep NAT in eBPF (the chart's cilium-configmap.yaml).</summary>
+    /// <summary>
+    /// Returns the default of a value. With upgradeCompatibility 1.8 or 1.9, eBPF masquerading is on by default (the chart's
+    /// cilium-configmap.yaml).
+    /// </summary>
     private static JsonNode Default(JsonObject values, string path) =>
         path == "bpf/masquerade" && $"{values["upgradeCompatibility"]}".TrimStart('v').Split('.') is ["1", "8" or "9", ..]
             ? JsonValue.Create(true)

@@ -3,11 +3,14 @@ namespace Slipway.Core.Cilium;
 /// <summary>The links that Cilium attaches its programs to.</summary>
 internal static class CiliumDevices
 {
-    /// <summary>False only for a link that the value 'devices' leaves out.</summary>
+    /// <summary>True unless the helm value 'devices' excludes the link.</summary>
     public static bool MayManage(this ValueReader values, string link) =>
         values.Flag("forceDeviceDetection") || Selects(values.Words("devices"), link);
 
-    /// <summary>The first pattern that fits decides: <c>+</c> ends a prefix, <c>!</c> excludes (Cilium: pkg/datapath/tables).</summary>
+    /// <summary>
+    /// True if the patterns select the link. The first matching pattern decides; a trailing <c>+</c> is a wildcard, and a leading <c>!</c>
+    /// excludes (Cilium: pkg/datapath/tables).
+    /// </summary>
     public static bool Selects(IEnumerable<string> patterns, string name)
     {
         if (patterns.FirstOrDefault(pattern => Matches(pattern.TrimStart('!'), name)) is { } match)

@@ -12,7 +12,7 @@ public static class CiliumPlanner
     /// <summary>The command that restarts all agents, so that they read their settings again.</summary>
     public const string RestartAgents = "kubectl -n kube-system rollout restart ds/cilium";
 
-    /// <summary>helm's name of the release, and the namespace that Talos exempts from pod security.</summary>
+    /// <summary>The name of the helm release. Its namespace, kube-system, is exempt from Pod Security admission on Talos.</summary>
     public const string Release = "cilium";
 
     public const string ReleaseNamespace = "kube-system";
@@ -200,8 +200,8 @@ public static class CiliumPlanner
     }
 
     /// <summary>
-    /// The changes that are a reason to restart agents. Two values that earlier releases did not set are deferred until such a change:
-    /// turning traces off, and Hubble's DNS domain.
+    /// Returns the value changes that justify restarting the agents. Two values that earlier Slipway releases did not set are deferred
+    /// until the next such change: disabling trace events, and Hubble's DNS domain.
     /// </summary>
     internal static IEnumerable<ConfigChange> FindValueChanges(JsonObject running, JsonObject wanted) =>
         Compare(HubbleDomain.AddIfMissing(running, wanted), wanted)
@@ -254,7 +254,7 @@ public static class CiliumPlanner
             return $"without rollOutCiliumPods, agents may keep their old settings until they restart: {RestartAgents}";
         }
 
-        // Measured: gaps of 4 to 19 s in four restarts. The agent's proxy answers for pods that have rules on names.
+        // Measured: DNS outages of 4 to 19 s in four restarts. Pods with DNS-based policy rules resolve names through the agent's proxy.
         var order = desired.CiliumValues["updateStrategy"]?["rollingUpdate"]?["maxUnavailable"]?.ToString() == "1" ? ", one at a time" : "";
         return $"each node's agent restarts{order}"
             + (keepsConnections ? ": connections stay open, but Jupiter pods on that node lose DNS for up to 20 s" : "");
@@ -279,10 +279,10 @@ public static class CiliumPlanner
         }
     }
 
-    /// <summary>Whether policies begin to drop packets with these values.</summary>
+    /// <summary>True if the change of values turns audit mode off, so that network policies start to drop packets.</summary>
     internal static bool EndsAudit(JsonObject before, JsonObject after) => IsAudit(before) && !IsAudit(after);
 
-    /// <summary>Whether violations of policies are counted and let through with these values.</summary>
+    /// <summary>True if the values enable audit mode, in which policy violations are reported but not dropped.</summary>
     internal static bool IsAudit(JsonObject values) => new ValueReader(values).Flag("policyAuditMode");
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)

@@ -3,16 +3,18 @@ using Slipway.Core.Doctor;
 namespace Slipway.Core.Cilium;
 
 /// <summary>Describes the XDP program that Cilium attaches to each of its devices for acceleration.</summary>
-/// <param name="Key">The key of the spec that asks for it.</param>
-/// <param name="IsRequired">One failed attach ends the agent. Only best-effort forgives it (Cilium: pkg/datapath/loader).</param>
-/// <param name="Devices">The patterns that name devices.</param>
-/// <param name="DetectsDevices">Cilium also takes links that no pattern names.</param>
+/// <param name="Key">The spec key that enables the acceleration.</param>
+/// <param name="IsRequired">
+/// True if the agent exits when an attach fails. Only the best-effort mode tolerates that (Cilium: pkg/datapath/loader).
+/// </param>
+/// <param name="Devices">The patterns that select the devices.</param>
+/// <param name="DetectsDevices">True if Cilium also auto-detects devices that match no pattern.</param>
 internal sealed record CiliumXdp(string Key, bool IsRequired, XdpProgram Program, IReadOnlyList<string> Devices, bool DetectsDevices)
 {
-    /// <summary>The first of these values wins.</summary>
+    /// <summary>The helm values that set the acceleration mode, in order of precedence.</summary>
     private static readonly string[] s_values = ["extraConfig/bpf-lb-acceleration", "loadBalancer/acceleration"];
 
-    /// <summary>Reads the spec's keys and the user's values. Returns null when Cilium attaches nothing to a driver.</summary>
+    /// <summary>Reads the XDP settings from the spec and the user's helm values. Returns null if XDP acceleration is disabled.</summary>
     public static CiliumXdp? Find(CiliumSpec cilium)
     {
         var values = new ValueReader(UserValues.Read(cilium, "", []).Values);

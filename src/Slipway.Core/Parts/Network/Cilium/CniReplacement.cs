@@ -3,8 +3,8 @@ using Slipway.Core.Configs;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// Plans the first installation of Cilium in a cluster that already has, or had, a pod network. Cilium comes before any reboot, because
-/// from Talos 1.14 on a node loses its CNI config at boot (runtime/v1alpha2/etc_overlay.go). Each node then reboots once, which removes
+/// Plans the first installation of Cilium in a cluster that has, or had, another CNI. Cilium is installed before any reboot, because with
+/// Talos 1.14 and later a node loses its CNI config at boot (runtime/v1alpha2/etc_overlay.go). Each node then reboots once, which removes
 /// the rules of flannel and kube-proxy and recreates its pods on Cilium's network.
 /// </summary>
 internal static class CniReplacement
@@ -29,8 +29,11 @@ internal static class CniReplacement
     /// <summary>True if flannel has run on the node since it booted.</summary>
     public static bool HasFlannelLink(IEnumerable<LinkObservation> links) => links.Any(link => link.Name is "flannel.1" or "flannel-v6.1");
 
-    /// <summary>Plans Cilium ahead of the nodes' changes. If nothing reboots, Cilium waits for their new configs instead.</summary>
-    /// <param name="planLaterReboots">Plans the phases between this one and the usual installation.</param>
+    /// <summary>
+    /// Plans to install Cilium before the nodes are changed. If no node reboots, this plans nothing, and Cilium is installed after the
+    /// nodes have their new configs.
+    /// </summary>
+    /// <param name="planLaterReboots">Plans the phases that run between this phase and the regular installation of Cilium.</param>
     public static IReadOnlyList<PlannedAction> PlanInstall(
         DesiredState desired,
         ObservedState observed,
@@ -73,7 +76,10 @@ internal static class CniReplacement
     public static bool IsMarked(NodeSpec node, NodeObservation seen, ClusterObservation cluster) =>
         cluster.NodeFor(node) is { OldNetworkBoot: { } marked } registered && marked == (seen.BootId ?? registered.BootId);
 
-    /// <summary>True if the installation of Cilium leaves the node with old rules. The operator may have deleted flannel already.</summary>
+    /// <summary>
+    /// True if the node will keep the previous CNI's rules after Cilium is installed. Also checks the node's links, because the operator
+    /// may have deleted flannel already.
+    /// </summary>
     public static bool NeedsMark(DesiredState desired, NodeObservation? seen, ObservedState observed) =>
         IsFirstInstall(observed.Cluster) && (FindReplaced(desired, observed.Cluster).Count > 0 || HasFlannelLink(seen?.Links ?? []));
 

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// How much Cilium reports to Hubble. With the host firewall on, it would report every packet that a validator sends: 2,400 ns for each, on
-/// the validator's own CPUs, and an agent that is always busy with reading them.
+/// The helm values that limit the events that Cilium sends to Hubble. With the host firewall on, Cilium would report every packet that a
+/// validator sends. That costs 2,400 ns per packet on the validator's CPUs and keeps the agent constantly busy.
 /// </summary>
 internal static class EventValues
 {
@@ -14,10 +14,10 @@ internal static class EventValues
 
     private const string RateLimit = "bpf/events/default/rateLimit";
 
-    /// <summary>Events a second on one node; measured: the agent is nearly idle in a flood.</summary>
+    /// <summary>The rate limit in events per second per node. Measured: at this rate, the agent is nearly idle during a flood.</summary>
     private const int Limit = 1000;
 
-    /// <summary>Cilium 1.16 can only switch events on and off.</summary>
+    /// <summary>True if this Cilium version can rate-limit events. Cilium 1.16 can only turn them on and off.</summary>
     public static bool CanLimit(ReleaseVersion cilium) => cilium.IsAtLeast(1, 17);
 
     public static IEnumerable<ChartValue> For(ClusterSpec spec, ValueReader user)
@@ -27,7 +27,7 @@ internal static class EventValues
             yield break;
         }
 
-        // Traces and verdicts take from one bucket (Cilium: bpf/lib/trace.h and policy_log.h).
+        // Traces and policy verdicts share one token bucket (Cilium: bpf/lib/trace.h and policy_log.h).
         yield return new(
             Traces,
             false,
@@ -41,7 +41,7 @@ internal static class EventValues
         }
     }
 
-    /// <summary>True for a release from before Slipway turned traces off beside the limit.</summary>
+    /// <summary>True if the release has the rate limit but still has traces on, as earlier Slipway releases installed it.</summary>
     public static bool StillTraces(JsonObject running, JsonObject wanted)
     {
         var values = new ValueReader(running);

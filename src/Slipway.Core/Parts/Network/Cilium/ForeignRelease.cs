@@ -4,15 +4,18 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// Describes a Cilium that another tool manages, by its live objects. helm's record is not enough: Argo CD writes none and leaves that of
-/// day 0 behind, and Flux may keep its own under another name.
+/// Describes a Cilium installation that another tool manages, based on its live objects. helm's release record is not enough: Argo CD
+/// writes no record and leaves the record of the first install in place, and Flux may use another release name.
 /// </summary>
 internal static partial class ForeignRelease
 {
-    /// <summary>Argo CD's mark before 3.0. Cilium's chart has this label only by the value commonLabels.</summary>
+    /// <summary>The tracking label of Argo CD before 3.0. Cilium's chart sets this label only through the value commonLabels.</summary>
     private const string Instance = "app.kubernetes.io/instance";
 
-    /// <summary>Flux: the origin labels of its two controllers. Argo CD: user-guide/resource_tracking.</summary>
+    /// <summary>
+    /// The labels and annotations that identify an owner. Flux: the origin labels of its two controllers. Argo CD: see
+    /// user-guide/resource_tracking.
+    /// </summary>
     private static readonly ReleaseOwner[] s_marks =
     [
         new(CiliumOwner.Flux, "helm.toolkit.fluxcd.io/name"),
@@ -22,22 +25,24 @@ internal static partial class ForeignRelease
         new(CiliumOwner.ArgoCd, Instance),
     ];
 
-    /// <summary>Returns null when Cilium is Slipway's to change, and when the cluster has none yet.</summary>
-    /// <param name="named">The spec's key.</param>
-    /// <param name="agents">The DaemonSet.</param>
+    /// <summary>Returns the tool that manages Cilium; null if Slipway manages it or if it is not installed yet.</summary>
+    /// <param name="named">The owner that the spec declares in <c>cilium.owner</c>.</param>
+    /// <param name="agents">The agents' DaemonSet.</param>
     public static ReleaseOwner? FindOwner(CiliumOwner named, ReleaseObservation? recorded, JsonObject? agents)
     {
         var marked = s_marks.FirstOrDefault(owner =>
             agents?["metadata"]?[owner.IsAnnotation ? "annotations" : "labels"]?[owner.Mark!] is not null
             && (owner.Mark != Instance || recorded?.Manifest.Reveal().Contains(Instance, StringComparison.Ordinal) != true)
         );
-        // A first install that never ended is still Slipway's to repair.
+        // If the first install never completed, Slipway still has to repair it.
         var isInstalled = recorded is null ? agents is not null : FindDeployed(recorded) is not null;
         return marked ?? (named != CiliumOwner.Slipway && isInstalled ? new(named) : null);
     }
 
-    /// <summary>helm's last values, corrected by the ConfigMap cilium-config, and the version of the agents' image.</summary>
-    /// <returns>Revision 0 when helm has no record.</returns>
+    /// <summary>
+    /// Builds a release from helm's last values, corrected by the ConfigMap cilium-config, and from the version of the agent image.
+    /// </summary>
+    /// <returns>The release, with revision 0 if helm has no record.</returns>
     public static ReleaseObservation Describe(ReleaseOwner owner, ReleaseObservation? recorded, JsonObject? agents, JsonObject? config)
     {
         var last = FindDeployed(recorded) ?? recorded;
@@ -60,7 +65,9 @@ internal static partial class ForeignRelease
         };
     }
 
-    /// <summary>Charts up to 1.17.0 leave the setting out when Hubble is off (templates/cilium-configmap.yaml).</summary>
+    /// <summary>
+    /// Adds enable-hubble if it is missing. Charts up to 1.17.0 omit it when Hubble is off (templates/cilium-configmap.yaml).
+    /// </summary>
     private static JsonObject WithHubble(JsonObject settings)
     {
         var copy = settings.DeepClone().AsObject();

@@ -6,11 +6,11 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>Quotes the user's chart values as far as a diff shows them.</summary>
+/// <summary>Formats the user's chart values for messages, with the same masking as in a diff.</summary>
 internal static class HiddenValues
 {
-    /// <summary>A value in words, for a message that refuses it.</summary>
-    /// <param name="path">Its keys, joined by '/'.</param>
+    /// <summary>Describes a value for an error message that rejects it.</summary>
+    /// <param name="path">The keys that lead to the value, joined by '/'.</param>
     public static string Describe(string path, JsonNode value)
     {
         if (value is JsonObject or JsonArray)

@@ -1,19 +1,22 @@
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// The certificates of Cilium's release. With the method <c>helm</c> the chart signs Hubble's in an upgrade, and agents and relay load
-/// them without a restart (Cilium: Documentation/observability/hubble/configuration/tls.rst). The chart keeps its CA for as long as the
-/// Secret exists (templates/_helpers.tpl, cilium.ca.setup), and from 1.18 on also Hubble's certificates (templates/hubble/tls-helm).
+/// Decides when to renew the certificates of the Cilium release. With the method <c>helm</c>, the chart signs Hubble's certificates during
+/// an upgrade, and the agents and the relay reload them without a restart (Cilium:
+/// Documentation/observability/hubble/configuration/tls.rst). The chart reuses its CA as long as the Secret exists (templates/_helpers.tpl,
+/// cilium.ca.setup). Since 1.18, it also reuses Hubble's certificates (templates/hubble/tls-helm).
 /// </summary>
 internal static class HubbleCertificates
 {
     public const string Authority = "cilium-ca";
 
-    /// <summary>Those that are due, and that an upgrade of the release renews.</summary>
+    /// <summary>Returns the certificates that are due for renewal and that a helm upgrade can renew.</summary>
     public static IReadOnlyList<CertificateLife> FindDue(DesiredState desired, ClusterObservation cluster) =>
         [.. cluster.Certificates.Where(certificate => certificate.IsDue && IsSignedByHelm(desired, certificate))];
 
-    /// <summary>Those whose Secrets must go before an upgrade: they are due, or the upgrade brings another CA than signed them.</summary>
+    /// <summary>
+    /// Returns the certificates whose Secrets must be deleted before an upgrade, because they are due or the upgrade replaces their CA.
+    /// </summary>
     public static IReadOnlyList<CertificateLife> FindOutdated(DesiredState desired, ClusterObservation cluster) =>
         GetsNewAuthority(desired, cluster)
             ? [.. cluster.Certificates.Where(certificate => IsSignedByHelm(desired, certificate))]
@@ -22,7 +25,10 @@ internal static class HubbleCertificates
     public static string DescribeRenewal(IReadOnlyList<CertificateLife> due) =>
         $"renew Hubble's certificates with helm: they are valid until {due.MinBy(certificate => certificate.Expires)!.Day}";
 
-    /// <summary>A new CA is the operator's decision: other clusters and clients may trust the old one.</summary>
+    /// <summary>
+    /// Warns about due certificates that helm does not renew. Replacing the CA is left to the operator, because other clusters and clients
+    /// may trust it.
+    /// </summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         from certificate in observed.Cluster.Certificates
         where certificate.IsDue && !IsSignedByHelm(desired, certificate)

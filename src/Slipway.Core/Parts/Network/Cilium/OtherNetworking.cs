@@ -2,13 +2,13 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>Finds the DaemonSets that handle the same packets as the release of Cilium.</summary>
+/// <summary>Finds the DaemonSets that conflict with the Cilium release, such as another CNI or kube-proxy.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class OtherNetworking
 {
     internal const string KubeProxy = "kube-proxy";
 
-    /// <summary>Names in the manifests of Talos and of each plugin.</summary>
+    /// <summary>The DaemonSet names that Talos and the common CNIs use in their manifests.</summary>
     private static readonly string[] s_names =
     [
         "kube-flannel",
@@ -25,11 +25,11 @@ public static class OtherNetworking
         KubeProxy,
     ];
 
-    /// <param name="daemonSets">Of all namespaces.</param>
+    /// <param name="daemonSets">The DaemonSets of all namespaces.</param>
     public static IReadOnlyList<ManifestId> Find(IEnumerable<Manifest> daemonSets) =>
         [.. daemonSets.Where(found => IsPlugin(found.Id.Name) && !IsOfRelease(found)).Select(found => found.Id)];
 
-    /// <summary>Whether an agent of Cilium is ready where the release puts it, whatever helm's record says.</summary>
+    /// <summary>True if the DaemonSet kube-system/cilium has a ready agent, regardless of helm's record.</summary>
     public static bool HasReadyAgents(IEnumerable<Manifest> daemonSets) =>
         daemonSets.Any(found =>
             found.Id is { Namespace: CiliumPlanner.ReleaseNamespace, Name: CiliumPlanner.Release }

@@ -4,20 +4,22 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>Rules for a Cilium that another tool manages. Slipway runs no helm on it, and checks the values that it needs.</summary>
+/// <summary>
+/// Rules for a Cilium installation that another tool manages. Slipway never runs helm on it, and only checks the values that it depends on.
+/// </summary>
 internal static class OwnerRules
 {
     public const string PrintValues = "slipway cilium values --show-secrets";
 
     private const int MaxListed = 5;
 
-    /// <summary>The trial of policies and the last checks of a run read its flows.</summary>
+    /// <summary>Slipway needs Hubble, because the policy trial and the final checks of a run read its flows.</summary>
     private const string Hubble = "hubble/enabled";
 
-    /// <summary>The ports that Talos' firewall opens between nodes follow from these.</summary>
+    /// <summary>The values that determine which ports Talos' firewall opens between nodes.</summary>
     private static readonly string[] s_tunnel = ["routingMode", "tunnelProtocol", "tunnelPort"];
 
-    /// <summary>Machine configs follow from these: kube-proxy, the host's DNS, and the NIC's XDP slot.</summary>
+    /// <summary>The values that affect the machine configs: kube-proxy, host DNS, and the NIC's XDP slot.</summary>
     private static readonly string[] s_machines =
     [
         "kubeProxyReplacement",
@@ -28,7 +30,7 @@ internal static class OwnerRules
 
     private static readonly string[] s_policies = ["hostFirewall/enabled", "policyAuditMode"];
 
-    /// <summary>The values that Slipway relies on and that Cilium does not run with.</summary>
+    /// <summary>Returns the values that Slipway depends on and that differ in the running Cilium.</summary>
     public static IReadOnlyList<ConfigChange> FindUnmet(ClusterSpec spec, JsonObject wanted, ReleaseObservation live) =>
         Compare(
             [
@@ -41,7 +43,7 @@ internal static class OwnerRules
             wanted
         );
 
-    /// <summary>Slipway's part in a change of policies.audit. The owner then changes the value.</summary>
+    /// <summary>Plans Slipway's part of a change to policies.audit. The owner changes the helm value afterwards.</summary>
     public static IReadOnlyList<PlannedAction> PlanModeChange(DesiredState desired, ReleaseObservation live, ReleaseOwner owner)
     {
         var audit = CiliumPlanner.IsAudit(desired.CiliumValues);
@@ -64,8 +66,8 @@ internal static class OwnerRules
         ];
     }
 
-    /// <summary>Says how Cilium differs from the spec, and who can change that; null when nothing is to do.</summary>
-    /// <param name="isPrepared">True when a run has just done Slipway's part.</param>
+    /// <summary>Describes how Cilium differs from the spec and who can fix that; null if nothing needs to change.</summary>
+    /// <param name="isPrepared">True if the run has just completed Slipway's part of an audit mode change.</param>
     public static string? FindProblem(DesiredState desired, ClusterObservation cluster, bool isPrepared = false)
     {
         if (cluster.Release is not { Owner: { } owner } live)
@@ -86,7 +88,10 @@ internal static class OwnerRules
             : null;
     }
 
-    /// <summary>Policies must pass their trial, behind Talos' firewall, before the owner enforces them.</summary>
+    /// <summary>
+    /// Describes the steps to take, in order. The policies must pass their trial, with Talos' firewall in place, before the owner enforces
+    /// them.
+    /// </summary>
     public static string DescribeOrder(DesiredState desired, ReleaseObservation live, ReleaseOwner owner, bool isPrepared)
     {
         var startsEnforcing = desired.Spec.Policies.Enabled && CiliumPlanner.EndsAudit(live.Values, desired.CiliumValues);

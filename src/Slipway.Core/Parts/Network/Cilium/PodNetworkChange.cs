@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>A change of Cilium's values that running pods do not survive.</summary>
-/// <param name="Subject">Such as <c>routing</c>.</param>
-/// <param name="Keys">The keys of the spec that decide it.</param>
+/// <summary>A change of Cilium's values that interrupts the network of running pods.</summary>
+/// <param name="Subject">The aspect that changes, such as <c>routing</c>.</param>
+/// <param name="Keys">The spec keys that control this aspect.</param>
 internal sealed record PodNetworkChange(string Subject, string Before, string After, string Outage, string Keys)
 {
     private static readonly (string Subject, Func<JsonObject, string> Describe, string Outage, string Keys)[] s_subjects =
@@ -20,7 +20,9 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
         ("Service handling", Services, "connections to Services break", "kubeProxyReplacement in cilium.values"),
     ];
 
-    /// <summary>helm adopts the objects of a release whose Secrets were deleted, whatever they ran with.</summary>
+    /// <summary>
+    /// The change to report if the release's Secrets were deleted. helm then adopts the live objects, whatever their settings are.
+    /// </summary>
     private static readonly PodNetworkChange s_unrecorded = new(
         "configuration",
         "an unknown one (its agents run, but helm has no record of the release)",
@@ -29,7 +31,9 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
         "'helm upgrade --install' and its previous values"
     );
 
-    /// <summary>The changes when helm gives the running release these values; none while no agent runs.</summary>
+    /// <summary>
+    /// Returns the disruptive changes that upgrading the release to these values would cause; none if no agent is running.
+    /// </summary>
     public static IReadOnlyList<PodNetworkChange> Find(ClusterObservation cluster, JsonObject wanted)
     {
         if (cluster.RunningRelease is not { } release)
@@ -48,7 +52,7 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
 
     public override string ToString() => $"Cilium's {Subject} changes from {Before} to {After}: {Outage}";
 
-    /// <summary>helm overwrites what 'cilium config set' and kubectl wrote into the ConfigMap.</summary>
+    /// <summary>Adds the edits that 'cilium config set' or kubectl made in the ConfigMap, because helm would overwrite them.</summary>
     private static JsonObject WithEdits(JsonObject values, ReleaseDrift drift)
     {
         var copy = values.DeepClone().AsObject();
@@ -63,7 +67,9 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
         return copy;
     }
 
-    /// <summary>A pool grows by a range at the end of its list: no node loses its part (Cilium: ipam/cluster-pool.rst).</summary>
+    /// <summary>
+    /// Treats ranges that are appended to a pool as unchanged, because every node keeps its pod CIDR (Cilium: ipam/cluster-pool.rst).
+    /// </summary>
     private static JsonObject WithAddedRanges(JsonObject running, JsonObject wanted)
     {
         foreach (var path in Families(wanted).Select(PodRanges.PoolPath))

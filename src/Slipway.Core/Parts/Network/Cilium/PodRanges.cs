@@ -8,7 +8,7 @@ internal static class PodRanges
     public static IReadOnlyList<string> For(ClusterSpec spec) =>
         For(spec, new ValueReader(UserValues.Read(spec.Cilium, "", new List<Diagnostic>()).Values));
 
-    /// <param name="values">The user's own, or all values.</param>
+    /// <param name="values">Either the user's helm values or the complete values.</param>
     public static IReadOnlyList<string> For(ClusterSpec spec, ValueReader values) =>
         IsPool(values)
             ?
@@ -25,7 +25,7 @@ internal static class PodRanges
 
     public static string PoolPath(int family) => $"ipam/operator/clusterPoolIPv{family}PodCIDRList";
 
-    /// <summary>Those of <paramref name="ranges"/> that Talos does not know as ranges of pods.</summary>
+    /// <summary>Returns the <paramref name="ranges"/> that are outside <c>network.podCIDRs</c>, and so unknown to Talos.</summary>
     public static IReadOnlyList<string> OutsideSpec(ClusterSpec spec, IEnumerable<string> ranges) =>
         [.. Parse(ranges).Where(range => !Parse(spec.Network.PodCidrs).Any(known => known.Contains(range))).Select(range => $"{range}")];
 

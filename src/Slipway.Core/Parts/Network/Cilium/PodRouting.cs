@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// How Cilium carries packets of pods between nodes, by <c>network.tunnel</c> and the user's own chart values together. Firewalls,
-/// policies and checks read this, so none of them depends on where a tunnel was asked for.
+/// How Cilium routes pod traffic between nodes, derived from <c>network.tunnel</c> and the user's helm values. Firewalls, policies and
+/// checks all use this type, so it does not matter in which of the two a tunnel is configured.
 /// </summary>
 internal sealed record PodRouting
 {
@@ -13,7 +13,7 @@ internal sealed record PodRouting
     public const int WireGuardPort = 51871;
     public const int KubeSpanPort = 51820;
 
-    // The bytes that Cilium takes off its MTU for routes of pods (pkg/mtu/mtu.go). Older releases take 80 for WireGuard.
+    // The bytes that Cilium subtracts from its MTU for pod routes (pkg/mtu/mtu.go). Older versions subtract 80 for WireGuard.
     private const int TunnelOverIpv4 = 50;
     private const int TunnelOverIpv6 = 70;
     private const int WireGuardOverhead = 95;
@@ -22,13 +22,16 @@ internal sealed record PodRouting
     /// <summary>True when all traffic between pods on different nodes is encapsulated; false for native routing.</summary>
     public required bool IsTunnel { get; init; }
 
-    /// <summary>The tunnel's UDP port. Native routing has one too, for DSR by Geneve or an egress gateway; else null.</summary>
+    /// <summary>
+    /// The tunnel's UDP port; null if there is no tunnel. Native routing also uses a tunnel for DSR with Geneve dispatch and for an egress
+    /// gateway.
+    /// </summary>
     public required int? TunnelPort { get; init; }
 
     /// <summary>True when the tunnel's outer packets are IPv6.</summary>
     public required bool IsOverIpv6 { get; init; }
 
-    /// <summary>True when each node routes the pod ranges of the others to their addresses, which takes one L2 network.</summary>
+    /// <summary>True if each node has direct routes to the pod CIDRs of the other nodes, which requires a shared L2 network.</summary>
     public required bool HasDirectRoutes { get; init; }
 
     /// <summary><c>snat</c>, <c>dsr</c> or <c>hybrid</c>.</summary>
@@ -40,7 +43,9 @@ internal sealed record PodRouting
 
     public required bool UsesWireGuard { get; init; }
 
-    /// <summary>Cilium's value <c>MTU</c>: that of the network between the nodes, and of Cilium's own links, with headers.</summary>
+    /// <summary>
+    /// Cilium's <c>MTU</c> value: the MTU of the network between the nodes and of Cilium's own links, including encapsulation headers.
+    /// </summary>
     public required int Mtu { get; init; }
 
     public bool UsesDsr => LoadBalancerMode is "dsr" or "hybrid";
@@ -70,7 +75,10 @@ internal sealed record PodRouting
         }
     }
 
-    /// <summary>The ports that Slipway opens between nodes: the usual ones too, so that no firewall changes with the routing.</summary>
+    /// <summary>
+    /// The ports that Slipway opens between nodes. The default tunnel ports are always included, so that changing the routing mode does not
+    /// change the firewall.
+    /// </summary>
     public IEnumerable<int> OpenedPorts => ((int[])[GenevePort, VxlanPort, WireGuardPort]).Union(Ports.Select(need => need.Port));
 
     private bool HasEgressGateway { get; init; }
@@ -87,10 +95,10 @@ internal sealed record PodRouting
         : IsEncrypted ? IpsecOverhead
         : 0;
 
-    /// <summary>Values that cannot be read count as none: their own check reports them.</summary>
+    /// <summary>Derives the routing from the spec. Invalid helm values are ignored here, because another check reports them.</summary>
     public static PodRouting For(ClusterSpec spec) => For(spec, UserValues.Read(spec.Cilium, "", new List<Diagnostic>()).Values);
 
-    /// <param name="chartValues">The user's own, or all values; the spec decides what they leave unset.</param>
+    /// <param name="chartValues">Either the user's helm values or the complete values. The spec supplies the values that are unset.</param>
     public static PodRouting For(ClusterSpec spec, JsonObject chartValues)
     {
         var values = new ValueReader(chartValues);
@@ -135,10 +143,10 @@ internal sealed record PodRouting
         }
     }
 
-    /// <summary>The MTU between the nodes: <c>network.mtu</c>, or less where the link of a node has less.</summary>
+    /// <summary>The MTU between the nodes: <c>network.mtu</c>, or the smallest MTU of a node's link if that is lower.</summary>
     public static int NetworkMtu(ClusterSpec spec)
     {
-        // A tunnel goes to the nodes' addresses, and so through KubeSpan. An imported release keeps the MTU that it runs with.
+        // Tunnel packets are sent to node addresses, so they pass through KubeSpan. An imported release keeps its current MTU.
         var entersKubeSpan = spec.Network.Tunnel != TunnelProtocol.None && spec.Cilium.Defaults == CiliumDefaults.Slipway;
         return spec
             .Nodes.Select(spec.NetworkOf)
@@ -151,7 +159,10 @@ internal sealed record PodRouting
     /// <summary>Removes the tunnel's port from a public range: anyone who reaches it can inject packets into the pod network.</summary>
     public IEnumerable<PortRange> WithoutTunnel(PortRange udp) => TunnelPort is { } port ? udp.Without(new PortRange(port, port)) : [udp];
 
-    /// <summary>The packet filter knows the usual ports of tunnels. On any other it would limit what nodes send each other.</summary>
+    /// <summary>
+    /// Returns the UDP ranges for the packet filter. The filter exempts the default tunnel ports itself. A custom tunnel port is removed
+    /// here, or the filter would rate-limit traffic between nodes.
+    /// </summary>
     internal IEnumerable<PortRange> ToFilter(PortRange udp) => TunnelPort is VxlanPort or GenevePort ? [udp] : WithoutTunnel(udp);
 
     private static bool HasIpv4Pods(ClusterSpec spec) => spec.Network.PodCidrs.Any(cidr => !cidr.Contains(':'));

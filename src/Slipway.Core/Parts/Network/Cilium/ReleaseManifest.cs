@@ -10,7 +10,7 @@ internal static partial class ReleaseManifest
     /// <summary>Cilium's chart has about 30 objects.</summary>
     private const int MaxObjects = 300;
 
-    /// <summary>The chart repeats keys of cilium-config that extraConfig overrides.</summary>
+    /// <summary>Allows duplicate keys, because the chart repeats the cilium-config keys that extraConfig overrides.</summary>
     private static readonly YamlLimits s_limits = new()
     {
         Depth = 50,
@@ -18,13 +18,13 @@ internal static partial class ReleaseManifest
         LastKeyWins = true,
     };
 
-    /// <summary>Reads all objects but Jobs, which vanish when they are done.</summary>
-    /// <returns>No objects and a problem when the manifest is damaged.</returns>
+    /// <summary>Reads all objects except Jobs, which are deleted when they finish.</summary>
+    /// <returns>The objects, or an empty list and a problem if the manifest is invalid.</returns>
     public static (IReadOnlyList<Manifest> Objects, string? Problem) Read(ReleaseObservation release)
     {
         var findings = new List<Diagnostic>();
         var objects = YamlValues.ReadAll("manifest", release.Manifest.Reveal(), findings, s_limits).Select(Manifest.Read).ToList();
-        // Without the finding's text: it can quote a Secret.
+        // Omit the finding's text, because it may quote a Secret.
         var problem =
             findings.Find(finding => finding.Severity == Severity.Error) is { } error ? $"cannot be read at line {error.Line}"
             : objects.Count > MaxObjects ? $"has more than {MaxObjects} objects"
@@ -35,17 +35,20 @@ internal static partial class ReleaseManifest
             : ([], $"the output of 'helm get manifest {release.Name}' {problem}");
     }
 
-    /// <summary>A chart ships an empty ConfigMap for a program to fill, such as SPIRE's trust bundle.</summary>
+    /// <summary>
+    /// True if edits to the object are not drift: either it has the annotation to ignore edits, or it is a ConfigMap that the chart ships
+    /// empty for a program to fill, such as SPIRE's trust bundle.
+    /// </summary>
     public static bool IsIgnored(Manifest recorded, JsonObject live) =>
         (recorded.Id.Name != "cilium-config" && $"{Find(live, "metadata", "annotations", ReleaseDrift.IgnoreEdits)}" == "true")
         || (recorded.Id.Kind == "ConfigMap" && recorded.Content["data"] is null);
 
-    /// <summary>Compares two answers of the API server, so that defaults and units are the same on both sides.</summary>
+    /// <summary>Returns the manual edits. Both objects come from the API server, so they have the same defaults and units.</summary>
     public static IReadOnlyList<ConfigChange> FindEdits(ManifestId id, JsonObject unedited, JsonObject live)
     {
         var before = ToComparable(unedited);
         var after = ToComparable(live);
-        // A diff masks everything below 'data'. In a ConfigMap these are settings, which are masked like chart values.
+        // A diff masks everything under 'data'. Compare a ConfigMap's data separately, so that it is masked like chart values instead.
         var settings = id.Kind == "ConfigMap" ? ValueDiff.Between(RemoveData(before), RemoveData(after)) : [];
         return
         [
@@ -65,7 +68,7 @@ internal static partial class ReleaseManifest
     {
         var copy = KeyByName(answer)!.AsObject();
         copy.Remove("status");
-        // These count the writes.
+        // These fields change with every write.
         Array.ForEach(["resourceVersion", "generation", "managedFields"], key => (copy["metadata"] as JsonObject)?.Remove(key));
         Array.ForEach(["deprecated.daemonset.template.generation", "deployment.kubernetes.io/revision"], key =>
             (Find(copy, "metadata", "annotations") as JsonObject)?.Remove(key)
@@ -87,14 +90,14 @@ internal static partial class ReleaseManifest
             JsonObject map => new JsonObject(map.Select(field => KeyValuePair.Create(field.Key, KeyByName(field.Value)))),
             JsonArray list when list.Select(item => Find(item, "name")?.ToString()).OfType<string>().Distinct().Count() == list.Count =>
                 new JsonObject(list.Select(item => KeyValuePair.Create($"{item!["name"]}", KeyByName(item)))),
-            // A ConfigMap holds only text, which a diff masks.
+            // A ConfigMap holds only strings, which a diff masks. Convert booleans so that they stay visible.
             JsonValue value when $"{value}" is "true" or "false" => bool.Parse($"{value}"),
             _ => node?.DeepClone(),
         };
 
     private static JsonNode? Find(JsonNode? node, params string[] path) => path.Aggregate(node, (at, key) => (at as JsonObject)?[key]);
 
-    /// <summary>Ids become paths of requests and lines of a plan.</summary>
+    /// <summary>Matches a valid ID. IDs are validated because they are used in request paths and printed in plans.</summary>
     [GeneratedRegex(@"\A([a-z][a-z0-9.-]{0,252}/)?[a-z0-9]{1,63} [A-Za-z0-9]{1,63}(/[A-Za-z0-9][A-Za-z0-9_.:-]{0,252}){1,2}\z")]
     private static partial Regex ValidId();
 }

@@ -3,14 +3,14 @@ namespace Slipway.Core.Cilium;
 /// <summary>The risks of changes to Cilium's release.</summary>
 internal static class ReleaseRisks
 {
-    /// <summary>Values that decide what policies drop.</summary>
+    /// <summary>The values that affect which packets network policies drop.</summary>
     private static readonly string[] s_enforcement = ["hostFirewall", "policyEnforcementMode", "policyCIDRMatchMode", "labels"];
 
-    /// <summary>Values that change no packet's way.</summary>
+    /// <summary>The values that do not affect packet forwarding.</summary>
     private static readonly string[] s_harmless = ["hubble", "prometheus", "dashboards", "debug", "podAnnotations"];
 
-    /// <param name="changes">Of the chart's version and its values. Each restarts every agent.</param>
-    /// <param name="deleted">Objects that helm only creates again.</param>
+    /// <param name="changes">Changes to the chart version and the values. Any such change restarts all agents.</param>
+    /// <param name="deleted">Deleted objects that helm only has to recreate.</param>
     public static IReadOnlyList<PlannedChange> Assess(
         IEnumerable<ConfigChange> changes,
         IEnumerable<ConfigChange> deleted,

@@ -2,13 +2,19 @@ using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>A pending revision is helm's only lock, and does not tell whether that helm still runs. So a young one is left alone.</summary>
+/// <summary>
+/// Detects a concurrent helm operation. A pending revision is helm's only lock, and it does not show whether that helm process is still
+/// alive, so Slipway does not touch a recent pending revision.
+/// </summary>
 internal static class RunningHelm
 {
-    /// <summary>helm's own timeout is 5 minutes for each step, and so is Flux's.</summary>
+    /// <summary>The age after which a pending revision counts as abandoned. helm and Flux both time out after 5 minutes per step.</summary>
     private const int Minutes = 15;
 
-    /// <summary>A run of Slipway holds the cluster's lease, so a revision of Slipway's that another run finds is a leftover.</summary>
+    /// <summary>
+    /// True if another helm process may still be running. A pending revision that Slipway created is always abandoned, because only one
+    /// Slipway run can hold the cluster's lease.
+    /// </summary>
     public static bool MayRun(ReleaseObservation? release, DateTimeOffset now) =>
         release is { IsOfSlipway: false, Began: { } began } && IsPending(release) && now - began < TimeSpan.FromMinutes(Minutes);
 

@@ -2,21 +2,21 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>The chart values that stand in cluster.yaml.</summary>
+/// <summary>The helm values that the user set in cluster.yaml.</summary>
 /// <param name="Places">The line and column of each path.</param>
 internal sealed record UserValues(JsonObject Values, IReadOnlyDictionary<string, (int Line, int Column)> Places)
 {
-    /// <param name="file">The name for findings.</param>
+    /// <param name="file">The file name to report in findings.</param>
     public static UserValues Read(CiliumSpec cilium, string file, ICollection<Diagnostic> findings)
     {
-        // Without places of its own, ValuesOverrideLine is that of the text's first line.
+        // Without PlacedValues, positions are relative to ValuesOverrideLine, the line on which the text starts.
         var (values, places) = cilium.PlacedValues is { } placed
             ? YamlValues.Read(file, placed, 0, findings)
             : YamlValues.Read(file, cilium.ValuesOverride ?? "", Math.Max(cilium.ValuesOverrideLine - 1, 0), findings);
         return new UserValues(values, places);
     }
 
-    /// <summary>The values with all masked that may be a secret.</summary>
+    /// <summary>Returns the values with every possible secret masked.</summary>
     public JsonObject Redacted() =>
         Values.Count == 0
             ? Values

@@ -4,7 +4,10 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>Looks values up by path as the chart's templates do: a wrong type reads as unset, for the type rule tells of it.</summary>
+/// <summary>
+/// Looks up helm values by path, as the chart's templates do. A value of the wrong type reads as unset, because validation reports it
+/// separately.
+/// </summary>
 internal sealed class ValueReader(JsonObject values)
 {
     private readonly List<string> _read = [];
@@ -12,7 +15,9 @@ internal sealed class ValueReader(JsonObject values)
     /// <summary>The paths that were looked up, in that order.</summary>
     public IReadOnlyList<string> Read => _read;
 
-    /// <summary>An entry of extraConfig wins over the value for the same setting, as far as Slipway knows the setting.</summary>
+    /// <summary>
+    /// Returns the value at a path. An extraConfig entry for the same setting takes precedence, if Slipway knows the setting's name.
+    /// </summary>
     public JsonNode? Node(string path)
     {
         if (ChartDefaults.Setting(path) is { } setting && $"{Find($"extraConfig/{setting}")}".Length > 0)
@@ -27,7 +32,7 @@ internal sealed class ValueReader(JsonObject values)
     public string? Text(string path) =>
         Node(path) is { } node && node.GetValueKind() == JsonValueKind.String ? node.GetValue<string>() : null;
 
-    /// <summary>Templates print booleans into a ConfigMap, so "true" and true are the same to Cilium.</summary>
+    /// <summary>Reads a boolean. Cilium treats "true" and true alike, because the templates print booleans into a ConfigMap.</summary>
     public bool Flag(string path, bool otherwise = false) =>
         Node(path) switch
         {
@@ -37,7 +42,7 @@ internal sealed class ValueReader(JsonObject values)
             _ => otherwise,
         };
 
-    /// <summary>The address family that the host firewall drops, because it is off for the pods; null for none.</summary>
+    /// <summary>The address family that the host firewall drops because it is disabled for pods; null if there is no such family.</summary>
     public AddressFamily? DroppedFamily =>
         (Flag("hostFirewall/enabled"), Flag("ipv4/enabled", true), Flag("ipv6/enabled")) switch
         {
@@ -46,7 +51,7 @@ internal sealed class ValueReader(JsonObject values)
             _ => null,
         };
 
-    /// <summary>Encryption that is on without a type is IPsec.</summary>
+    /// <summary>True if IPsec encryption is enabled. IPsec is the default encryption type.</summary>
     public bool HasIpsec => Flag("encryption/enabled") && (Text("encryption/type") ?? "ipsec") == "ipsec";
 
     public long? Integer(string path) =>
@@ -62,7 +67,7 @@ internal sealed class ValueReader(JsonObject values)
             ? list.Where(item => item?.GetValueKind() == JsonValueKind.String).Select(item => item!.GetValue<string>())
             : [];
 
-    /// <summary>The items of a value that may be a list, or one text with spaces or commas.</summary>
+    /// <summary>Reads a value that is either a list or a string of items separated by spaces or commas.</summary>
     public IReadOnlyList<string> Words(string path) =>
         Node(path) switch
         {
@@ -73,7 +78,7 @@ internal sealed class ValueReader(JsonObject values)
     private JsonNode? Find(string path) => path.Split('/').Aggregate<string, JsonNode?>(values, (at, key) => (at as JsonObject)?[key]);
 }
 
-/// <summary>A value that Slipway sets for Cilium's chart, beside its reason.</summary>
-/// <param name="Path">Its keys, joined by '/'.</param>
-/// <param name="Reason">For operators: 'slipway cilium values' prints it above the value.</param>
+/// <summary>A helm value that Slipway sets for Cilium, with the reason for it.</summary>
+/// <param name="Path">The keys that lead to the value, joined by '/'.</param>
+/// <param name="Reason">The explanation that 'slipway cilium values' prints above the value.</param>
 internal sealed record ChartValue(string Path, JsonNode Value, string Reason);

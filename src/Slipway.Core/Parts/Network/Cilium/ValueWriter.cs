@@ -5,7 +5,7 @@ namespace Slipway.Core.Cilium;
 /// <summary>Sets chart values by path.</summary>
 internal static class ValueWriter
 {
-    /// <param name="path">Keys joined by '/'; the maps on the way are made.</param>
+    /// <param name="path">Keys joined by '/'. Missing intermediate maps are created.</param>
     public static void SetPath(this JsonObject values, string path, JsonNode value)
     {
         var keys = path.Split('/');

@@ -7,7 +7,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// Writes values as block YAML: the order of the tree, two spaces, text quoted wherever a reader could take it for anything else.
+/// Writes values as block YAML in their original order, indented by two spaces. Strings are quoted if a parser could read them as another
+/// type.
 /// </summary>
 internal static partial class ValuesYaml
 {

@@ -12,16 +12,18 @@ namespace Slipway.Core.Cilium;
 /// </summary>
 internal sealed class YamlValues(string file, int lineOffset, ICollection<Diagnostic> findings)
 {
-    /// <summary>Values after aliases are followed: a few lines of nested aliases can stand for billions.</summary>
+    /// <summary>
+    /// The maximum number of values after resolving aliases. A few lines of nested aliases can expand to billions of values.
+    /// </summary>
     private const int Limit = 100_000;
 
     private readonly Dictionary<string, (int Line, int Column)> _places = [];
     private int _count;
 
-    /// <summary>Where each path (keys joined by '/') was written.</summary>
+    /// <summary>The source position of each path (keys joined by '/').</summary>
     public IReadOnlyDictionary<string, (int Line, int Column)> Places => _places;
 
-    /// <summary>The mapping in <paramref name="text"/>; empty when there is none or when something is wrong with it.</summary>
+    /// <summary>Parses the mapping in <paramref name="text"/>. The result is empty if the text has no mapping or is invalid.</summary>
     public static (JsonObject Values, IReadOnlyDictionary<string, (int Line, int Column)> Places) Read(
         string file,
         string text,
@@ -139,7 +141,7 @@ internal sealed class YamlValues(string file, int lineOffset, ICollection<Diagno
         };
     }
 
-    /// <summary>Parsed from JSON, so that a reader may ask for any number type that it fits in.</summary>
+    /// <summary>Parses a number through JSON, so that callers can read it as any numeric type that it fits in.</summary>
     private static JsonValue? Number(string text) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer)
             ? JsonNode.Parse(integer.ToString(CultureInfo.InvariantCulture))!.AsValue()
@@ -170,6 +172,6 @@ internal sealed class YamlValues(string file, int lineOffset, ICollection<Diagno
             _ => "scalar",
         };
 
-    /// <summary>The dotted form that people write for a path of keys.</summary>
+    /// <summary>Converts a path of keys to its dotted form in the spec.</summary>
     internal static string Dotted(string path) => path.Length > 0 ? $"cilium.values.{path.Replace('/', '.')}" : "cilium.values";
 }

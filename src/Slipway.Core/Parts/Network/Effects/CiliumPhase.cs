@@ -4,7 +4,8 @@ using Slipway.Core.Rollbacks.Effects;
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>
-/// Installs Cilium inside the window that Talos leaves: its boot waits for a CNI, and a boot that lasts too long ends in a reboot.
+/// Installs or upgrades Cilium. The first install is time-critical: Talos' boot sequence waits for a CNI, and reboots the node if that
+/// takes too long.
 /// </summary>
 internal sealed class CiliumPhase(
     CiliumInstaller installer,
@@ -53,7 +54,7 @@ internal sealed class CiliumPhase(
 
         var wasUnfinished = latest.Cluster.Release is { Status: not "deployed" };
         await UpgradeAsync();
-        // The certificates of an unfinished release are not read, so one that is due shows only now.
+        // Certificates are not read while a release is unfinished, so a due renewal is only detected after the first upgrade.
         if (wasUnfinished && HubbleCertificates.FindDue(desired, latest.Cluster).Count > 0)
         {
             await UpgradeAsync();

@@ -2,7 +2,7 @@ using Slipway.Core.Rollouts;
 
 namespace Slipway.Core.Cilium.Effects;
 
-/// <summary>Installs Cilium before any node reboots, in the place of flannel and kube-proxy. See <see cref="CniReplacement"/>.</summary>
+/// <summary>Replaces flannel and kube-proxy with Cilium before any node reboots. See <see cref="CniReplacement"/>.</summary>
 internal sealed class CniPhase(
     CiliumInstaller installer,
     CiliumStatus status,
@@ -30,7 +30,9 @@ internal sealed class CniPhase(
             throwIfHarmful
         );
 
-    /// <summary>Another run may have installed Cilium since the plan. A cluster without a Kubernetes API is not asked.</summary>
+    /// <summary>
+    /// Reads the release again, because another run may have installed Cilium since planning. Skipped if the Kubernetes API is not ready.
+    /// </summary>
     public override Task ObserveAsync(CancellationToken cancellationToken) =>
         latest.Cluster is { ApiReady: true, DeployedRelease: null, Gaps.Release: null }
             ? installer.Facts.ObserveReleaseAsync(cancellationToken)
@@ -52,12 +54,15 @@ internal sealed class CniPhase(
         await installer.Facts.ObserveReleaseAsync(cancellationToken);
     }
 
-    /// <summary>A repeated run does not wait here, because an agent may need a config that a later phase sends.</summary>
+    /// <summary>
+    /// Waits for the agents only if this run installed Cilium. A repeated run must not wait, because an agent may need a config that a
+    /// later phase applies.
+    /// </summary>
     public override Verification Verify() => _hasInstalled ? status.VerifyAgents() : base.Verify();
 
     private async Task ReplaceAsync(CancellationToken cancellationToken)
     {
-        // The marks come first: after the DaemonSets are gone, nothing else says that a node has kube-proxy's rules.
+        // Annotate the nodes first. Once the DaemonSets are deleted, only the annotation shows that a node still has kube-proxy's rules.
         var observed = latest.Snapshot();
         foreach (var node in desired.Spec.Nodes)
         {

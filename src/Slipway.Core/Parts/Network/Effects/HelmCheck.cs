@@ -3,8 +3,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>
-/// helm and its chart are needed half-way through the run, with Talos' clock running. That they are missing, or that the chart refuses or
-/// ignores a value, must be known before.
+/// Checks before the run that helm and the chart are available, and that the chart neither rejects nor ignores a value. They are first used
+/// midway through the run, when Talos' boot timeout is already running.
 /// </summary>
 internal sealed class HelmCheck(IHelm helm, IJournal journal, DesiredState desired, IFacts latest, RunLog log) : IPreflightCheck
 {
@@ -54,7 +54,7 @@ internal sealed class HelmCheck(IHelm helm, IJournal journal, DesiredState desir
         }
     }
 
-    /// <summary>A pipeline that finds no drift need not have helm.</summary>
+    /// <summary>Runs the check only if the plan has changes, so that a pipeline that finds no drift does not need helm.</summary>
     public async Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
     {
         try
@@ -66,7 +66,7 @@ internal sealed class HelmCheck(IHelm helm, IJournal journal, DesiredState desir
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.LocalState)
         {
-            // helm needs a folder, and a plan may be made in a read-only checkout. That is no fault of the plan.
+            // helm needs a writable folder, but a plan may be created in a read-only checkout. That does not make the plan invalid.
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed class HelmCheck(IHelm helm, IJournal journal, DesiredState desir
             return;
         }
 
-        // The others were shown when the spec was read.
+        // Findings that do not depend on the chart were already reported when the spec was read.
         var findings = CiliumValues
             .Check(spec, "", keys)
             .Except(CiliumValues.Check(spec, ""))

@@ -3,17 +3,24 @@ using System.Globalization;
 namespace Slipway.Core.Filter;
 
 /// <summary>
-/// Finds a filter that cannot read the packets of a busy link, and passes them as "not IP". The alert XdpBlind has the same numbers.
+/// Detects a packet filter that cannot parse the packets of a busy link and passes them as "not IP". The XdpBlind alert uses the same
+/// thresholds.
 /// </summary>
 internal static class BlindFilter
 {
-    /// <summary>Packets a second. ARP, LLDP and LACP are no IP either, and may be all that a quiet link gets, but they are few.</summary>
+    /// <summary>
+    /// The minimum rate of non-IP packets per second. An idle link may receive only ARP, LLDP and LACP frames, but far fewer than this.
+    /// </summary>
     public const int MinRate = 200;
 
-    /// <summary>The counters are those of all links together, so one blind link among several makes only a part of them.</summary>
+    /// <summary>
+    /// The minimum share of non-IP packets. It is low because the counters cover all links, and only one link may be affected.
+    /// </summary>
     public const double MinShare = 0.05;
 
-    /// <summary>A short burst right after the agent's start is no rate yet.</summary>
+    /// <summary>
+    /// The minimum period to average over, so that a short burst right after the agent starts does not count as a high rate.
+    /// </summary>
     private const double MinSeconds = 5;
 
     /// <param name="upgrade">The result of <see cref="FilterProtection.SuggestUpgrade"/> for the node.</param>
@@ -21,14 +28,16 @@ internal static class BlindFilter
         $"to upgrade the filter, {upgrade}. Without a reboot, or if the filter is up to date, "
         + "write 'xdpSlot: tcx' in the node's profile and run 'slipway up'";
 
-    /// <summary>Judges the time since the agent took its configuration: the counters themselves outlive a remedy.</summary>
-    /// <returns>Null when the filter is not seen to be blind.</returns>
+    /// <summary>
+    /// Evaluates the period since the agent loaded its configuration, because the total counters also include packets from before a fix.
+    /// </summary>
+    /// <returns>A description of the problem, or null if there is none.</returns>
     public static string? Find(FilterStatus status) =>
         status.Observation is { Counters: { } grown } observation
             ? Find([], grown, observation.Seconds)
             : Find([], status.Counters ?? [], (status.WrittenAt - status.StartedAt).TotalSeconds);
 
-    /// <summary>Judges the time between two statuses.</summary>
+    /// <summary>Evaluates the period between two statuses.</summary>
     public static string? Find(FilterStatus before, FilterStatus after) =>
         Find(before.Counters ?? [], after.Counters ?? [], (after.WrittenAt - before.WrittenAt).TotalSeconds);
 

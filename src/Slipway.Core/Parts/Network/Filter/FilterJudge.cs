@@ -14,12 +14,14 @@ public static class FilterJudge
     /// <summary>A status may be slightly newer than the clock reading, because the two are read separately.</summary>
     private static readonly TimeSpan s_maxTimeAhead = TimeSpan.FromMinutes(1);
 
-    /// <summary>Checks the image, the service and the agent, and returns the problems of the first that has any.</summary>
-    /// <param name="node">Whose NICs are to be guarded.</param>
+    /// <summary>
+    /// Checks the image, the service and the agent in that order, and returns the problems of the first check that fails.
+    /// </summary>
+    /// <param name="node">The node whose NICs the filter must protect.</param>
     /// <param name="version">Required extension version; null for any.</param>
     /// <param name="status">The agent's status file.</param>
-    /// <param name="now">By the clock that the agent writes by, which is the node's.</param>
-    /// <returns>Empty when all is well.</returns>
+    /// <param name="now">The current time on the node's clock, which the agent uses for its timestamps.</param>
+    /// <returns>An empty list if there are no problems.</returns>
     public static IReadOnlyList<string> Problems(
         NodeSpec node,
         FilterMode mode,
@@ -61,7 +63,10 @@ public static class FilterJudge
     internal static bool NeedsStart(ServiceObservation service) =>
         service is { Id: FilterExtension.Service, State: "Finished" or "Failed" };
 
-    /// <summary>Returns the mode that an agent of this version runs. Before 0.7.0, it observes without a stake source.</summary>
+    /// <summary>
+    /// Returns the mode that an agent of this version will run in. Agents before 0.7.0 fall back to observe mode if there is no stake
+    /// source.
+    /// </summary>
     internal static FilterMode ExpectMode(XdpSpec wanted, string? version) =>
         wanted is { Mode: not FilterMode.Off, Stake: null } && FilterProtection.NeedsStakeTable(version) ? FilterMode.Observe : wanted.Mode;
 
@@ -82,8 +87,10 @@ public static class FilterJudge
         return null;
     }
 
-    /// <summary>Describes an agent from before mode guard, which waiting cannot fix; null for any other.</summary>
-    /// <remarks>Such agents carry the same version number, so only their refusal shows them.</remarks>
+    /// <summary>Returns a message if the agent is too old to support guard mode, which waiting cannot fix; otherwise null.</summary>
+    /// <remarks>
+    /// These agents have the same version number as newer agents, so they can be recognized only by their rejection of the mode.
+    /// </remarks>
     internal static string? AgentTooOld(FilterStatus? status) =>
         status is { Config.LacksGuard: true }
             ? $"its agent is too old for mode guard and stays in mode {status.Mode.ToString().ToLowerInvariant()}: build the extension "
@@ -91,7 +98,7 @@ public static class FilterJudge
             : null;
 
     /// <summary>Returns why the status file is missing, invalid or stale; null if it is usable.</summary>
-    /// <param name="now">Null for a node that does not tell its time: then nobody knows whether the file is fresh.</param>
+    /// <param name="now">The node's time. If it is null, the age of the file is not checked.</param>
     public static string? DescribeProblem(FileContent file, DateTimeOffset? now, out FilterStatus? status)
     {
         if (file.Text is null)
@@ -133,7 +140,7 @@ public static class FilterJudge
     }
 
     /// <summary>Returns why the agent is not running with its config file or in this mode, or null.</summary>
-    /// <param name="mode">Null for any.</param>
+    /// <param name="mode">The expected mode; null accepts any mode.</param>
     internal static string? FindOtherSettings(FilterStatus status, FilterMode? mode) =>
         status switch
         {
@@ -145,13 +152,13 @@ public static class FilterJudge
             _ => null,
         };
 
-    /// <summary>Says why a filter is not off; null when it drops nothing and holds no slot.</summary>
+    /// <summary>Returns why the filter is not fully off; null if it drops nothing and occupies no XDP slot.</summary>
     internal static string? FindActivity(FilterStatus status) =>
         status switch
         {
             { Mode: not FilterMode.Off } => DescribeMode(status, FilterMode.Off),
             _ when status.Interfaces?.FirstOrDefault(link => link.Attach != "none") is { } link => $"the filter is attached to {link.Name}",
-            // An agent also reports mode off when the kernel refused its change, and the former filter still runs.
+            // An agent also reports mode off if the kernel rejected the change and the previous filter is still running.
             _ => status.FindKernelProblem(),
         };
 
@@ -162,9 +169,9 @@ public static class FilterJudge
     private static string DescribeMode(FilterStatus status, FilterMode wanted) =>
         $"the agent's mode is {status.Mode.ToString().ToLowerInvariant()}, not {wanted.ToString().ToLowerInvariant()}";
 
-    /// <summary>Problems that a running agent reports.</summary>
-    /// <param name="node">Whose NICs are to be guarded.</param>
-    /// <param name="mode">Null for any.</param>
+    /// <summary>Returns the problems in the status of a running agent.</summary>
+    /// <param name="node">The node whose NICs the filter must protect.</param>
+    /// <param name="mode">The expected mode; null accepts any mode.</param>
     public static IReadOnlyList<string> Agent(NodeSpec node, FilterMode? mode, ExtensionObservation extension, FilterStatus status)
     {
         var problems = new List<string>();

@@ -9,19 +9,20 @@ namespace Slipway.Core.Filter;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class FilterSettings
 {
-    /// <summary>As a plan names it.</summary>
+    /// <summary>The name of the settings document, as it appears in a plan.</summary>
     public const string Document = $"ExtensionServiceConfig/{FilterExtension.Name}";
 
-    /// <summary>The summary of the action, or of the step, for an agent that has no file.</summary>
+    /// <summary>The summary of the action or step that restarts an agent that has no settings file.</summary>
     internal const string Restart = "restart the filter's agent, which started without its settings";
 
-    /// <summary>The same for an agent that does not run.</summary>
+    /// <summary>The summary of the action or step that starts a stopped agent.</summary>
     internal const string Start = "start the filter's agent, which was stopped";
 
     public static bool AreIn(Sensitive config) => MayBeIn(config) && Parse(config).Exists(document => document.Label == Document);
 
     /// <summary>
-    /// The live config with the filter's settings of the desired one, and nothing else changed; null where one of them has none.
+    /// Returns the live config with its filter settings replaced by those of the desired config; null if either config has no filter
+    /// settings.
     /// </summary>
     public static Sensitive? PutInto(Sensitive live, Sensitive desired)
     {
@@ -59,7 +60,9 @@ public static partial class FilterSettings
         return new Sensitive(MachineConfigText.Write(documents));
     }
 
-    /// <summary>The live config with a filter that observes, and nothing else changed; null when it has none, or that is off.</summary>
+    /// <summary>
+    /// Returns the live config with the filter switched to observe mode; null if the config has no filter or the filter is off.
+    /// </summary>
     internal static Sensitive? Observing(Sensitive live)
     {
         var documents = Parse(live);
@@ -72,7 +75,7 @@ public static partial class FilterSettings
         return new Sensitive(MachineConfigText.Write(documents));
     }
 
-    /// <summary>The config with the settings of mode off, in the place of any others.</summary>
+    /// <summary>Returns the config with its filter settings replaced by the settings for mode off.</summary>
     internal static Sensitive SwitchOff(Sensitive config, NodeSpec node)
     {
         var off = Parse(
@@ -96,11 +99,12 @@ public static partial class FilterSettings
     internal static Sensitive Remove(Sensitive config) => Replace(config, []);
 
     /// <summary>
-    /// The config that a node gets for a wanted one. The filter's settings are never removed, but switched off: without them, agents up
-    /// to 0.3.1 go on with their last ones. For the same reason an agent that drops without any settings gets those of mode off.
-    /// An observing agent that could not act on the wanted mode keeps its settings until the node has a newer extension.
+    /// Adjusts the filter settings in the desired config for a node. Settings are switched off instead of removed, because agents up to
+    /// 0.3.1 keep using their last settings when the file disappears. For the same reason, an agent that drops packets without a settings
+    /// file gets the settings for mode off. An agent in observe mode that cannot run the desired mode stays in observe mode until its
+    /// extension is upgraded.
     /// </summary>
-    /// <param name="upgrade">The version of the extension that the same run installs; null if it installs none, or an unknown one.</param>
+    /// <param name="upgrade">The extension version that this run installs; null if it installs none or the version is unknown.</param>
     internal static Sensitive Complete(Sensitive wanted, NodeSpec node, NodeObservation seen, ReleaseVersion? upgrade = null)
     {
         if (seen.Config is not { } live)
@@ -118,7 +122,9 @@ public static partial class FilterSettings
         return keepsObserving ? Observing(wanted)! : wanted;
     }
 
-    /// <summary>Says what the node's agent needs before it sees the settings of this config; null for nothing.</summary>
+    /// <summary>
+    /// Returns the start or restart that the node's agent needs to load the settings of this config; null if it needs neither.
+    /// </summary>
     internal static string? FindStart(Sensitive config, NodeObservation seen) =>
         seen switch
         {
@@ -127,7 +133,9 @@ public static partial class FilterSettings
             _ => null,
         };
 
-    /// <summary>Names the cost of a live change to or from mode off (Linux: ice_xdp_setup_prog, mlx5e_xdp_set).</summary>
+    /// <summary>
+    /// Describes the disruption that a live change to or from mode off causes (Linux: ice_xdp_setup_prog, mlx5e_xdp_set).
+    /// </summary>
     internal static IEnumerable<string> DescribeSlotChange(Sensitive wanted, NodeObservation seen) =>
         seen is { HasFilterExtension: true, Config: { } live } && (ReadMode(wanted) == FilterMode.Off) != (ReadMode(live) == FilterMode.Off)
             ? ["taking or freeing the XDP slot restarts the NIC's queues, and its link may be down for seconds"]
@@ -135,7 +143,7 @@ public static partial class FilterSettings
 
     internal static bool AreChangedBy(IEnumerable<ConfigChange> changes) => changes.Any(change => change.Document == Document);
 
-    /// <summary>Null for a config without the agent's file.</summary>
+    /// <summary>Reads the filter mode; null if the config does not contain the agent's file.</summary>
     internal static FilterMode? ReadMode(Sensitive config) => MayBeIn(config) ? ReadMode(Parse(config)) : null;
 
     /// <inheritdoc cref="ReadMode(Sensitive)"/>
@@ -146,7 +154,7 @@ public static partial class FilterSettings
             return null;
         }
 
-        // The agent observes when its file names no mode.
+        // The agent defaults to observe mode if its file sets no mode.
         return Enum.TryParse<FilterMode>(Mode().Match(file).Value, ignoreCase: true, out var mode) ? mode : FilterMode.Observe;
     }
 
@@ -157,7 +165,9 @@ public static partial class FilterSettings
             .LastOrDefault(file => file.Find("mountPath").Text() == FilterExtension.ConfigFile)
             ?.Find("content") as YamlScalarNode;
 
-    /// <summary>True from no filter or observe to guard or enforce, and from guard to enforce.</summary>
+    /// <summary>
+    /// True if the change makes the filter stricter: from no filter or observe to guard or enforce, or from guard to enforce.
+    /// </summary>
     internal static bool DropsMore(Sensitive wanted, Sensitive live) => Rank(wanted) > Rank(live);
 
     private static bool DropsWithoutStake(Sensitive config) => Rank(config) > 0 && !StakeKey().IsMatch(FindFile(Parse(config))!.Value!);
@@ -173,17 +183,17 @@ public static partial class FilterSettings
             _ => 0,
         };
 
-    /// <summary>Spares the daemon parsing every config at every check.</summary>
+    /// <summary>A cheap text search, so that the daemon does not have to parse every config on every check.</summary>
     private static bool MayBeIn(Sensitive config) => config.Reveal().Contains(FilterExtension.Name, StringComparison.Ordinal);
 
-    // In the text, so that the file is byte for byte what the spec renders with the new mode.
+    // The mode is replaced in the text, so that the file stays byte-identical to the file that the spec renders with the new mode.
     [GeneratedRegex("""(?<="mode"\s*:\s*")[a-z]+(?=")""")]
     private static partial Regex Mode();
 
     [GeneratedRegex("""["]stake"\s*:""")]
     private static partial Regex StakeKey();
 
-    // A filter that observes has none. Left in, it would make an older agent refuse the emergency switch.
+    // Observe mode has no quarantine settings. If they remained, an older agent would reject the emergency switch to that mode.
     [GeneratedRegex(""",\s*"quarantine"\s*:\s*\{[^{}]*"packetsPerSecond"[^{}]*\}""")]
     private static partial Regex Quarantine();
 

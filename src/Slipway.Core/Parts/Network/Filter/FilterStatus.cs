@@ -6,13 +6,13 @@ using Slipway.Core.Evidence.Answers;
 namespace Slipway.Core.Filter;
 
 /// <summary>
-/// The part of an agent's status file that a run judges. The file is the agent's (Slipway.Xdp, AgentStatus), of which this
-/// project knows nothing but the text.
+/// The fields of the filter agent's status file that a run evaluates. The agent defines the format (Slipway.Xdp, AgentStatus); this project
+/// only parses its JSON.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterStatus
 {
-    /// <summary>Another number means that fields mean something else.</summary>
+    /// <summary>The supported schema version. In other versions, the fields may have different meanings.</summary>
     private const int KnownSchema = 1;
 
     public int Schema { get; init; }
@@ -33,51 +33,53 @@ public sealed record FilterStatus
 
     public FilterMode Mode { get; init; }
 
-    /// <summary>Null in other modes than guard.</summary>
+    /// <summary>Null unless the mode is guard.</summary>
     public FilterGuard? Guard { get; init; }
 
-    /// <summary>Null while no program is loaded, and from agents that do not know mode guard.</summary>
+    /// <summary>Null if no program is loaded or the agent is too old to support guard mode.</summary>
     public FilterObservation? Observation { get; init; }
 
-    /// <summary>True while the program does not hear of its agent, and lets strangers through.</summary>
+    /// <summary>True while the eBPF program receives no heartbeat from its agent and therefore passes unknown senders.</summary>
     public bool HeartbeatStale { get; init; }
 
     public FilterConfigStatus? Config { get; init; }
 
     public IReadOnlyList<FilterInterface>? Interfaces { get; init; }
 
-    /// <summary>Since the filter was loaded.</summary>
+    /// <summary>The packet counters since the filter was loaded.</summary>
     public IReadOnlyList<FilterCounter>? Counters { get; init; }
 
-    /// <summary>Null where the configuration names no stake source.</summary>
+    /// <summary>Null if no stake source is configured.</summary>
     public FilterStake? Stake { get; init; }
 
     /// <summary>False for agents before 0.7.0, which drop a flood only with a fresh stake table that lists the node.</summary>
     [JsonInclude]
     internal bool LimitsWithoutStake { get; init; }
 
-    /// <summary>As the agent reports them.</summary>
+    /// <summary>The problems that the agent reports.</summary>
     public IReadOnlyList<string>? Problems { get; init; }
 
-    /// <summary>The interfaces that the filter is to be in front of. The loopback is none of them, whoever names it.</summary>
+    /// <summary>The interfaces that the filter must protect. Never includes the loopback interface, even if it is configured.</summary>
     public IReadOnlyList<FilterInterface> Guarded => [.. (Interfaces ?? []).Where(link => link.IsWanted && link.Name != "lo")];
 
-    /// <summary>Null for what is no status, or one of a schema that this code does not know.</summary>
+    /// <summary>Parses a status; null if the text is invalid or has an unknown schema version.</summary>
     public static FilterStatus? Read(string text) =>
         AnswerJson.Read(text, FilterStatusJson.Default.FilterStatus) is { Schema: KnownSchema, Config: not null } status ? status : null;
 
-    /// <summary>NICs of the spec that the agent does not guard, and gives no reason for.</summary>
+    /// <summary>Returns the NICs in the spec that are missing from the agent's list of protected interfaces.</summary>
     public IReadOnlyList<string> FindUnguarded(NodeSpec node)
     {
         List<string> named = [.. (node.Interface?.Nics ?? []).Except(Guarded.Select(link => link.Name), StringComparer.Ordinal)];
         return named.Count == 0 && Guarded.Count < node.Interface?.Bond?.Members.Count ? [$"every member of {node.Interface.Name}"] : named;
     }
 
-    /// <summary>Finds the problem of an interrupt that the kernel would not move. The filter works all the same.</summary>
+    /// <summary>
+    /// Returns the problem that the kernel refused to change an interrupt's CPU affinity, if reported. The filter still works in that case.
+    /// </summary>
     internal string? FindAffinityProblem() =>
         Problems?.FirstOrDefault(problem => problem?.StartsWith("affinity:", StringComparison.Ordinal) == true);
 
-    /// <summary>Finds a problem that may keep a filter attached, which a busy port or a full disk does not.</summary>
+    /// <summary>Returns a problem that may have left a filter attached. Ignores a busy metrics port and a full disk.</summary>
     internal string? FindKernelProblem() =>
         Problems?.FirstOrDefault(problem =>
             problem?.StartsWith("metrics:", StringComparison.Ordinal) == false
@@ -85,15 +87,15 @@ public sealed record FilterStatus
         );
 
     /// <summary>
-    /// True for the problem with which an agent before 0.7.0 says that it observes for lack of a stake source. That is no fault of the
-    /// agent, and <see cref="FilterProtection"/> reports it.
+    /// True for the message by which an agent before 0.7.0 reports that it fell back to observe mode because it has no stake source. This
+    /// is not an agent failure; <see cref="FilterProtection"/> reports it instead.
     /// </summary>
     internal static bool IsFallback(string? problem) => problem?.StartsWith("mode is observe, not", StringComparison.Ordinal) == true;
 
     /// <inheritdoc cref="Summarize"/>
     internal FilterProtection DecideProtection(DateTimeOffset? now = null) => FilterProtection.Decide(Summarize(now));
 
-    /// <param name="now">The node's time. Null if it is unknown, or if the caller has seen that the status is current.</param>
+    /// <param name="now">The node's time. Null if it is unknown, or if the caller has already checked that the status is current.</param>
     internal FilterAgentObservation Summarize(DateTimeOffset? now = null) =>
         new(Config?.LoadedAt ?? default, Config?.HasFile == true, Mode)
         {
@@ -114,24 +116,29 @@ public sealed record FilterStatus
 }
 
 /// <param name="Missing">True when there is no file.</param>
-/// <param name="Findings">Errors in the current file; the last good one is in force then.</param>
+/// <param name="Findings">Errors in the current file. The agent keeps using the last valid file.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterConfigStatus(bool Missing, IReadOnlyList<string>? Findings)
 {
     [JsonInclude]
     internal DateTimeOffset LoadedAt { get; init; }
 
-    /// <summary>Agents from before that mode tell so only by the words of their refusal.</summary>
+    /// <summary>True if the agent is too old for guard mode, which only the text of its rejection reveals.</summary>
     internal bool LacksGuard =>
         Findings?.Any(finding => finding?.Contains("mode: found \"guard\"", StringComparison.Ordinal) == true) == true;
 
-    /// <summary>Agents up to 0.3.1 take the empty mount point of a removed document for a bad file.</summary>
+    /// <summary>
+    /// True if the agent has a settings file. Agents up to 0.3.1 report the empty mount point of a removed document as an invalid file
+    /// instead of a missing file.
+    /// </summary>
     internal bool HasFile =>
         !Missing && Findings?.Any(finding => finding?.Contains("the file is empty", StringComparison.Ordinal) == true) != true;
 }
 
-/// <param name="AgeSeconds">Age of the stake table; null before the first good answer.</param>
-/// <param name="HasNode">An address of the node itself is in the table, which shows that the table is of its Solana cluster.</param>
+/// <param name="AgeSeconds">The age of the stake table; null until the stake source has responded successfully.</param>
+/// <param name="HasNode">
+/// True if the table lists an address of this node, which proves that the table belongs to the node's Solana cluster.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterStake(double? AgeSeconds, bool HasNode)
 {
@@ -139,42 +146,46 @@ public sealed record FilterStake(double? AgeSeconds, bool HasNode)
     public string? Stale { get; init; }
 }
 
-/// <param name="Seconds">How long the agent has observed with its present configuration.</param>
+/// <param name="Seconds">The time since the agent loaded its current configuration.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterObservation(double Seconds)
 {
     [JsonInclude]
     internal NodeLosses? Lost { get; init; }
 
-    /// <summary>The growth of the counters in that time.</summary>
+    /// <summary>The increase of the counters during that time.</summary>
     [JsonInclude]
     internal IReadOnlyList<FilterCounter>? Counters { get; init; }
 }
 
-/// <summary>The node lost these packets outside the filter: at the validator's sockets, in CPUs' backlogs and in NICs' rings.</summary>
+/// <summary>
+/// Packets that the node lost outside the filter: at the validator's sockets, in the CPU backlog queues and in the NIC rings.
+/// </summary>
 internal sealed record NodeLosses(long UdpReceiveErrors, long SoftnetDrops, long NicMissed)
 {
     public long Sum() => UdpReceiveErrors + SoftnetDrops + NicMissed;
 }
 
-/// <param name="Armed">True while the filter drops.</param>
-/// <param name="Arms">How often it armed since the agent started.</param>
+/// <param name="Armed">True while the guard is armed, which means that the filter drops packets.</param>
+/// <param name="Arms">The number of times that the guard was armed since the agent started.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterGuard(bool Armed, long Arms)
 {
-    /// <summary>Null from agents before 0.5.0, which only a loss arms.</summary>
+    /// <summary>
+    /// The number of times that packet loss armed the guard. Null for agents before 0.5.0, where loss is the only trigger.
+    /// </summary>
     [JsonInclude]
     internal long? ArmsByLoss { get; init; }
 }
 
 /// <param name="Slot">Requested mode: <c>own</c>, <c>follow</c>, <c>tcx</c>, <c>off</c>.</param>
-/// <param name="Attach">Actual mode; <c>none</c> when the filter is not before this interface.</param>
+/// <param name="Attach">The actual attach mode; <c>none</c> if the filter is not attached to this interface.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterInterface(string Name, string Slot, string Attach, string? Why)
 {
     public bool IsWanted => Slot != "off";
 
-    /// <summary>Who holds the XDP slot; empty while it is free.</summary>
+    /// <summary>The program that occupies the XDP slot; empty if the slot is free.</summary>
     [JsonInclude]
     internal string? Owner { get; init; }
 
@@ -183,21 +194,22 @@ public sealed record FilterInterface(string Name, string Slot, string Attach, st
     internal ulong RxPackets { get; init; }
 
     /// <summary>
-    /// False for a filter at tc that was to be at XDP. It goes there when another program holds the hook or the driver has none, and works
-    /// with several times the CPU. A filter that follows is meant to wait at tc until the validator has taken the slot.
+    /// False if the filter is not attached, or fell back from XDP to tc. It falls back when another program occupies the XDP hook or the
+    /// driver has no XDP support, and then uses several times as much CPU. In follow mode, waiting at tc until the validator takes the slot
+    /// is expected.
     /// </summary>
     public bool IsAsWanted =>
         Attach is "driver-frags" or "driver" or "generic" or "follow"
         || (Attach == "tcx" && (Slot, Owner) is (XdpSlots.Tcx, _) or (XdpSlots.Follow, ""));
 }
 
-/// <param name="Group">Senders: <c>Staked</c>, <c>Unknown</c> …</param>
+/// <param name="Group">The sender group, such as <c>Staked</c> or <c>Unknown</c>.</param>
 /// <param name="Verdict"><c>Pass</c>, <c>Drop</c>, <c>WouldDrop</c> …</param>
 /// <param name="Reason">Such as <c>SourceLimit</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterCounter(string? Group, string? Verdict, string? Reason, ulong Packets)
 {
-    /// <summary>Of the port, such as <c>Gossip</c> or <c>Rpc</c>.</summary>
+    /// <summary>The role of the port, such as <c>Gossip</c> or <c>Rpc</c>.</summary>
     public string? Role { get; init; }
 }
 

@@ -2,7 +2,9 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Filter;
 
-/// <summary>Tells in a plan where the XDP filter begins to drop packets, and where it drops no flood even after the plan.</summary>
+/// <summary>
+/// Warns in a plan about nodes where the XDP filter will start to drop packets, and nodes where it still will not drop floods.
+/// </summary>
 internal static class FilterWarnings
 {
     private const int MaxNames = 4;
@@ -13,7 +15,7 @@ internal static class FilterWarnings
     public static IEnumerable<string> FindWithoutUpgrade(DesiredState desired, ObservedState observed) =>
         Find(desired, observed, upgrades: false);
 
-    /// <summary>Lists what a filter in this mode drops from version 0.7.0 of the extension on, and did not drop before.</summary>
+    /// <summary>Lists the packets that a filter in the spec's mode drops since extension version 0.7.0, but did not drop before.</summary>
     public static string DescribeNewDrops(ClusterSpec spec)
     {
         var isGuard = spec.Xdp.Mode == FilterMode.Guard;
@@ -62,7 +64,7 @@ internal static class FilterWarnings
         var needsStakeTable = FilterProtection.NeedsStakeTable(nextVersion);
         if (!mode.MayDrop())
         {
-            // 'slipway xdp mode' goes by the extension that the node runs now.
+            // 'slipway xdp mode' depends on the extension version that the node currently runs.
             var isOld = needsStakeTable || FilterProtection.NeedsStakeTable(seen?.FilterVersion);
             var upgrade = isOld && spec.Xdp.Stake is null ? $"{FilterProtection.SuggestUpgrade(spec, node)} and" : "run";
             var state = mode == FilterMode.Off ? "is off" : "only observes";

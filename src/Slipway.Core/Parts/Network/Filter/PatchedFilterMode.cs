@@ -3,7 +3,9 @@ using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Filter;
 
-/// <summary>Warns of a patch that replaces the agent's whole file, as an import may write one, so that xdp.mode is lost.</summary>
+/// <summary>
+/// Warns if a config patch replaces the agent's whole settings file, so that xdp.mode has no effect. An import may create such a patch.
+/// </summary>
 internal static class PatchedFilterMode
 {
     public static void Check(ValidationContext config, ClusterSpec spec, NodeSpec node)

@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;
 
-/// <summary>Rules about virtual IPs (Talos: internal/app/machined/pkg/controllers/network/operator/vip.go).</summary>
+/// <summary>Checks the cluster's endpoint and virtual IPs (Talos: internal/app/machined/pkg/controllers/network/operator/vip.go).</summary>
 internal static class EndpointFit
 {
     public static IEnumerable<NetworkProblem> Find(ClusterSpec spec, NodePaths paths)
@@ -39,7 +39,10 @@ internal static class EndpointFit
         return problems.OfType<NetworkProblem>();
     }
 
-    /// <summary>In machine.network.interfaces a link has only one virtual IP, and the last patch wins.</summary>
+    /// <summary>
+    /// Reports a virtual IP that a config patch removed. In machine.network.interfaces, a link has only one virtual IP, and the last patch
+    /// wins.
+    /// </summary>
     private static NetworkProblem Replaced(IPAddress vip, IPAddress? endpoint) =>
         new(
             "network.virtualIP",
@@ -51,7 +54,9 @@ internal static class EndpointFit
             IsFatal = vip.Equals(endpoint),
         };
 
-    /// <summary>Only a warning: a patch may move the API servers to that port.</summary>
+    /// <summary>
+    /// Reports an endpoint with a nonstandard port. This is not fatal, because a config patch may move the API servers to that port.
+    /// </summary>
     private static NetworkProblem? OtherPort(ClusterSpec spec, string holder) =>
         spec.Endpoint.Port == ClusterSpec.ApiServerPort
             ? null
@@ -62,7 +67,9 @@ internal static class EndpointFit
                 "correct the port, unless a patch changes that of the API servers"
             );
 
-    /// <summary>The control plane that holds the address announces it by ARP, and no router passes that on.</summary>
+    /// <summary>
+    /// Checks that the virtual IP is on an L2 network that all control planes share. It is announced by ARP, which routers do not forward.
+    /// </summary>
     private static NetworkProblem? Announcement(IPAddress vip, IReadOnlyList<Holder> holders, NodePaths paths, IPAddress? endpoint)
     {
         var ends = holders.Select(holder => holder.End(vip)).OfType<PathEnd>();
@@ -98,7 +105,7 @@ internal static class EndpointFit
 
     private sealed record Holder(NodeSpec Node, NodeNetwork Network, NetworkLink Link)
     {
-        /// <summary>The node's own address beside the virtual one; null when it is not known.</summary>
+        /// <summary>Returns the node's own address on the virtual IP's link; null if it is unknown.</summary>
         public PathEnd? End(IPAddress vip)
         {
             var linkAddresses = Link.Addresses.OrderByDescending(own => own.Contains(vip)).Select(own => own.Address);

@@ -3,8 +3,8 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;
 
-/// <summary>An endpoint that is an address which no node has or raises. Only a load balancer can make it answer.</summary>
-/// <param name="IsOnLink">True when it is in a network of the control planes, where a virtual IP would work.</param>
+/// <summary>An endpoint whose IP address is neither a node's address nor a virtual IP, so that only a load balancer can serve it.</summary>
+/// <param name="IsOnLink">True if the address is in a subnet of the control planes, where a virtual IP would work.</param>
 internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
 {
     public string Cause => $"nothing raises the endpoint's address {Address}: it belongs to no node, and is no virtual IP of the spec";
@@ -19,7 +19,7 @@ internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
     {
         var leaseHolder = FindLeaseHolder(spec);
         var target = NodeEndpoints.FindAlternative(spec, observed) ?? leaseHolder ?? spec.ControlPlanes.First();
-        // DHCP will hand out the lease again, so it must not become a virtual IP.
+        // The DHCP server may lease this address again, so it must not become a virtual IP.
         return leaseHolder is null
             ? NodeEndpoints.SuggestMove(target, "if the address was a control plane's, ").After(Fix)
             : NodeEndpoints.SuggestMove(target, $"{Address} is only the maintenanceAddress of {leaseHolder.Name}: ");
@@ -29,8 +29,8 @@ internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
     public NodeSpec? FindLeaseHolder(ClusterSpec spec) =>
         spec.ControlPlanes.FirstOrDefault(node => node.MaintenanceAddress == $"{Address}");
 
-    /// <summary>Null for a DNS name, a node's address and a virtual IP.</summary>
-    /// <param name="seen">By node name; it settles what DHCP leaves open.</param>
+    /// <summary>Finds an unassigned endpoint address; null if the endpoint is a DNS name, a node's address or a virtual IP.</summary>
+    /// <param name="seen">The observed nodes by name, which supply the addresses that DHCP assigned.</param>
     public static FreeEndpoint? Find(ClusterSpec spec, IReadOnlyDictionary<string, NodeObservation> seen)
     {
         if (spec.FindForeignEndpoint() is not { } address)
@@ -39,7 +39,7 @@ internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
         }
 
         var live = spec.ControlPlanes.SelectMany(node => Addresses(seen.GetValueOrDefault(node.Name))).ToList();
-        // A virtual IP that the spec has lost is still up, as a single address. A lease comes with its network.
+        // A virtual IP that was removed from the spec is still assigned, as a /32 or /128. A DHCP lease has a shorter prefix.
         return live.Exists(own => own.Address.Equals(address) && own.Prefix < own.Bits)
             ? null
             : new FreeEndpoint(
@@ -48,7 +48,9 @@ internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
             );
     }
 
-    /// <summary>As the other, and null also where the control planes run a program that raises addresses by itself.</summary>
+    /// <summary>
+    /// Like the other overload, but also returns null if the control planes run their own virtual IP manager, such as kube-vip.
+    /// </summary>
     public static FreeEndpoint? Find(DesiredState desired, ObservedState observed) =>
         Find(desired.Spec, observed.Nodes) is { } free
         && !desired.Spec.ControlPlanes.Any(node => RunsOwnFailover(desired.Configs.GetValueOrDefault(node.Name)?.Reveal() ?? ""))
@@ -58,7 +60,7 @@ internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
     public static IEnumerable<Cidr> Addresses(NodeObservation? seen) =>
         (seen?.Links ?? []).SelectMany(link => link.Addresses).Select(NetworkSettings.ParseRange).OfType<Cidr>();
 
-    /// <summary>Tells whether a config or patch runs a program that raises addresses on the node.</summary>
+    /// <summary>True if a config or patch runs kube-vip or keepalived, which assign addresses to the node.</summary>
     public static bool RunsOwnFailover(string config) =>
         config
             .Split('\n')

@@ -6,13 +6,13 @@ using Slipway.MachineConfig.Formats;
 namespace Slipway.Core.Fit;
 
 /// <summary>
-/// Finds nodes that need an address family which the pods lack. Cilium's host firewall takes that family for an unknown protocol, and
-/// drops all of it before any policy, so in audit mode too (cilium/cilium#27484, #33155, #37105).
+/// Finds nodes that need an address family that pods do not have. Cilium's host firewall treats that family as an unknown protocol and
+/// drops its packets before evaluating policies, even in audit mode (cilium/cilium#27484, #33155, #37105).
 /// </summary>
 internal static class HostFamilyFit
 {
-    /// <summary>Finds the worst case. It is fatal when Slipway, Kubernetes or etcd depend on the dropped family.</summary>
-    /// <param name="values">All of Cilium's values.</param>
+    /// <summary>Returns the most serious problem. It is fatal if Slipway, Kubernetes or etcd depends on the dropped family.</summary>
+    /// <param name="values">The complete helm values of Cilium.</param>
     public static NetworkProblem? Find(ClusterSpec spec, ValueReader values)
     {
         if (values.DroppedFamily is not { } family)
@@ -28,13 +28,13 @@ internal static class HostFamilyFit
             select new AddressUse(node, own.Address, $"{node.Name} has the address {own.Address}");
         return (needed ?? owned.FirstOrDefault(IsDropped)) is { } use ? Describe(use, family) with { IsFatal = needed is not null } : null;
 
-        // Cilium has no program on a link that its devices leave out.
+        // Cilium attaches no program to a link that its 'devices' value excludes.
         bool IsDropped(AddressUse use) =>
             IsOf(family, use.Address)
             && (spec.NetworkOf(use.Node).LinkWith(use.Address) is not { IsSelected: false } link || values.MayManage(link.Name));
     }
 
-    /// <summary>Warns before an install about an address from DHCP or a router, which no spec shows.</summary>
+    /// <summary>Warns before an install about addresses from DHCP or router advertisements, which do not appear in the spec.</summary>
     public static IEnumerable<string> WarnAboutLeases(DesiredState desired, ObservedState observed)
     {
         var values = new ValueReader(desired.CiliumValues);

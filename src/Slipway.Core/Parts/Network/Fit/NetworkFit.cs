@@ -3,27 +3,30 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Fit;
 
-/// <summary>Something that does not work on the network as the spec and its patches describe it.</summary>
-/// <param name="Key">The key of cluster.yaml that is to blame, such as <c>network.tunnel</c>; it need not be written.</param>
+/// <summary>A problem with the network that the spec and its config patches describe.</summary>
+/// <param name="Key">The responsible key of cluster.yaml, such as <c>network.tunnel</c>. The key may be absent from the file.</param>
 internal sealed record NetworkProblem(string Key, string Message, string Expected, string Hint)
 {
-    /// <summary>True when a new cluster cannot work with it. Others take away a part, or depend on routers that nobody described.</summary>
+    /// <summary>
+    /// True if a new cluster cannot work with this problem. Other problems break only some features, or depend on routers that the spec
+    /// does not describe.
+    /// </summary>
     public bool IsFatal { get; init; }
 
-    /// <summary>The nodes that it cuts off from each other; empty when it is about the whole cluster.</summary>
+    /// <summary>The nodes that cannot reach each other; empty if the problem affects the whole cluster.</summary>
     public IReadOnlyList<string> Nodes { get; init; } = [];
 }
 
-/// <summary>Finds out whether the cluster's routing and endpoint fit the network between its nodes.</summary>
+/// <summary>Checks that the cluster's routing mode and endpoint can work on the network between its nodes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkFit
 {
     /// <summary>
-    /// Warnings only: a cluster that runs in spite of one must stay manageable, and its configs can still be rendered. 'up' refuses to
-    /// install machines with a fatal one.
+    /// Reports all problems as warnings, so that a cluster that runs despite them stays manageable and its configs can still be rendered.
+    /// 'up' refuses to install machines if a problem is fatal.
     /// </summary>
-    /// <param name="spec">With the networks of the final configs.</param>
-    /// <param name="file">The name of cluster.yaml in findings.</param>
+    /// <param name="spec">The spec, with the node networks from the final machine configs.</param>
+    /// <param name="file">The file name of the spec, for findings.</param>
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file) =>
         Find(spec)
             .Select(problem =>
@@ -34,12 +37,12 @@ public static class NetworkFit
                 }
             );
 
-    /// <summary>Errors for all with which a new cluster cannot work.</summary>
+    /// <summary>Reports the fatal problems as errors, because a new cluster cannot work with them.</summary>
     /// <inheritdoc cref="Check" path="/param"/>
     public static IEnumerable<Diagnostic> CheckNewCluster(ClusterSpec spec, string file) =>
         Find(spec).Where(problem => problem.IsFatal).Select(problem => ToFinding(spec, file, problem));
 
-    /// <param name="seen">What the machines report, by node name: it settles what DHCP leaves open.</param>
+    /// <param name="seen">The observed nodes by name, which supply the addresses that DHCP assigned.</param>
     internal static IEnumerable<NetworkProblem> Find(ClusterSpec spec, IReadOnlyDictionary<string, NodeObservation>? seen = null)
     {
         var paths = new NodePaths(spec, seen ?? new Dictionary<string, NodeObservation>());

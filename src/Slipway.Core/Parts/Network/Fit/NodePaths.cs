@@ -9,7 +9,7 @@ internal sealed record PathEnd(NodeSpec Node, NodeNetwork Network, IPAddress Add
 {
     public bool IsPublic => Cidr.Host(Address) is { IsGlobal: true, IsPrivate: false };
 
-    /// <summary>Null when the address is a lease.</summary>
+    /// <summary>The link that has the address; null if the address comes from DHCP.</summary>
     public NetworkLink? Link => Network.LinkWith(Address);
 
     public override string ToString() => $"{Node.Name} ({Address})";
@@ -17,7 +17,7 @@ internal sealed record PathEnd(NodeSpec Node, NodeNetwork Network, IPAddress Add
 
 internal sealed record NodePath(PathEnd From, PathEnd To)
 {
-    /// <summary>The router that the first node sends to; null when there is none, or DHCP names it.</summary>
+    /// <summary>The next hop of the source node; null if there is no gateway or DHCP provides it.</summary>
     public IPAddress? Gateway => From.Network.RouteTo(To.Address)?.Gateway;
 
     public bool IsPublic => From.IsPublic && To.IsPublic;
@@ -29,14 +29,16 @@ internal sealed record NodePath(PathEnd From, PathEnd To)
         Gateway is null ? $"{From} and {To} are not on one L2 network" : $"{From} reaches {To} through the router {Gateway}";
 }
 
-/// <summary>The paths between the nodes of a spec, by each node's network and by what the machines report where DHCP decides.</summary>
-/// <param name="seen">By node name; empty when no machine was asked.</param>
+/// <summary>
+/// The network paths between the nodes, derived from each node's network config and, for DHCP, from the addresses that the machines report.
+/// </summary>
+/// <param name="seen">The observed nodes by name; empty if no machine was queried.</param>
 internal sealed class NodePaths(ClusterSpec spec, IReadOnlyDictionary<string, NodeObservation> seen)
 {
     public IReadOnlyList<(NodeSpec Node, NodeNetwork Network)> Nodes { get; } =
     [.. spec.Nodes.Select(node => (node, spec.NetworkOf(node)))];
 
-    /// <summary>Between the addresses that kubelet and Cilium use.</summary>
+    /// <summary>Returns the paths between the node addresses that the kubelet and Cilium use.</summary>
     public IEnumerable<NodePath> InCluster(AddressFamily family) =>
         Between(
             from entry in Nodes
@@ -53,13 +55,13 @@ internal sealed class NodePaths(ClusterSpec spec, IReadOnlyDictionary<string, No
         select new PathEnd(entry.Node, entry.Network, address);
 
     /// <summary>
-    /// From the first end to each other one, and back. Nodes that share an L2 network with the first share it with each other, so 500
-    /// nodes need no 250,000 paths.
+    /// Returns the paths between the first end and each other end, in both directions. Nodes that share an L2 network with the first node
+    /// also share it with each other, which avoids checking 250,000 paths for 500 nodes.
     /// </summary>
     public static IEnumerable<NodePath> Between(IEnumerable<PathEnd> ends) =>
         ends.ToList() is [var first, .. var others] ? others.SelectMany(other => (NodePath[])[new(first, other), new(other, first)]) : [];
 
-    /// <summary>True when the path leaves the L2 network; null when DHCP decides and the machine has not told.</summary>
+    /// <summary>True if the path leaves the L2 network; null if the node uses DHCP and has not reported its subnet.</summary>
     public bool? IsRouted(NodePath path)
     {
         if (path.From.Network.IsOnLink(path.To.Address) is { } isOnLink)
@@ -72,7 +74,7 @@ internal sealed class NodePaths(ClusterSpec spec, IReadOnlyDictionary<string, No
             .Select(NetworkSettings.ParseRange)
             .OfType<Cidr>()
             .ToList();
-        // Behind a NAT, or before it moves to another network, a machine has other addresses than the spec knows.
+        // Behind NAT, or before it moves to another network, a machine does not have the address in the spec.
         return own.Exists(cidr => cidr.Address.Equals(path.From.Address)) ? !own.Exists(cidr => cidr.Contains(path.To.Address)) : null;
     }
 

@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Fit;
 
-/// <summary>Rules that compare Cilium's routing with the paths between the nodes. Each reports only its first match.</summary>
+/// <summary>Checks Cilium's routing mode against the network paths between the nodes. Each rule reports only its first match.</summary>
 /// <param name="values">The user's own chart values.</param>
 internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting routing, ValueReader values)
 {
@@ -16,7 +16,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
 
     private readonly IReadOnlyList<Cidr> _pods = [.. PodRanges.For(spec, values).Select(NetworkSettings.ParseRange).OfType<Cidr>()];
 
-    /// <summary>The families in which packets of pods travel between nodes.</summary>
+    /// <summary>The address families of the packets that carry pod traffic between nodes.</summary>
     private IEnumerable<AddressFamily> Families =>
         !routing.IsTunnel ? _pods.Select(range => range.Address.AddressFamily).Distinct()
         : routing.IsOverIpv6 ? [AddressFamily.InterNetworkV6]
@@ -48,7 +48,10 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
         return problems.OfType<NetworkProblem>();
     }
 
-    /// <summary>The tunnel ends at the nodes' addresses in Kubernetes, and those have the cluster's families.</summary>
+    /// <summary>
+    /// Reports an IPv6 tunnel in a cluster without IPv6. The tunnel endpoints are the Kubernetes node addresses, which have only the
+    /// cluster's address families.
+    /// </summary>
     private NetworkProblem? NoUnderlay()
     {
         var addresses = paths.Nodes.SelectMany(entry => entry.Network.KubeletAddresses);
@@ -69,7 +72,9 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
         };
     }
 
-    /// <summary>Not fatal: a switch may translate the ids.</summary>
+    /// <summary>
+    /// Reports nodes in one subnet that are on different VLANs. This is not fatal, because a switch may translate the VLAN IDs.
+    /// </summary>
     private NetworkProblem? OtherVlan()
     {
         var path = Paths.FirstOrDefault(path => CrossesVlans(path) && paths.IsRouted(path) == false);
@@ -87,7 +92,10 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
         );
     }
 
-    /// <summary>Cilium gives out parts of its pool without regard to the nodes' networks (Cilium: ipam/cluster-pool.rst).</summary>
+    /// <summary>
+    /// Reports a pod pool that overlaps a node's network. Cilium allocates from its pool without checking for that (Cilium:
+    /// ipam/cluster-pool.rst).
+    /// </summary>
     private NetworkProblem? NodeInPool()
     {
         if (!PodRanges.IsPool(values))
@@ -109,7 +117,9 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
         return overlaps.FirstOrDefault();
     }
 
-    /// <summary>Not fatal by itself: BGP, or the advertisements of an IPv6 router, may bring a route.</summary>
+    /// <summary>
+    /// Reports a node without a route to another node. This is not fatal, because BGP or IPv6 router advertisements may provide a route.
+    /// </summary>
     private NetworkProblem? NoRoute()
     {
         if (HasKubeSpan)
@@ -131,7 +141,10 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
         );
     }
 
-    /// <summary>The kernel rejects a route whose next hop is behind a gateway (cilium/cilium#24618).</summary>
+    /// <summary>
+    /// Reports direct routes between nodes that a router separates. The kernel rejects a route whose next hop is behind a gateway
+    /// (cilium/cilium#24618).
+    /// </summary>
     private NetworkProblem? DirectRoutes()
     {
         if (!NeedsSharedL2 || Routed.FirstOrDefault() is not { } path)
@@ -152,7 +165,8 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
     }
 
     /// <summary>
-    /// Guesses for DHCP nodes, whose subnet size is unknown. Few subnets are wider than a /16, or a /22 of public addresses.
+    /// Guesses whether a router separates DHCP nodes, whose subnet size is unknown. Few subnets are larger than a /16, or a /22 for public
+    /// addresses.
     /// </summary>
     private NetworkProblem? LikelyRouters()
     {
@@ -215,7 +229,10 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
         );
     }
 
-    /// <summary>Clients come in by the uplinks, whichever network the nodes use among themselves (cilium/cilium#21876).</summary>
+    /// <summary>
+    /// Reports DSR across routers. Also checks the uplinks, because clients connect through them regardless of the network between the
+    /// nodes (cilium/cilium#21876).
+    /// </summary>
     private NetworkProblem? DirectReplies()
     {
         if (!routing.UsesDsr)
@@ -266,7 +283,9 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             )
             : null;
 
-    /// <summary>Slipway's own value follows the links; only the user's can be too large.</summary>
+    /// <summary>
+    /// Reports a Cilium MTU above a link's MTU. Only a user-set value can be too large, because Slipway derives its default from the links.
+    /// </summary>
     private NetworkProblem? MtuAboveLinks() =>
         paths.Nodes.FirstOrDefault(entry => entry.Network.ClusterLink?.Mtu < routing.Mtu) is ({ } node, { ClusterLink: { } link })
             ? new(
@@ -287,7 +306,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             )
             : null;
 
-    /// <summary><c>network.mtu</c> is meant for the private network, and the public link takes it too.</summary>
+    /// <summary>Reports a public link that inherits a large <c>network.mtu</c> that was meant for the private network.</summary>
     private NetworkProblem? MtuOfUplink()
     {
         if (paths.Uplinks.FirstOrDefault(InheritsPrivateMtu) is not { Link: { } link } uplink)
@@ -324,10 +343,13 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
             )
             : null;
 
-    /// <summary>A rehearsed node has a loopback address on its link.</summary>
+    /// <summary>Also accepts a loopback address, which a node has on its link during a rehearsal.</summary>
     private static bool IsUsable(Cidr own) => own.IsGlobal || IPAddress.IsLoopback(own.Address);
 
-    /// <summary>Router advertisements give IPv6 addresses and routes that no config shows, so only IPv4 can be proven missing.</summary>
+    /// <summary>
+    /// Reports a node without an address or default route in a pod address family. Only a missing IPv4 address is fatal, because router
+    /// advertisements can provide IPv6 addresses and routes that no config shows.
+    /// </summary>
     private NetworkProblem? MissingFamily(Cidr pods)
     {
         var (family, gateway) = pods.IsIpv6 ? ("IPv6", "gateway6") : ("IPv4", "gateway");
@@ -370,7 +392,7 @@ internal sealed class RoutingFit(ClusterSpec spec, NodePaths paths, PodRouting r
     private Cidr? PrivatePods(AddressFamily family) =>
         _pods.FirstOrDefault(range => range.IsPrivate && range.Address.AddressFamily == family);
 
-    /// <summary>True when only the default route leads to a private address, and it leaves by a public link.</summary>
+    /// <summary>True if the only route to a private address is the default route through a public link.</summary>
     private bool IsToPrivateByUplink(NodePath path)
     {
         var from = path.From;

@@ -4,12 +4,12 @@ using Slipway.Core.Cilium;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Policies in the form that audit mode needs. It judges packets, not the answers of Cilium's DNS proxy, which refuses names at once: until
-/// policies are enforced, every name has to be allowed.
+/// Adapts network policies to audit mode. Audit mode covers only packets: Cilium's DNS proxy still refuses names that no rule allows. All
+/// names must therefore be allowed until the policies are enforced.
 /// </summary>
 internal static class AuditedPolicies
 {
-    /// <summary>The state that can be applied now: the spec's mode may differ from the cluster's.</summary>
+    /// <summary>Returns the desired state adapted to the cluster's current mode, which may differ from the mode in the spec.</summary>
     public static DesiredState For(DesiredState desired, ClusterObservation seen) =>
         seen.Release is { } live && CiliumPlanner.IsAudit(live.Values)
             ? desired with
@@ -18,11 +18,13 @@ internal static class AuditedPolicies
             }
             : desired;
 
-    /// <summary>For a rollback, which leaves 'slipway policy audit' in place: it does not close the names that this has opened.</summary>
+    /// <summary>
+    /// Keeps all DNS names allowed if 'slipway policy audit' is in effect, because a rollback does not undo that command.
+    /// </summary>
     public static IReadOnlyList<Manifest> KeepSwitch(IReadOnlyList<Manifest> policies, ClusterObservation seen) =>
         seen.SwitchedToAudit.Count > 0 ? [.. policies.Select(AllowAllNames)] : policies;
 
-    /// <summary>The same policy when it has no rule on names, or allows all of them already.</summary>
+    /// <summary>Returns the policy with all DNS names allowed. A policy that restricts no names is returned unchanged.</summary>
     public static Manifest AllowAllNames(Manifest policy)
     {
         if (FindNames(policy.Content).All(AllowsAll))

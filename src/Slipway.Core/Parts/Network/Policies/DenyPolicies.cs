@@ -4,9 +4,9 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Sources that are always dropped, on all nodes and pods. Deny wins over every allow, so operators, nodes and pods
-/// are cut out of the denied ranges here and not by an allow rule elsewhere. Cilium has no rate limits: those are the XDP
-/// filter's.
+/// Builds the policies that always drop the denied source ranges on all nodes and pods. A deny rule overrides every allow rule, so the
+/// addresses of operators, nodes and pods are excluded from the denied ranges here. Rate limits are left to the XDP filter, because Cilium
+/// has none.
 /// </summary>
 internal static class DenyPolicies
 {
@@ -22,7 +22,7 @@ internal static class DenyPolicies
         yield return PolicyJson.ClusterPolicy("slipway-deny-pods", Spec("endpointSelector", [], denied));
     }
 
-    /// <summary>Ranges that can be denied, each with what must stay reachable inside it.</summary>
+    /// <summary>Returns the ranges to deny, each with the protected ranges inside it as exceptions.</summary>
     public static IEnumerable<(string Cidr, IReadOnlyList<string> Except)> Denied(ClusterSpec spec)
     {
         var kept = Protected(spec).ToList();
@@ -38,7 +38,7 @@ internal static class DenyPolicies
         }
     }
 
-    /// <summary>Operators, nodes, pods and services.</summary>
+    /// <summary>Returns the ranges that must never be denied: those of operators, nodes, pods, Services and the endpoint.</summary>
     public static IEnumerable<IPNetwork> Protected(ClusterSpec spec)
     {
         var texts = spec
@@ -60,7 +60,7 @@ internal static class DenyPolicies
         {
             ["description"] = "Source networks that are always dropped.",
             [selector] = selected,
-            // A deny section alone would switch default deny on for all that it selects.
+            // Without this, the deny rules would enable default deny for every selected endpoint.
             ["enableDefaultDeny"] = new JsonObject { ["ingress"] = false, ["egress"] = false },
             ["ingressDeny"] = new JsonArray(
                 new JsonObject { ["fromCIDRSet"] = PolicyJson.List(denied.Select(range => Set(range.Cidr, range.Except))) }

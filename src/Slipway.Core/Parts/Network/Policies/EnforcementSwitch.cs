@@ -4,17 +4,17 @@ using System.Globalization;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Commands for a Cilium agent's container that enforce the policies of its node for a while, or end that. An agent that restarts goes back
-/// to the mode of the whole cluster (Cilium: endpoint option PolicyAuditMode).
+/// Commands that run in a Cilium agent's container to enforce the node's policies temporarily, or to return to audit mode. An agent that
+/// restarts reverts to the cluster-wide mode (Cilium: endpoint option PolicyAuditMode).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EnforcementSwitch
 {
-    /// <summary>Name of the script, as the container's list of processes shows it.</summary>
+    /// <summary>The name of the script in the container's process list.</summary>
     public const string Name = "slipway-policy-trial";
 
-    // The timer outlives this command, its connection and whoever started it. It is set before anything changes, goes on until it has
-    // worked, and gives way to the timer of a later trial.
+    // The revert timer is detached, so it survives this command, its connection and its caller. It starts before enforcement does, retries
+    // until it succeeds, and does nothing if a later trial has started.
     private const string Script = """
         file=/tmp/slipway-policy-trial
         echo "$3" > $file && setsid -f bash -c '
@@ -24,9 +24,9 @@ public static class EnforcementSwitch
         cilium-dbg endpoint config "$1" PolicyAuditMode=Disabled
         """;
 
-    /// <param name="endpoint">Number of the node's own endpoint.</param>
-    /// <param name="length">After this the policies only count again.</param>
-    /// <param name="trial">Another text for each trial.</param>
+    /// <param name="endpoint">The ID of the host endpoint.</param>
+    /// <param name="length">The time after which the node reverts to audit mode.</param>
+    /// <param name="trial">A unique identifier of this trial.</param>
     public static IReadOnlyList<string> Begin(long endpoint, TimeSpan length, string trial) =>
         [
             "bash",
@@ -38,10 +38,10 @@ public static class EnforcementSwitch
             trial,
         ];
 
-    /// <summary>For all endpoints of the agent: the node's own and those of its pods, also of pods that are yet to come.</summary>
+    /// <summary>Enables audit mode for all endpoints of the agent: the host endpoint and those of current and future pods.</summary>
     public static IReadOnlyList<string> EndAll { get; } = ["cilium-dbg", "config", "PolicyAuditMode=Enabled"];
 
-    /// <summary>Before the timer does it.</summary>
+    /// <summary>Returns an endpoint to audit mode without waiting for the timer.</summary>
     public static IReadOnlyList<string> End(long endpoint) =>
         ["cilium-dbg", "endpoint", "config", endpoint.ToString(CultureInfo.InvariantCulture), "PolicyAuditMode=Enabled"];
 }

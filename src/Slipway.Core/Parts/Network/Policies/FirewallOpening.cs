@@ -27,14 +27,17 @@ internal sealed record FirewallOpening(
     public bool Concerns(string protocol, int port) =>
         protocol.Equals(Protocol, StringComparison.OrdinalIgnoreCase) && Ports.Any(range => range.From <= port && port <= range.To);
 
-    /// <summary>An exception inside the range was meant; one around it takes the whole range away, from every subnet of the rule.</summary>
+    /// <summary>
+    /// True if the rule allows the range. An exception inside the range is taken as intentional. An exception that covers the range
+    /// excludes it from all subnets of the rule.
+    /// </summary>
     public bool Admits(string range) => Contains(Subnets, range) && !Contains(Except, range);
 
-    /// <summary>Tells whether the rule names a range, without an exception inside it.</summary>
+    /// <summary>True if the rule allows the whole range, with no exception inside it.</summary>
     public bool AdmitsAll(string range) =>
         Admits(range) && !(Cidrs.TryParse(range, out var whole) && Cidrs.ParseAll(Except).Any(subnet => Cidrs.Contains(whole, subnet)));
 
-    /// <summary>Tells whether the rule names at least a part of a range.</summary>
+    /// <summary>True if the rule allows at least part of the range.</summary>
     public bool AdmitsPart(string range) =>
         Admits(range)
         || (
@@ -43,7 +46,10 @@ internal sealed record FirewallOpening(
             && Cidrs.ParseAll(Subnets).Any(subnet => Cidrs.Contains(whole, subnet))
         );
 
-    /// <summary>The host firewall of the spec names each node: 500 nodes would be compared with 500 subnets, on each of them.</summary>
+    /// <summary>
+    /// True if the subnets cover the range. Tries an exact match first: the firewall lists each node, so 500 nodes would otherwise need 500
+    /// × 500 comparisons on every node.
+    /// </summary>
     private static bool Contains(IReadOnlySet<string> subnets, string range) =>
         subnets.Contains(range) || (Cidrs.TryParse(range, out var inner) && Cidrs.Cover([.. Cidrs.ParseAll(subnets)], inner));
 }

@@ -3,7 +3,7 @@ using Slipway.Core.Policies.Simulation;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>Nodes that a network policy of the spec is about.</summary>
+/// <summary>Finds the nodes that a host policy of the spec selects.</summary>
 internal static class GuardedNodes
 {
     public static IReadOnlyList<NodeSpec> Find(DesiredState desired)
@@ -20,7 +20,10 @@ internal static class GuardedNodes
         ];
     }
 
-    /// <summary>The policies with rules on ports that are about a node. An agent names those that its rules come from.</summary>
+    /// <summary>
+    /// Returns the names of the policies that select the node and have ingress port rules. These are the policies that an agent reports as
+    /// the origin of its rules.
+    /// </summary>
     public static IReadOnlyList<string> PoliciesOf(DesiredState desired, string node)
     {
         var end = desired.ActiveNodes.Where(candidate => candidate.Name == node).Select(ClusterEnds.Node).ToList();

@@ -5,9 +5,9 @@ using Slipway.Core.Filter;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Allowed ingress to a validator's node. Validators share the host's network, so no policy on pods applies to them; a cluster-wide
-/// policy with a nodeSelector does, and it covers all of the host: kubelet and the Talos API as much as the validator. Hence
-/// the control ports come first.
+/// Builds the ingress policy for validator nodes. Validators use the host network, so pod policies do not apply to them. A cluster-wide
+/// policy with a nodeSelector does, but it covers the whole host, including the kubelet and the Talos API. The rules for the control ports
+/// therefore come first.
 /// </summary>
 internal static class HostPolicy
 {
@@ -19,7 +19,7 @@ internal static class HostPolicy
 
     private static readonly int[] s_talos = [50000, 50001];
 
-    /// <summary>TCP ports of a worker that are not for strangers.</summary>
+    /// <summary>The TCP ports of a worker that must not be open to the public.</summary>
     public static IEnumerable<PortRange> ControlPorts => [new(s_talos[0], s_talos[^1]), .. Observed()];
 
     public static Manifest For(ClusterSpec spec) =>
@@ -29,7 +29,7 @@ internal static class HostPolicy
             {
                 ["description"] = "Allowed ingress to validator nodes. Egress is open.",
                 ["nodeSelector"] = PolicyJson.Labels(new KeyValuePair<string, string>(ValidatorNodes.LabelKey, ValidatorNodes.LabelValue)),
-                // No egress section: without one Cilium lets everything out.
+                // Without an egress section, Cilium allows all egress.
                 ["ingress"] = PolicyJson.List(Rules(spec)),
             }
         );
@@ -57,7 +57,7 @@ internal static class HostPolicy
             yield return PolicyJson.From("fromEndpoints", daemon, [PolicyJson.Port(s_talos[0], Tcp)]);
         }
 
-        // Also for a Cilium that does not need it yet: an upgrade reaches the agents before new policies do.
+        // Added even if this Cilium version does not need it, because an upgrade reaches the agents before new policies do.
         if (ValidatorNodes.Find(spec).Any(node => HostDns.ServesPods(spec, node)))
         {
             JsonObject[] dns = [PolicyJson.Port(HostDns.Port, Udp), PolicyJson.Port(HostDns.Port, Tcp)];
@@ -90,8 +90,8 @@ internal static class HostPolicy
     private static PortRange[] Observed() => [new(10250, 10250), new(4240, 4240), new(4244, 4244), Metrics];
 
     /// <summary>
-    /// Operators, or everybody when the spec names no operator networks: the Talos API authenticates clients by certificate,
-    /// and a policy must not lock out the hand that wrote it.
+    /// Allows the operators' networks. If the spec lists none, the Talos API is open to everyone: it authenticates clients by certificate,
+    /// and the policy must not lock out the operator.
     /// </summary>
     private static JsonObject Operators(ClusterSpec spec)
     {
@@ -106,7 +106,10 @@ internal static class HostPolicy
             : PolicyJson.From("fromEntities", PolicyJson.Texts("world"), [.. s_talos.Select(port => PolicyJson.Port(port, Tcp))]);
     }
 
-    /// <summary>In the old form Talos also asks on NICs that the config does not name; beside a named interface those are unused.</summary>
+    /// <summary>
+    /// True if a validator node uses DHCP. With the legacy network config, Talos also runs DHCP on NICs that the config omits; those are
+    /// ignored as unused if the spec names an interface.
+    /// </summary>
     private static bool NeedsDhcp(ClusterSpec spec) =>
         ValidatorNodes.Find(spec).Any(node => node.Interface is null || spec.NetworkOf(node).Links.Any(link => link.UsesDhcp));
 }

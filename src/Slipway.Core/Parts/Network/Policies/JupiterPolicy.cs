@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Allowed clients of pods in the Jupiter namespace, and the pods' allowed DNS lookups and destinations: the cluster's own names, the
-/// allowed domains, each other, the validators' RPC, and the TCP ports that validators open to pods, such as Geyser's. toFQDNs knows only
-/// what the DNS proxy has seen answered, so the rule on DNS belongs to it.
+/// Builds the policy for the Jupiter namespace, which restricts its clients, DNS lookups and egress. Its pods may resolve cluster names and
+/// reach the allowed domains, each other, the validators' RPC, and the TCP ports that validators open to pods, such as Geyser's. The DNS
+/// rule is required because toFQDNs only knows the addresses that the DNS proxy has seen.
 /// </summary>
 internal static class JupiterPolicy
 {
@@ -35,7 +35,7 @@ internal static class JupiterPolicy
             },
             new JsonObject
             {
-                // Validators share the host's network, so to a pod they are the node.
+                // Validators use the host network, so pods reach them as the node.
                 ["toEntities"] = PolicyJson.Texts("host", "remote-node"),
                 ["toPorts"] = PolicyJson.ToPorts(PolicyJson.Port(policies.Rpc, "TCP")),
             }
@@ -68,7 +68,7 @@ internal static class JupiterPolicy
 
         if (policies.AllowedDomains.Count > 0)
         {
-            // A rule of its own: toFQDNs combines with no other peer.
+            // This is a separate rule, because toFQDNs cannot be combined with other peers.
             egress.Add((JsonNode)new JsonObject { ["toFQDNs"] = Patterns(Domains(policies)) });
         }
 
@@ -89,7 +89,7 @@ internal static class JupiterPolicy
         return policies.Audit ? AuditedPolicies.AllowAllNames(policy) : policy;
     }
 
-    /// <summary>Not the exporter, which Jupiter has no use for.</summary>
+    /// <summary>Returns the TCP ports that validators open to pods, except the exporter's, which Jupiter does not need.</summary>
     private static List<JsonNode> OpenToPods(PolicySpec policies) =>
         [
             .. Opening
@@ -104,7 +104,10 @@ internal static class JupiterPolicy
                 .Select(ports => PolicyJson.Port(ports, "TCP")),
         ];
 
-    /// <summary>The namespace itself and all nodes always: ingress controllers often run in a node's network.</summary>
+    /// <summary>
+    /// Builds the ingress rules. The namespace itself and all nodes are always allowed, because ingress controllers often use the host
+    /// network.
+    /// </summary>
     private static IEnumerable<JsonNode> Clients(PolicySpec policies)
     {
         var clients = policies.JupiterClients;
@@ -129,14 +132,14 @@ internal static class JupiterPolicy
 
     private static IEnumerable<string> DnsPatterns(ClusterSpec spec)
     {
-        // '*' does not cross dots: one pattern for service.namespace, one for the names of pods behind headless services.
+        // '*' does not match dots, so one pattern covers service.namespace and another covers pods behind headless Services.
         string[] own = [$"*.*.svc.{spec.Network.DnsDomain}", $"*.*.*.svc.{spec.Network.DnsDomain}"];
         return own.Concat(Domains(spec.Policies)).Distinct(StringComparer.Ordinal);
     }
 
     /// <summary>
-    /// With the names below, as people mean them: Cilium's '*' matches one label alone, and <c>*.solana.com</c> would not cover
-    /// api.mainnet-beta.solana.com.
+    /// Expands each wildcard domain to match up to three labels. Cilium's '*' matches only one label, so <c>*.solana.com</c> would not
+    /// cover api.mainnet-beta.solana.com.
     /// </summary>
     private static IEnumerable<string> Domains(PolicySpec policies) =>
         policies

@@ -6,14 +6,14 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>Compares an object that we want with the one that lives in the cluster.</summary>
+/// <summary>Compares a desired Kubernetes object with the live object.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ManifestComparison
 {
     /// <summary>
-    /// True when all of <paramref name="desired"/> is in <paramref name="live"/>: every field of a map, lists item by item and of
-    /// the same length. Data that only the live object has (status, managedFields, defaults, others' labels) does not count,
-    /// except in the rules of a Cilium policy.
+    /// True if <paramref name="live"/> contains all of <paramref name="desired"/>. Maps are compared by field; lists are compared by item
+    /// and must have the same length. Data that only the live object has (status, managedFields, defaults, other labels) is ignored, except
+    /// in the rules of a Cilium policy.
     /// </summary>
     public static bool Covers(JsonObject desired, JsonObject live) => !FindDifferences(desired, live).Any();
 
@@ -38,7 +38,7 @@ public static class ManifestComparison
                 return wanted.SelectMany(field =>
                     FindDifferences(field.Value, found[field.Key], path.Length > 0 ? $"{path}.{field.Key}" : field.Key)
                 );
-            // The API server drops empty maps and lists of fields that say omitempty.
+            // The API server drops empty maps and lists in fields that are tagged omitempty.
             case (JsonObject { Count: 0 } or JsonArray { Count: 0 }, null) when !Selects(path):
                 return [];
             case (JsonArray wanted, JsonArray found) when wanted.Count == found.Count:
@@ -52,7 +52,9 @@ public static class ManifestComparison
         }
     }
 
-    /// <summary>An empty selector selects everything and an empty list of peers nobody, unlike missing ones.</summary>
+    /// <summary>
+    /// True for fields where empty differs from missing: an empty selector matches everything, and an empty peer list matches nothing.
+    /// </summary>
     private static bool Selects(string path) =>
         path.EndsWith("Selector", StringComparison.Ordinal)
         || PolicyFields.IngressPeers.Concat(PolicyFields.EgressPeers).Contains(path.Split('.')[^1]);

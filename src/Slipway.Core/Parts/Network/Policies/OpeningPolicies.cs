@@ -4,7 +4,7 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>One policy for each entry of <c>policies.open</c>, so that flows and simulations name the entry.</summary>
+/// <summary>Builds one policy for each entry of <c>policies.open</c>, so that flows and simulations can name the entry.</summary>
 internal static class OpeningPolicies
 {
     public const string Prefix = "slipway-open-";
@@ -22,7 +22,7 @@ internal static class OpeningPolicies
             {
                 ["description"] = $"Ingress to validator nodes by policies.open.{entry.Key}.",
                 ["nodeSelector"] = PolicyJson.Labels(new KeyValuePair<string, string>(ValidatorNodes.LabelKey, ValidatorNodes.LabelValue)),
-                // Alone on a node, it would close everything else.
+                // Otherwise, this policy would block all other traffic on a node that no other policy selects.
                 ["enableDefaultDeny"] = new JsonObject { ["ingress"] = false, ["egress"] = false },
                 ["ingress"] = PolicyJson.List(
                     entry.GroupBy(opening => string.Join(' ', opening.From)).SelectMany(alike => Rules(spec, [.. alike]))
@@ -30,7 +30,10 @@ internal static class OpeningPolicies
             }
         );
 
-    /// <summary>Cilium's host firewall drops protocols that it does not know before any policy, also in audit mode.</summary>
+    /// <summary>
+    /// True if a GRE opening needs Cilium's extended IP protocols. The host firewall drops unknown protocols before evaluating policies,
+    /// even in audit mode.
+    /// </summary>
     public static bool NeedsExtendedProtocols(PolicySpec policies) =>
         policies.Enabled && Opening.All(policies).Any(opening => opening.Protocol == Opening.Gre);
 
@@ -133,7 +136,9 @@ internal static class OpeningPolicies
             Path = $"policies.open.{opening.Name}",
         };
 
-    /// <summary>Networks with nodes or pods in them, which fromCIDR never matches. IsAll: there is nobody else in the network.</summary>
+    /// <summary>
+    /// Finds source networks that contain nodes or pods, which fromCIDR never matches. IsAll is true if the network contains nothing else.
+    /// </summary>
     private static IEnumerable<(IPNetwork Network, string Members, string Group, bool IsAll)> FindMembers(ClusterSpec spec, Opening opening)
     {
         if (opening.IsForEverybody || opening.From.Contains(Opening.Cluster))
@@ -156,7 +161,9 @@ internal static class OpeningPolicies
 
     private static bool IsDenied(ClusterSpec spec, IPNetwork network) => Cidrs.Cover([.. Cidrs.ParseAll(spec.Policies.DenyCidrs)], network);
 
-    /// <param name="alike">Openings with the same sources. A rule has one kind of peers.</param>
+    /// <param name="alike">
+    /// Openings with the same sources. CIDRs and entities get separate rules, because a rule can have only one kind of peer.
+    /// </param>
     private static IEnumerable<JsonNode> Rules(ClusterSpec spec, IReadOnlyList<Opening> alike)
     {
         var sources = alike[0].From;
@@ -164,7 +171,7 @@ internal static class OpeningPolicies
         string[] entities = [.. Groups.Where(group => sources.Contains(group.Source)).SelectMany(group => group.Entities)];
         foreach (var (peers, who) in new[] { ("fromCIDR", networks), ("fromEntities", entities) }.Where(kind => kind.Item2.Length > 0))
         {
-            // Port 0 is how a protocol without ports is named.
+            // A protocol without ports is written with port 0.
             var ports = alike.Select(opening => PolicyJson.Port(opening.Ports ?? new(0, 0), opening.Protocol.ToUpperInvariant()));
             yield return PolicyJson.From(peers, PolicyJson.Texts(who), ports);
         }

@@ -43,7 +43,7 @@ internal static class PolicyFields
     /// <summary>Allowed since Cilium 1.19.</summary>
     public static readonly string[] PortlessProtocols = ["VRRP", "IGMP"];
 
-    /// <summary>Without ports too, and allowed since Cilium 1.20 (cilium/cilium#44459).</summary>
+    /// <summary>Tunnel protocols, which also have no ports. Allowed since Cilium 1.20 (cilium/cilium#44459).</summary>
     public static readonly string[] TunnelProtocols = ["GRE", "IPIP", "IPV6", "ESP", "AH"];
 
     public static readonly string[] Entities =

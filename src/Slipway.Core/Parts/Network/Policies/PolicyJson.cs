@@ -2,12 +2,14 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>The words that policies are written in.</summary>
+/// <summary>Helpers that build the JSON of network policies.</summary>
 internal static class PolicyJson
 {
     public const string CiliumApi = "cilium.io/v2";
 
-    /// <summary>The namespace a pod is in, as Cilium labels it; a cluster-wide policy needs it, or it selects in all of them.</summary>
+    /// <summary>
+    /// The label that Cilium uses for a pod's namespace. Without it, a cluster-wide policy selects pods in all namespaces.
+    /// </summary>
     public const string NamespaceLabel = "k8s:io.kubernetes.pod.namespace";
 
     public const string ManagedBy = "app.kubernetes.io/managed-by";
@@ -20,7 +22,7 @@ internal static class PolicyJson
             metadata["namespace"] = ns;
         }
 
-        // A namespace may be somebody else's, with their own managed-by: it is only made to be there.
+        // Slipway only ensures that a namespace exists. It may have another owner, with its own managed-by label.
         if (kind != "Namespace")
         {
             metadata["labels"] = new JsonObject { [ManagedBy] = "slipway" };
@@ -58,7 +60,7 @@ internal static class PolicyJson
         return new JsonObject { ["matchLabels"] = map };
     }
 
-    /// <summary>Labels of pods in Cilium's spelling, with the source that they come from.</summary>
+    /// <summary>Builds a selector for pods in one namespace. Label keys get Cilium's source prefix <c>k8s:</c>.</summary>
     public static JsonObject Pods(string ns, params IEnumerable<KeyValuePair<string, string>> labels) =>
         Labels([
             new(NamespaceLabel, ns),
@@ -67,7 +69,10 @@ internal static class PolicyJson
                 .Select(label => new KeyValuePair<string, string>($"k8s:{label.Key}", label.Value)),
         ]);
 
-    /// <summary>The same in every namespace: without a word about it, a policy in a namespace means its own.</summary>
+    /// <summary>
+    /// Builds a selector for pods in all namespaces. Without a namespace expression, a namespaced policy would match only its own
+    /// namespace.
+    /// </summary>
     public static JsonObject PodsAnywhere(params IEnumerable<KeyValuePair<string, string>> labels)
     {
         var selector = PodLabels(labels);
@@ -82,13 +87,13 @@ internal static class PolicyJson
                 .Select(label => new KeyValuePair<string, string>($"k8s:{label.Key}", label.Value))
         );
 
-    /// <summary>One rule of ingress: these peers, to these ports.</summary>
+    /// <summary>Builds an ingress rule that allows the given peers on the given ports.</summary>
     public static JsonObject From(string peers, JsonArray who, params IEnumerable<JsonObject> ports) =>
         new() { [peers] = who, ["toPorts"] = ToPorts(ports) };
 
     /// <summary>
-    /// One port, or a range as port and endPort: "8000-8002" passes the API server and is then refused by the agent, so that
-    /// nothing is enforced (cilium/cilium#26384).
+    /// Builds a port entry, with endPort for a range. The API server accepts a port such as "8000-8002", but the agent then rejects the
+    /// policy and enforces nothing (cilium/cilium#26384).
     /// </summary>
     public static JsonObject Port(PortRange range, string protocol)
     {

@@ -30,7 +30,7 @@ public static class PolicyPlanner
                             .OfType<PlannedAction>(),
                         .. observed
                             .Cluster.OwnedPolicies.Where(owned => desired.Policies.All(manifest => manifest.Id != owned.Key))
-                            // Delete deny policies before allow policies: in between nobody is cut off.
+                            // Delete deny policies before allow policies, so that no traffic is blocked in between.
                             .OrderByDescending(owned => Denies(owned.Value))
                             .ThenBy(owned => owned.Key.ToString(), StringComparer.Ordinal)
                             .Select(owned => Delete(owned.Key)),
@@ -39,8 +39,8 @@ public static class PolicyPlanner
             ];
 
     /// <summary>
-    /// Where packets are dropped already, each change of a policy is felt at once: says by whom. In audit mode, that is true of DNS names
-    /// alone.
+    /// Adds the affected traffic to each action, because changes to enforced policies take effect immediately. In audit mode, only changes
+    /// to DNS rules have an effect.
     /// </summary>
     private static IEnumerable<PlannedAction> WithConsequences(
         DesiredState desired,
@@ -98,7 +98,7 @@ public static class PolicyPlanner
         }
 
         var paths = ManifestComparison.FindDifferences(manifest.Content, live).ToList();
-        // Inside a list, items that only moved look added too.
+        // Ignore paths inside lists, where items that only moved would also look added.
         var added = ManifestComparison.FindAddedRules(manifest.Content, live).Where(path => !path.Contains('[')).ToList();
         if (paths.Count == 0)
         {

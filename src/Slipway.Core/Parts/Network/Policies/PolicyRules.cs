@@ -7,17 +7,17 @@ using Slipway.Core.Policies.Simulation;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Finds what the API server lets pass and the agent then refuses: such a policy exists, may even say Valid=True, and enforces
-/// nothing. Sources: the checks of Cilium 1.16's policy parser, tried one by one, and what later releases allow.
+/// Finds policy errors that the API server accepts but the agent rejects. Such a policy exists and may even report Valid=True, but enforces
+/// nothing. The rules come from the checks in Cilium 1.16's policy parser, each tested individually, and from what later versions allow.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicyRules
 {
-    /// <summary>Findings about a Cilium policy; none about objects of other kinds.</summary>
-    /// <param name="cilium">The release that has to understand it.</param>
+    /// <summary>Checks a Cilium policy. Returns no findings for objects of other kinds.</summary>
+    /// <param name="cilium">The Cilium version that must accept the policy.</param>
     public static IReadOnlyList<Diagnostic> Check(Manifest manifest, ReleaseVersion cilium) => Check(manifest, cilium, null);
 
-    /// <param name="values">Those that the chart is installed with; null when they are not known.</param>
+    /// <param name="values">The helm values of the release; null if they are unknown.</param>
     internal static IReadOnlyList<Diagnostic> Check(Manifest manifest, ReleaseVersion cilium, JsonObject? values)
     {
         var findings = new List<Diagnostic>();
@@ -44,7 +44,9 @@ public static class PolicyRules
         return findings;
     }
 
-    /// <summary>Each entry of specs is checked: 1.16's operator reports on the last one only.</summary>
+    /// <summary>
+    /// Lists spec and every entry of specs. All need checking, because Cilium 1.16's operator reports only on the last entry.
+    /// </summary>
     internal static IEnumerable<(string Path, JsonObject Spec)> Specs(JsonObject content)
     {
         if (content["spec"] is JsonObject spec)
@@ -142,7 +144,7 @@ public static class PolicyRules
             }
         }
 
-        // pkg/policy counts the rules of a direction, not the lists.
+        // Cilium's pkg/policy enables default deny only if a direction has rules; an empty list does not count.
         foreach (var section in sections.Where(section => spec[section] is JsonArray { Count: 0 }))
         {
             findings.Warning($"{path}.{section}", "an empty list restricts nothing", "[{}], which allows no one, or no list");
@@ -214,15 +216,15 @@ public static class PolicyRules
             : [];
 }
 
-/// <summary>Collects what is wrong with one policy; it has no file of its own, so findings carry the object's name.</summary>
+/// <summary>Collects the findings for one policy. The policy has no file, so the findings use the object's name instead.</summary>
 internal sealed class PolicyFindings(ManifestId id, ReleaseVersion cilium, JsonObject? values, ICollection<Diagnostic> findings)
 {
-    /// <summary>The release that has to understand the policy.</summary>
+    /// <summary>The Cilium version that must accept the policy.</summary>
     public ReleaseVersion Cilium => cilium;
 
-    /// <summary>Reports a part of a policy that Cilium takes only with one of its settings on.</summary>
-    /// <param name="setting">Its key in cilium-config.</param>
-    /// <param name="value">The chart's value for it; null where the chart has none.</param>
+    /// <summary>Reports a policy feature that needs a Cilium setting, if that setting is disabled.</summary>
+    /// <param name="setting">The setting's key in cilium-config.</param>
+    /// <param name="value">The helm value for the setting; null if the chart has none.</param>
     public void Require(string path, string part, string setting, string? value, bool isOnByDefault = false)
     {
         var reader = new ValueReader(values ?? []);

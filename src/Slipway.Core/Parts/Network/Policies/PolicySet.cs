@@ -8,17 +8,19 @@ namespace Slipway.Core.Policies;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicySet
 {
-    /// <summary>An error that includes this text replaces the warning on the screen.</summary>
+    /// <summary>The text of a warning. If an error includes this text, the error is shown instead of the warning.</summary>
     internal const string NoValidatorNode = "the spec has no validator node, so host policies protect nothing";
 
-    /// <summary>Kinds of the policies that are made here. The namespace is none of them: it holds other people's work, and stays.</summary>
+    /// <summary>
+    /// The kinds of the generated policies. Namespace is not listed: it holds other workloads, so Slipway never deletes it.
+    /// </summary>
     public static IReadOnlyList<(string ApiVersion, string Kind)> Kinds { get; } =
     [(PolicyJson.CiliumApi, "CiliumClusterwideNetworkPolicy"), (PolicyJson.CiliumApi, "CiliumNetworkPolicy")];
 
     public static bool IsPolicy(ManifestId id) => id.IsPolicy;
 
     /// <summary>
-    /// Namespace first, then what allows, then what denies. Nothing when policies are off. The same objects for the same spec.
+    /// Returns the namespace, then the allow policies, then the deny policies; empty if policies are disabled. The result is deterministic.
     /// </summary>
     public static IReadOnlyList<Manifest> For(ClusterSpec spec)
     {
@@ -34,7 +36,7 @@ public static class PolicySet
             manifests.AddRange(OpeningPolicies.For(spec));
         }
 
-        // Without labels it would select every pod of the cluster.
+        // Without labels, the policy would select every pod in the cluster.
         if (spec.Policies.ValidatorPods.Count > 0)
         {
             manifests.Add(ValidatorPodsPolicy.For(spec));
@@ -46,12 +48,13 @@ public static class PolicySet
     }
 
     /// <summary>
-    /// Warnings about the policies before they are applied; errors where they would not do what the spec says.
+    /// Checks the policies before they are applied. Reports an error where they would not do what the spec says, and warnings for other
+    /// problems.
     /// </summary>
     /// <param name="file">The name of cluster.yaml, for the findings.</param>
     public static IReadOnlyList<Diagnostic> Check(ClusterSpec spec, string file)
     {
-        // Talos' firewall opens these ports without policies, too.
+        // Checked even if policies are disabled, because Talos' firewall also opens these ports.
         var findings = OpeningPolicies.Check(spec, file).Distinct().ToList();
         if (!spec.Policies.Enabled)
         {
@@ -60,7 +63,7 @@ public static class PolicySet
 
         findings.AddRange(VlanBypass.Check(spec, file));
 
-        // In audit mode they protect nothing anyway, and a first cluster may not have its validators yet.
+        // No warning in audit mode: the policies protect nothing then, and a new cluster may not have validators yet.
         if (!spec.Policies.Audit && ValidatorNodes.Find(spec).Count == 0)
         {
             findings.Add(
@@ -129,7 +132,7 @@ public static class PolicySet
             findings.Add(Finding(Severity.Warning, file, "policies.hostFirewall", risk, "IPv4 addresses alone, or hostFirewall: false"));
         }
 
-        // In audit mode the default drops nothing, and nobody wrote it.
+        // Do not warn about the default range in audit mode: it drops nothing, and the user did not set it.
         var rules = !spec.Policies.Audit || spec.Policies.Gossip != new PolicySpec().Gossip;
         if (rules && spec.Policies.Gossip.Count < PolicySpec.MinGossipPorts)
         {
@@ -152,7 +155,7 @@ public static class PolicySet
         );
         findings.AddRange(
             For(spec)
-                // Checked above, in the words of the spec.
+                // These were checked above, with findings that name the spec's keys.
                 .Where(manifest => !manifest.Id.Name.StartsWith(OpeningPolicies.Prefix, StringComparison.Ordinal))
                 .SelectMany(manifest => PolicyRules.Check(manifest, spec.Cilium.Version))
                 .Select(finding => finding with { File = file })
@@ -169,8 +172,8 @@ public static class PolicySet
 }
 
 /// <summary>
-/// Guards validators that run as ordinary pods. The policy for nodes does not see them: their traffic has its own address, and never enters
-/// the node's network.
+/// Protects validators that run as ordinary pods. The host policy does not apply to them, because they have their own addresses outside the
+/// host network.
 /// </summary>
 internal static class ValidatorPodsPolicy
 {

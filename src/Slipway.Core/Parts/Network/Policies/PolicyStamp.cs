@@ -5,12 +5,16 @@ using Slipway.Core.Evidence.Answers;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Each write of a policy gives its rules a new label, which Cilium's agents repeat. Nothing else shows which version of a policy an agent
-/// has: it keeps the old one if it refuses the new one. The stamp is no part of the desired state, so it never causes a write.
+/// Adds a new stamp label to a policy's rules on each write. Cilium's agents report the label, which is the only way to see which version
+/// of a policy an agent has: an agent that rejects a new version keeps the old one. The stamp is not part of the desired state, so it never
+/// triggers a write.
 /// </summary>
 internal static class PolicyStamp
 {
-    /// <param name="live">The policy that this write replaces. A manual edit keeps its stamp, so the repair needs another one.</param>
+    /// <param name="live">
+    /// The policy that this write replaces. Its generation is part of the stamp, because a manual edit keeps the stamp and the repair needs
+    /// a new one.
+    /// </param>
     public static Manifest Add(Manifest policy, JsonObject? live)
     {
         var content = Remove(policy.Content).DeepClone().AsObject();

@@ -7,7 +7,7 @@ namespace Slipway.Core.Policies;
 /// <summary>Checks one entry of toPorts.</summary>
 internal static class PortChecks
 {
-    /// <summary>The CRD's limit, and the agent's.</summary>
+    /// <summary>The maximum number of ports per entry that the CRD and the agent accept.</summary>
     private const int MaxPorts = 40;
 
     public static void Check(string path, JsonObject entry, PolicyFindings findings)
@@ -85,7 +85,7 @@ internal static class PortChecks
         }
     }
 
-    /// <summary>The number in port; null when it is a name or nothing that can be used.</summary>
+    /// <summary>Validates the port field and returns its number; null if it is a named port or invalid.</summary>
     private static int? FirstPort(string path, JsonNode? port, PolicyFindings findings)
     {
         if (port?.GetValueKind() != JsonValueKind.String)

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>Checks what an entry of toPorts asks of Cilium's proxies (Cilium: pkg/policy/api/rule_validation.go).</summary>
+/// <summary>Checks the L7 proxy settings in an entry of toPorts (Cilium: pkg/policy/api/rule_validation.go).</summary>
 internal static class ProxyChecks
 {
     /// <summary>Removed in Cilium 1.20, together with Envoy's Go extensions.</summary>
@@ -10,7 +10,7 @@ internal static class ProxyChecks
 
     private static readonly string[] s_kinds = ["dns", "http", .. s_removed];
 
-    /// <param name="host">True where a policy for nodes can have no proxy.</param>
+    /// <param name="host">True if this is a host policy that cannot use a proxy.</param>
     public static void Check(string path, JsonObject entry, string section, bool host, PolicyFindings findings)
     {
         if (section.EndsWith("Deny", StringComparison.Ordinal))
@@ -71,7 +71,7 @@ internal static class ProxyChecks
         }
     }
 
-    /// <summary>An entry of toFQDNs or rules.dns.</summary>
+    /// <summary>Checks an entry of toFQDNs or rules.dns.</summary>
     public static void Name(string path, JsonObject name, PolicyFindings findings)
     {
         foreach (var (field, signs) in (ReadOnlySpan<(string, string)>)[("matchName", "-_."), ("matchPattern", "-_.*")])

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>Checks one entry of ingress, egress or their deny twins.</summary>
+/// <summary>Checks one rule of ingress, egress, ingressDeny or egressDeny.</summary>
 internal static class RuleChecks
 {
     private const int MaxIcmpTypes = 40;

@@ -4,28 +4,30 @@ using System.Net.Sockets;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// On which nodes Talos' own firewall is on. It works from boot on; Cilium's policies on a node do so only when its agent has them, which
-/// was measured as 27 s.
+/// Decides which nodes enable Talos' ingress firewall. The firewall is active from boot, whereas Cilium's policies protect a node only once
+/// its agent has loaded them (measured: 27 s).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TalosFirewall
 {
     /// <summary>
-    /// Where the spec does not decide, the firewall is on where Cilium drops packets too, and opens whatever Cilium's policies open to a
-    /// service of the node. So audit mode drops nothing, and its reports tell beforehand who would be cut off.
+    /// True if the firewall is enabled on the node. By default, it is enabled only where Cilium enforces policies too, and opens the same
+    /// host ports as those policies. Audit mode therefore drops nothing, and its reports show in advance which traffic would be blocked.
     /// </summary>
     public static bool IsOn(ClusterSpec spec, NodeSpec node) =>
         spec.Policies.HostFirewall ?? (HasGap(spec, node) && Obstacle(spec, node) is null);
 
-    /// <summary>Why validator nodes are open after a reboot until Cilium's agent has its rules; null when they are not.</summary>
+    /// <summary>
+    /// Returns why validator nodes are unprotected between a reboot and the start of Cilium's agent; null if they are protected.
+    /// </summary>
     public static string? WhyOpen(ClusterSpec spec) =>
         spec.Policies.HostFirewall is null
             ? spec.Nodes.Where(node => HasGap(spec, node)).Select(node => Obstacle(spec, node)).FirstOrDefault(reason => reason is not null)
             : null;
 
     /// <summary>
-    /// Talos takes 5 ICMPv6 packets a second, and neighbours find each other by those: anybody's pings keep all others from a node. Null
-    /// for nodes without addresses of IPv6.
+    /// Describes the firewall's risk for a node with an IPv6 address; null for other nodes. Talos accepts only 5 ICMPv6 packets per second,
+    /// including neighbor discovery, so anyone can make the node unreachable with pings.
     /// </summary>
     public static string? Ipv6Risk(NodeSpec node) =>
         NodeAddresses.Collect([node]).FirstOrDefault(IsIpv6) is { } address
@@ -33,11 +35,16 @@ public static class TalosFirewall
                 + "and with this firewall anyone can cut it off with 20 pings per second"
             : null;
 
-    /// <summary>Control planes are left out: load balancers must reach them, and no spec names those.</summary>
+    /// <summary>
+    /// True if the node needs the firewall until Cilium starts. Control planes are excluded, because load balancers must reach them and the
+    /// spec does not list those.
+    /// </summary>
     private static bool HasGap(ClusterSpec spec, NodeSpec node) =>
         spec.Policies is { Enabled: true, Audit: false } && node.Role == NodeRole.Worker && ValidatorNodes.Contains(node);
 
-    /// <summary>It knows people and nodes by their addresses alone.</summary>
+    /// <summary>
+    /// Returns why the firewall cannot be enabled by default, or null. The firewall identifies operators and nodes only by IP address.
+    /// </summary>
     private static string? Obstacle(ClusterSpec spec, NodeSpec node) =>
         spec.Network.OperatorCidrs.Count == 0 ? "network.operatorCIDRs is empty"
         : spec.Nodes.FirstOrDefault(other => Cidrs.Single(other.Address) is null) is { } named

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies;
 
-/// <summary>Ingress of a validator itself, whether it runs in the node's network or as an ordinary pod.</summary>
+/// <summary>The ingress rules for a validator, whether it runs in the host network or as an ordinary pod.</summary>
 internal static class ValidatorTraffic
 {
     private const string Tcp = "TCP";
@@ -15,7 +15,7 @@ internal static class ValidatorTraffic
         var tcp = GossipOnTcp(policies).Concat(additionalTcp ?? []);
         yield return Icmp();
 
-        // The gossip port answers on TCP as well: other validators ask it for their own address and for reachable ports.
+        // The gossip port also needs TCP: other validators use it to learn their public address and to test that their ports are reachable.
         yield return PolicyJson.From(
             "fromEntities",
             PolicyJson.Texts("all"),
@@ -38,19 +38,22 @@ internal static class ValidatorTraffic
         }
     }
 
-    /// <summary>Agave's own range of ports for gossip and the rest, 8000 to 10000, has RPC in it, and the metrics of Cilium.</summary>
+    /// <summary>
+    /// Returns the gossip range without the RPC and metrics ports. Agave's default port range, 8000 to 10000, includes both.
+    /// </summary>
     public static IReadOnlyList<PortRange> GossipOnTcp(PolicySpec policies) =>
         [.. policies.Gossip.Without(policies.Rpc).SelectMany(rest => rest.Without(HostPolicy.Metrics))];
 
     /// <summary>
-    /// Echo, unreachable (path MTU!) and time exceeded; for IPv6 neighbour discovery too, without which there is no link.
+    /// Allows ICMP echo, destination unreachable (needed for path MTU discovery) and time exceeded. Also allows neighbor discovery, without
+    /// which IPv6 does not work.
     /// </summary>
     private static JsonObject Icmp()
     {
         int[] ipv4 = [0, 3, 8, 11];
         int[] ipv6 = [1, 2, 3, 128, 129, 133, 134, 135, 136];
         var fields = ipv4.Select(type => Field("IPv4", type)).Concat(ipv6.Select(type => Field("IPv6", type)));
-        // A rule of its own: the agent refuses icmps beside toPorts.
+        // This is a separate rule, because the agent rejects icmps together with toPorts.
         return new JsonObject
         {
             ["fromEntities"] = PolicyJson.Texts("all"),

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Policies;
 
-/// <summary>Warns of nodes with a VLAN when the spec's Cilium is known not to apply host policies there.</summary>
+/// <summary>Warns about nodes with a VLAN if the spec's Cilium version has a known bug that skips host policies on VLANs.</summary>
 internal static class VlanBypass
 {
     /// <summary>

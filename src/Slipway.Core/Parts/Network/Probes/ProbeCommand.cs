@@ -4,7 +4,7 @@ using System.Net;
 
 namespace Slipway.Core.Probes;
 
-/// <summary>A command line of slipway-probe, and how long it may take. The program ends by itself within that time.</summary>
+/// <summary>A slipway-probe command line and its maximum duration. The program exits by itself within that time.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProbeCommand
 {
@@ -20,12 +20,15 @@ public sealed record ProbeCommand
 
     public TimeSpan Longest { get; }
 
-    /// <summary>Answers the others on a port that was not known before; <see cref="ProbePod.Serve"/> is for all others.</summary>
+    /// <summary>
+    /// Runs a probe server on a port that is chosen after the pod was created. For a port known in advance, use
+    /// <see cref="ProbePod.Serve"/>.
+    /// </summary>
     public static ProbeCommand Serve(int port, TimeSpan time) =>
         new(time, "serve", "--port", Number(port), "--seconds", Number(time.TotalSeconds));
 
     /// <summary>Opens a TCP connection.</summary>
-    /// <param name="wait">Tries again for so long: a new Service takes a moment until all nodes know it.</param>
+    /// <param name="wait">How long to retry. A new Service takes a moment to reach all nodes.</param>
     public static ProbeCommand Connect(IPAddress address, int port, TimeSpan timeout, TimeSpan wait = default) =>
         new(
             timeout + wait,
@@ -45,18 +48,18 @@ public sealed record ProbeCommand
     internal static ProbeCommand Health(IPEndPoint rpc, TimeSpan timeout) =>
         new(2 * timeout, "health", $"{rpc}", "--timeout", Number(timeout.TotalMilliseconds));
 
-    /// <summary>Asks a DNS server for a complete name.</summary>
-    /// <param name="server">Null for the one that the pod is configured with.</param>
+    /// <summary>Resolves a fully qualified DNS name.</summary>
+    /// <param name="server">Null for the pod's configured DNS server.</param>
     public static ProbeCommand Resolve(string name, IPAddress? server = null) =>
         new(TimeSpan.FromSeconds(6), ["resolve", name, .. server is null ? (string[])[] : ["--server", $"{server}"]]);
 
-    /// <summary>Sends one unsplittable packet and waits for its echo.</summary>
-    /// <param name="size">With all headers from IP on, as an MTU counts.</param>
-    /// <param name="port">Port of a pod that serves; null for an ICMP echo, which every host answers.</param>
+    /// <summary>Sends one packet that must not be fragmented, and waits for its echo.</summary>
+    /// <param name="size">The packet size including the IP header, as counted for the MTU.</param>
+    /// <param name="port">The port of a probe server; null to send an ICMP echo request, which needs no server.</param>
     public static ProbeCommand Datagram(IPAddress address, int size, int? port = null) =>
         new(TimeSpan.FromSeconds(3), "datagram", $"{address}", "--size", Number(size), "--port", Number(port ?? 0));
 
-    /// <summary>Sends UDP packets to a pod that serves.</summary>
+    /// <summary>Sends UDP packets to a probe server.</summary>
     /// <param name="perSecond">0 for as fast as possible.</param>
     public static ProbeCommand Rate(IPAddress address, int port, int size, int packets, int perSecond, TimeSpan longest) =>
         new(
@@ -75,7 +78,7 @@ public sealed record ProbeCommand
             "10"
         );
 
-    /// <summary>Times new connections with one echo each to a pod that serves.</summary>
+    /// <summary>Measures the latency of new connections to a probe server, with one echo per connection.</summary>
     public static ProbeCommand Latency(IPAddress address, int port, int connections, TimeSpan longest) =>
         new(
             longest + s_wait,
@@ -89,7 +92,7 @@ public sealed record ProbeCommand
             "10"
         );
 
-    /// <summary>Times a validator's RPC: a new connection and getHealth.</summary>
+    /// <summary>Measures the latency of a validator's RPC: a new connection plus one getHealth call.</summary>
     public static ProbeCommand Rpc(IPAddress address, int port, int connections, TimeSpan longest) =>
         new(longest + s_wait, "rpc", Target(address, port), "--count", Number(connections), "--seconds", Number(longest.TotalSeconds));
 
@@ -99,7 +102,7 @@ public sealed record ProbeCommand
     /// <summary>Lists the node's NAT tables, from a pod with <see cref="ProbePod.SeesNftables"/>.</summary>
     internal static ProbeCommand Nftables { get; } = new(TimeSpan.FromSeconds(5), "nftables");
 
-    /// <summary>Fills TCP streams to a pod that serves.</summary>
+    /// <summary>Measures TCP throughput to a probe server.</summary>
     public static ProbeCommand Throughput(IPAddress address, int port, int streams, TimeSpan time) =>
         new(
             time + s_wait,
@@ -113,11 +116,11 @@ public sealed record ProbeCommand
             "10"
         );
 
-    /// <summary>Loses datagrams at a socket of its own on one of these ports that is free.</summary>
+    /// <summary>Binds a socket to a free port in the range and overflows its receive buffer, so that the kernel drops datagrams.</summary>
     internal static ProbeCommand Overflow(int firstPort, int lastPort) =>
         new(TimeSpan.FromSeconds(5), "overflow", "--first-port", Number(firstPort), "--last-port", Number(lastPort));
 
-    /// <summary>Begins TCP connections at a steady rate, and completes none.</summary>
+    /// <summary>Starts TCP handshakes at a steady rate without completing them.</summary>
     internal static ProbeCommand Knock(IPAddress address, int port, int perSecond, int seconds) =>
         new(TimeSpan.FromSeconds(seconds), "knock", Target(address, port), "--rate", Number(perSecond), "--seconds", Number(seconds));
 

@@ -3,14 +3,19 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Probes;
 
-/// <summary>The objects that probes need in a cluster. All carry a label, by which the next run finds what a killed one left.</summary>
-/// <param name="Run">Part of all names, so that no two runs share an object.</param>
-/// <param name="Key">Keeps strangers from using the servers.</param>
+/// <summary>
+/// Builds the Kubernetes objects for network probes. All have a label by which a later run finds the leftovers of an aborted run.
+/// </summary>
+/// <param name="Run">A run ID that is part of all names, so that runs never share an object.</param>
+/// <param name="Key">A secret that prevents unknown senders from using the probe servers.</param>
 internal sealed record ProbeManifests(string Run, ulong Key)
 {
     public const string Container = "probe";
 
-    /// <summary>In the image's own files: on some releases of Talos nothing in a volume may be executed (siderolabs/talos#13944).</summary>
+    /// <summary>
+    /// The path of the probe program. It is in the container's own file system, because some Talos releases forbid executing files in
+    /// volumes (siderolabs/talos#13944).
+    /// </summary>
     public const string Program = "/tmp/slipway-probe";
 
     /// <summary>Kinds that carry the probe label, in deletion order: deleting a namespace deletes its contents.</summary>
@@ -36,7 +41,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
             null
         );
 
-    /// <summary>A pod needs one, and a new namespace has its own only after a moment.</summary>
+    /// <summary>Builds the pods' ServiceAccount. A new namespace gets its default ServiceAccount only after a delay.</summary>
     public Manifest ServiceAccount() =>
         Object("ServiceAccount", OwnNamespace, Container, new JsonObject { [ProbeMarks.Label] = Run }, null);
 
@@ -44,7 +49,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
 
     public string NamespaceOf(ProbePod pod) => pod.Namespace ?? OwnNamespace;
 
-    /// <param name="image">One that the node has, with bash.</param>
+    /// <param name="image">An image that contains bash and is already on the node.</param>
     /// <param name="owner">The UID of <see cref="Namespace"/>.</param>
     /// <param name="withResources">False leaves requests and limits to the namespace's LimitRange.</param>
     public Manifest Pod(ProbePod pod, string image, string owner, bool withResources)
@@ -61,7 +66,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
             ["image"] = image,
             ["imagePullPolicy"] = "IfNotPresent",
             ["command"] = PolicyJson.Texts("bash", "-c", Main(pod)),
-            // The image's own is a home, which others may be kept out of.
+            // The image's working directory is a home directory, which other users may not be allowed to enter.
             ["workingDir"] = "/tmp",
             ["securityContext"] = pod.Namespace is null ? Measuring(pod) : Powerless(),
         };
@@ -135,8 +140,8 @@ internal sealed record ProbeManifests(string Run, ulong Key)
         );
 
     /// <summary>
-    /// Beside pods with the same labels: never ready, so that no Service sends users to the probe; and with an owner, so that no ReplicaSet
-    /// takes it for one of its own and removes another. It is gone with our namespace.
+    /// Isolates a probe from real pods that have the same labels. It never becomes ready, so no Service routes traffic to it. It is owned
+    /// by the run's namespace, so no ReplicaSet adopts it and scales down a real pod, and it is deleted with that namespace.
     /// </summary>
     private void KeepApart(JsonObject pod, string owner)
     {
@@ -153,7 +158,9 @@ internal sealed record ProbeManifests(string Run, ulong Key)
         );
     }
 
-    /// <summary>Waits for the program, which comes by exec, and serves or sleeps.</summary>
+    /// <summary>
+    /// Returns the container's script. A server waits until the program has been copied in and then starts it; other pods sleep.
+    /// </summary>
     private string Main(ProbePod pod) =>
         pod.Serve is { } port
             ? $"until [ -e {Program} ]; do sleep 0.1; done; "
@@ -161,8 +168,9 @@ internal sealed record ProbeManifests(string Run, ulong Key)
             : $"exec sleep {ProbeMarks.LongestSeconds}";
 
     /// <summary>
-    /// A ResourceQuota refuses a pod that declares none. The requests are zero, since kubelet refuses any other on a node that is full. A
-    /// measuring pod has four streams and 64 MB of socket buffers, and never reaches its limits; the others have one thread.
+    /// Returns the requests and limits, which a ResourceQuota requires. The requests are zero, because the kubelet rejects any other
+    /// request on a full node. A measuring pod uses four streams and 64 MB of socket buffers, and stays below its limits; other pods use
+    /// one thread.
     /// </summary>
     private static JsonObject Resources(ProbePod pod) =>
         new()
@@ -195,7 +203,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
         }
     }
 
-    /// <summary>As the strictest Pod Security Standard demands it.</summary>
+    /// <summary>Returns a security context that meets the restricted Pod Security Standard.</summary>
     private static JsonObject Powerless() =>
         new()
         {
@@ -232,26 +240,28 @@ internal sealed record ProbeManifests(string Run, ulong Key)
 
 /// <summary>A short-lived pod that runs slipway-probe.</summary>
 /// <param name="Name">The caller's name for the pod, such as "client".</param>
-/// <param name="Node">Kubernetes' name of the node. Taints and cordons do not keep the pod away.</param>
+/// <param name="Node">The Kubernetes node name. The pod runs there despite taints and cordons.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProbePod(string Name, string Node)
 {
     /// <summary>
-    /// A namespace that exists, for policies that select by it; there the pod has no rights at all, and no Service sends anybody to it.
-    /// Null for a namespace of its own, where it may measure at real-time priority.
+    /// An existing namespace, for testing policies that select by namespace. The pod is unprivileged there and gets no Service traffic. If
+    /// null, the pod runs in the run's own namespace, where it may use real-time priority.
     /// </summary>
     public string? Namespace { get; init; }
 
-    /// <summary>For policies that select by label, such as Jupiter's.</summary>
+    /// <summary>Additional pod labels, for testing policies that select by label, such as the Jupiter policy.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Stands in the node's own network, as validators do. Only without <see cref="Namespace"/>.</summary>
+    /// <summary>True to use the host network, as validators do. <see cref="Namespace"/> must be null.</summary>
     public bool HostNetwork { get; init; }
 
-    /// <summary>May look at all BPF programs of the node, which takes root's rights there. Only without <see cref="Namespace"/>.</summary>
+    /// <summary>
+    /// True to allow inspecting all BPF programs on the node, which requires CAP_SYS_ADMIN. <see cref="Namespace"/> must be null.
+    /// </summary>
     public bool SeesBpf { get; init; }
 
-    /// <summary>May list nftables, which requires CAP_NET_ADMIN. Only with <see cref="HostNetwork"/>.</summary>
+    /// <summary>True to allow listing nftables, which requires CAP_NET_ADMIN. <see cref="HostNetwork"/> must be true.</summary>
     internal bool SeesNftables { get; init; }
 
     /// <summary>Runs 'slipway-probe serve' on this port, UDP and TCP, behind a Service of the same port.</summary>

@@ -1,8 +1,8 @@
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// Values that helm renders without complaint and with which the agent or the operator then refuses to start, or Talos to run
-/// them. Found here they cost a line of text; found there, a cluster in a crash loop.
+/// Finds values that helm accepts, but that make the agent or the operator fail at startup, or that Talos rejects. Reporting them here
+/// avoids a crash loop in the cluster.
 /// </summary>
 internal static class AgentRules
 {
@@ -63,7 +63,7 @@ internal static class AgentRules
     {
         foreach (var rule in s_rules)
         {
-            // A reader for each: what a rule has read is what led to its findings.
+            // Each rule gets its own reader, so that its findings can be traced to the values that it read.
             var reader = new ValueReader(values);
             rule(reader, spec, findings.From(reader));
         }
@@ -102,11 +102,12 @@ internal static class AgentRules
         };
 }
 
-/// <summary>Values that are right elsewhere and with which no agent starts on Talos.</summary>
+/// <summary>Rules for values that work on other distributions but prevent the agents from starting on Talos.</summary>
 internal static class TalosRules
 {
     /// <summary>
-    /// The init container that mounts the cgroup file system asks for capabilities that Talos gives to nobody (siderolabs/talos#5948).
+    /// Rejects the automatic cgroup mount, whose init container needs capabilities that Talos grants to no container
+    /// (siderolabs/talos#5948).
     /// </summary>
     public static void CgroupMount(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
@@ -121,7 +122,10 @@ internal static class TalosRules
         }
     }
 
-    /// <summary>Agents have no other way to the API server before they run. A load balancer in front of it may have any address.</summary>
+    /// <summary>
+    /// Warns about an unknown k8sServiceHost, which is the only way for a starting agent to reach the API server. This is not an error,
+    /// because a load balancer may have any address.
+    /// </summary>
     public static void ApiServerAddress(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         string[] known =

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// Finds the values that a chart reads. Its schema has most of them, with their types. Others, such as policyAuditMode, stand only in its
+/// Finds the values that a chart reads. Most are in its schema, with their types. Others, such as policyAuditMode, appear only in its
 /// templates.
 /// </summary>
 internal sealed class ChartReader
@@ -33,13 +33,13 @@ internal sealed class ChartReader
 
     private static readonly Regex s_refusal = Pattern(@"\{\{-?\s*if\b[^}]*\}\}\s*(?:\{\{-?\s*/\*[^}]*\}\}\s*)?\{\{-?\s*fail\b[^}]*\}\}");
 
-    /// <summary>People fill these as they would in a Kubernetes object, also where the chart picks only some fields.</summary>
+    /// <summary>Maps that accept any key. Users fill them in as in a Kubernetes object, even if the chart reads only some fields.</summary>
     private static readonly string[] s_kubernetesMaps = ["annotations", "readinessProbe", "securityContext", "updateStrategy"];
 
     private readonly Dictionary<string, string> _types = new(StringComparer.Ordinal);
 
     /// <param name="files">The chart's text files, by their path in it.</param>
-    /// <returns>Null for a chart without a schema that can be read; its templates alone do not tell enough.</returns>
+    /// <returns>Null if the chart has no readable schema, because the templates alone give too little information.</returns>
     public static ValueKeys? Read(ReleaseVersion chart, IReadOnlyDictionary<string, string> files)
     {
         var reader = new ChartReader();
@@ -58,7 +58,7 @@ internal sealed class ChartReader
             return null;
         }
 
-        // The notes mention values without using them.
+        // Skip NOTES.txt, which mentions values without using them.
         reader.AddTemplates([
             .. files.Where(file =>
                 file.Key.Split('/') is ["templates" or "files", .., var name] && !name.EndsWith(".txt", StringComparison.Ordinal)
@@ -80,7 +80,7 @@ internal sealed class ChartReader
                 { ValueKind: JsonValueKind.String } one => [$"{one}"],
                 _ => [],
             };
-            // The schema is made from the defaults, and says 'null' of a value that has none.
+            // The schema is generated from the defaults, so a value without a default has the type 'null'.
             _types[prefix + property.Name] = types is [] or ["null"] ? "any" : string.Join('|', types);
             if (Properties(property.Value).Count == 0 || s_kubernetesMaps.Contains(property.Name))
             {
@@ -120,7 +120,9 @@ internal sealed class ChartReader
         }
     }
 
-    /// <param name="rootOnly">Leaves out what 'dig' finds below the root: the chart refuses that only together with other values.</param>
+    /// <param name="rootOnly">
+    /// True to skip 'dig' lookups that start below the root, because the chart rejects those values only in combination with others.
+    /// </param>
     private static IEnumerable<(string Path, bool IsPrinted)> FindReads(string text, bool rootOnly = false)
     {
         var variables = s_assigned.Matches(text).ToLookup(match => match.Groups["name"].Value);
@@ -136,10 +138,10 @@ internal sealed class ChartReader
         ];
     }
 
-    /// <summary>A value that goes straight into quotes is no list and no mapping.</summary>
+    /// <summary>True if the template prints the value through 'quote', which shows that it is a scalar.</summary>
     private static bool IsPrinted(Match read) => read.Groups["opened"].Success && read.Groups["printed"].Success;
 
-    /// <summary>Adds a path that is not known yet, with the maps on its way.</summary>
+    /// <summary>Adds a path and its parent maps, unless the path is already known.</summary>
     private void Add(string path, string types)
     {
         if (path.Length > 0 && !_types.ContainsKey(path))
@@ -170,6 +172,6 @@ internal sealed class ChartReader
     private static JsonElement Field(JsonElement schema, string name) =>
         schema.ValueKind == JsonValueKind.Object && schema.TryGetProperty(name, out var field) ? field : default;
 
-    /// <summary>A chart chooses the text, and backtracking over it could take hours.</summary>
+    /// <summary>Creates a non-backtracking regex. The input comes from the chart, and backtracking could take hours.</summary>
     private static Regex Pattern(string pattern) => new(pattern, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
 }

@@ -3,22 +3,22 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>The values that Cilium's chart is installed with: generated from the spec, with the user's own laid over them.</summary>
+/// <summary>Builds the helm values for Cilium: the values generated from the spec, overridden by the user's values.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CiliumValues
 {
-    /// <summary>The whole value tree, the same for the same spec.</summary>
-    /// <exception cref="BadInputException">The user's overrides are no YAML mapping.</exception>
+    /// <summary>Returns the complete value tree. The result is deterministic.</summary>
+    /// <exception cref="BadInputException">The user's values are not a YAML mapping.</exception>
     public static JsonObject For(ClusterSpec spec) => Merge(Generate(spec, Read(spec)), Read(spec).Values);
 
     /// <summary>
-    /// All that is wrong with the values: keys that the chart does not read, types that it refuses, and combinations with which
-    /// the agent would not start. Errors must stop a run before helm does anything.
+    /// Validates the values: unknown keys, types that the chart rejects, and combinations that prevent the agent from starting. Errors must
+    /// stop a run before it calls helm.
     /// </summary>
     /// <param name="file">The name of cluster.yaml, for the findings.</param>
     public static IReadOnlyList<Diagnostic> Check(ClusterSpec spec, string file) => Check(spec, file, null);
 
-    /// <param name="keys">Those of the chart itself; null while it is not at hand.</param>
+    /// <param name="keys">The keys of the actual chart; null if the chart has not been fetched.</param>
     internal static IReadOnlyList<Diagnostic> Check(ClusterSpec spec, string file, ValueKeys? keys)
     {
         var findings = new List<Diagnostic>();
@@ -35,12 +35,12 @@ public static class CiliumValues
         return findings;
     }
 
-    /// <summary>Block YAML for <c>helm --values</c>; the same text for the same tree.</summary>
+    /// <summary>Formats the values as deterministic block YAML for <c>helm --values</c>.</summary>
     public static string ToYaml(JsonObject values) => ValuesYaml.Write(values);
 
     /// <summary>The same values as <see cref="For"/>, each with its reason.</summary>
-    /// <param name="reveal">Shows the user's own values as they are, and not only those that can hold no secret.</param>
-    /// <exception cref="BadInputException">The user's overrides are no YAML mapping.</exception>
+    /// <param name="reveal">True to show the user's values unmasked, including possible secrets.</param>
+    /// <exception cref="BadInputException">The user's values are not a YAML mapping.</exception>
     public static ExplainedValues Explain(ClusterSpec spec, bool reveal)
     {
         var user = Read(spec);
@@ -64,7 +64,7 @@ public static class CiliumValues
                 .Where(value => spec.Cilium.Defaults == CiliumDefaults.Slipway || FollowsFromKey(value.Path, spec)),
         ];
 
-    /// <summary>Whether a key of the spec needs the value, so that it is set with the chart's defaults too.</summary>
+    /// <summary>True if a spec key depends on the value, so that Slipway sets it even when the spec selects the chart's defaults.</summary>
     private static bool FollowsFromKey(string path, ClusterSpec spec)
     {
         return ChartDefaults.Knows(path)
@@ -90,8 +90,8 @@ public static class CiliumValues
     }
 
     /// <summary>
-    /// Lays <paramref name="over"/> on <paramref name="values"/>: maps merge, all else replaces. A null is kept, because it is
-    /// helm that then deletes the chart's own default.
+    /// Merges <paramref name="over"/> into <paramref name="values"/>: maps are merged and everything else is replaced. A null is kept,
+    /// because it makes helm delete the chart's default.
     /// </summary>
     private static void Overlay(JsonObject values, JsonObject over)
     {

@@ -2,13 +2,15 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>The chart values that follow from the spec, each with its reason, before the user's own are laid over them.</summary>
+/// <summary>Generates the helm values from the spec, each with its reason. The user's values are applied on top.</summary>
 internal static class GeneratedValues
 {
-    /// <summary>KubePrism: the API server's load balancer that Talos runs on every node, there before any Service is.</summary>
+    /// <summary>
+    /// The port of KubePrism, the API server load balancer that Talos runs on every node. It works before any Service does.
+    /// </summary>
     private const int KubePrismPort = 7445;
 
-    /// <param name="user">The user's own values: some of ours must follow them.</param>
+    /// <param name="user">The user's values, on which some generated values depend.</param>
     public static IReadOnlyList<ChartValue> For(ClusterSpec spec, ValueReader user) =>
         [
             .. Cluster(spec).Where(value => value.Path != "k8sServiceHost" || !NamesHostByReference(spec, user)),
@@ -23,7 +25,7 @@ internal static class GeneratedValues
             .. HubbleValues.For(spec, user),
         ];
 
-    /// <summary>The chart refuses k8sServiceHost beside such a reference.</summary>
+    /// <summary>True if the user sets k8sServiceHostRef, which the chart rejects in combination with k8sServiceHost.</summary>
     private static bool NamesHostByReference(ClusterSpec spec, ValueReader user) =>
         user.Text("k8sServiceHostRef/name") is { Length: > 0 }
         && user.Text("k8sServiceHostRef/key") is { Length: > 0 }
@@ -152,7 +154,7 @@ internal static class GeneratedValues
             new("policyEnforcementMode", "default", "a policy restricts only what it selects"),
             new("policyAuditMode", spec.Policies.Audit, "policies.audit in the spec; true reports packets instead of dropping them"),
             new("l7Proxy", true, "rules on DNS names need the proxy"),
-            // REFUSED ends musl's walk along the search list; NXDOMAIN lets it go on to the name that is allowed.
+            // musl stops going through the DNS search list on REFUSED. On NXDOMAIN, it continues to the allowed name.
             new("dnsProxy/dnsRejectResponseCode", "nameError", "with 'refused', pods on Alpine stop before they try the allowed name"),
             new("dnsProxy/enableDnsCompression", true, "keeps long DNS responses in one packet"),
         ];

@@ -20,11 +20,11 @@ internal static class HostRouting
         return new(Legacy, obstacle is not null, obstacle ?? "cilium.hostRouting is auto, and cluster DNS does not go through the host");
     }
 
-    /// <summary>The mode that agents report with these values; null where the values leave it to them.</summary>
+    /// <summary>Returns the host routing mode that agents should report with these values; null if the agents choose the mode.</summary>
     public static string? Expect(ValueReader values) =>
         values.Node(Legacy) is null ? null
         : values.Flag(Legacy) ? "Legacy"
-        // With any of these the agent falls back by itself.
+        // In these cases, the agent may fall back to legacy routing by itself.
         : RoutingRules.MasqueradesInIptables(values) || !values.Flag("kubeProxyReplacement") || values.HasIpsec ? null
         : "BPF";
 }

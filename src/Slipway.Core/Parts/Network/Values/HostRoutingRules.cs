@@ -1,11 +1,13 @@
 namespace Slipway.Core.Cilium;
 
-/// <summary>Rules about what needs eBPF host routing. The values can turn it off, and so can the agent where it cannot work.</summary>
+/// <summary>Checks features that need eBPF host routing. Either the values or an automatic fallback in the agent can disable it.</summary>
 internal static class HostRoutingRules
 {
     private const string Remedy = "eBPF host routing needs 'cilium.masquerade: ebpf' and 'cilium.hostRouting: auto' in the spec";
 
-    /// <summary>BBR for the host's network alone exists for legacy host routing (cilium/cilium#38898), and covers validators.</summary>
+    /// <summary>
+    /// Checks BBR. With bbrHostNamespaceOnly, BBR also works with legacy host routing (cilium/cilium#38898), and still covers validators.
+    /// </summary>
     public static void Bbr(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         const string path = "bandwidthManager/bbr";
@@ -32,7 +34,10 @@ internal static class HostRoutingRules
         }
     }
 
-    /// <summary>Older agents start, and route between pods in a way that nobody supports (cilium/cilium#44713, #46032).</summary>
+    /// <summary>
+    /// Checks that netkit has eBPF host routing. Agents before 1.20 start without it, but then route pod traffic in an unsupported way
+    /// (cilium/cilium#44713, #46032).
+    /// </summary>
     public static void Netkit(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         const string path = "bpf/datapathMode";
@@ -81,7 +86,10 @@ internal static class HostRoutingRules
         }
     }
 
-    /// <summary>Null when agents use eBPF host routing (Cilium: kube_proxy_replacement.go; cilium/cilium#41997 for IPsec).</summary>
+    /// <summary>
+    /// Returns what disables eBPF host routing; null if the agents use it (Cilium: kube_proxy_replacement.go; cilium/cilium#41997 for
+    /// IPsec).
+    /// </summary>
     private static Obstacle? FindObstacle(ValueReader values, ClusterSpec spec)
     {
         var natInIptables =

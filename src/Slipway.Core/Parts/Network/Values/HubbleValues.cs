@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>Hubble: what Cilium saw, as flows, metrics and a file of verdicts.</summary>
+/// <summary>Generates the helm values for Hubble: flows, metrics and the flow log.</summary>
 internal static class HubbleValues
 {
     /// <summary>The filter of the flow log.</summary>
@@ -10,7 +10,10 @@ internal static class HubbleValues
 
     private const string Disk = "/var/log/cilium-hubble";
 
-    /// <summary>The chart refuses a relay without Hubble and a UI without the relay: ours go off with what the user switches off.</summary>
+    /// <summary>
+    /// Returns Hubble's values. The relay is disabled if the user disables Hubble, and the UI if the user disables the relay, because the
+    /// chart rejects those combinations.
+    /// </summary>
     public static IEnumerable<ChartValue> For(ClusterSpec spec, ValueReader user)
     {
         const string rollOut = "restarts pods when values change; otherwise they keep the old ones";
@@ -42,7 +45,7 @@ internal static class HubbleValues
         ];
     }
 
-    /// <summary>The agent refuses a fixed list of metrics beside a dynamic one.</summary>
+    /// <summary>Returns the static metrics list, unless the user enables dynamic metrics. The agent rejects having both.</summary>
     private static IEnumerable<ChartValue> Metrics(ClusterSpec spec, ValueReader user)
     {
         const string dynamic = "hubble/metrics/dynamic/enabled";
@@ -57,8 +60,9 @@ internal static class HubbleValues
     }
 
     /// <summary>
-    /// Chart 1.18 moved the limits of a file to each exporter, and lets the old place win. Ours stay there until the user writes a new
-    /// one, because a move restarts all agents. Charts after 1.20 may drop the old place, and get the new one at once.
+    /// Returns the path for a log file limit. Chart 1.18 moved these limits to each exporter, but the old path still takes precedence.
+    /// Slipway keeps the old path until the user sets the new one, because changing it restarts all agents. Charts after 1.20 may drop the
+    /// old path, so they always get the new one.
     /// </summary>
     private static string PlaceLimit(string key, ClusterSpec spec, ValueReader user)
     {

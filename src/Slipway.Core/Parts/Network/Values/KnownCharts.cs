@@ -1,15 +1,15 @@
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// What <see cref="ChartReader"/> found in one chart of each minor release, so that values can be checked without a network. A run asks
-/// the chart in use as well. Nobody edits chart-keys.tsv: ChartKeysTests writes it.
+/// The keys that <see cref="ChartReader"/> found in one chart of each minor version, for checking values offline. A run also checks against
+/// the actual chart. Do not edit chart-keys.tsv: ChartKeysTests generates it.
 /// </summary>
 internal static class KnownCharts
 {
     /// <summary>Oldest first.</summary>
     public static IReadOnlyList<ValueKeys> All { get; } = Load();
 
-    /// <summary>The keys of this minor release, or else of the nearest one.</summary>
+    /// <summary>Returns the keys of this minor version, or of the nearest known version.</summary>
     public static ValueKeys Nearest(ReleaseVersion chart) =>
         All.LastOrDefault(keys => chart.IsAtLeast(keys.Chart.Major, keys.Chart.Minor)) ?? All[0];
 
@@ -17,7 +17,8 @@ internal static class KnownCharts
     public static IReadOnlyList<ReleaseVersion> Readers(string path) => [.. All.Where(keys => keys.Reads(path)).Select(keys => keys.Chart)];
 
     /// <summary>
-    /// The first row names the charts. Each other row has a path, its types, and the minor releases in which it has them.
+    /// Formats chart-keys.tsv. The first row lists the charts. Every other row has a path, its types, and the minor versions in which it
+    /// has those types.
     /// </summary>
     public static string Write(IReadOnlyList<ValueKeys> charts)
     {

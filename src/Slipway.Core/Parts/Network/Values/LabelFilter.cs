@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// The chart value <c>labels</c>: which labels of pods and nodes become part of their identity. Policies select by these alone (Cilium:
-/// pkg/labelsfilter/filter.go).
+/// Models the helm value <c>labels</c>, which decides which pod and node labels become part of an identity. Policies can select only by
+/// these labels (Cilium: pkg/labelsfilter/filter.go).
 /// </summary>
 internal sealed class LabelFilter
 {
@@ -23,7 +23,7 @@ internal sealed class LabelFilter
         _patterns = [.. own, .. Parse(AlwaysKept)];
     }
 
-    /// <summary>One pattern that does not exclude is enough: then all labels are left out that no pattern names.</summary>
+    /// <summary>True if the list has an inclusive pattern. Cilium then drops all labels that no pattern matches.</summary>
     public bool IsInclusive { get; }
 
     /// <summary>The labels that a policy selects by, without their source.</summary>
@@ -39,7 +39,7 @@ internal sealed class LabelFilter
             _ => [],
         };
 
-    /// <summary>The longest pattern decides.</summary>
+    /// <summary>True if the label becomes part of the identity. The longest match decides.</summary>
     public bool Keeps(string label)
     {
         var matches = _patterns
@@ -51,7 +51,7 @@ internal sealed class LabelFilter
         return matches[false].DefaultIfEmpty().Max() > excluded || (!IsInclusive && excluded == 0);
     }
 
-    /// <summary>Without those that are no regular expressions: on them the agent does not start, and says so.</summary>
+    /// <summary>Parses the patterns and skips invalid regular expressions, which the agent reports itself when it fails to start.</summary>
     private static IEnumerable<(bool Excludes, string Source, Regex Key)> Parse(string list)
     {
         foreach (var pattern in list.Split(' ', StringSplitOptions.RemoveEmptyEntries))

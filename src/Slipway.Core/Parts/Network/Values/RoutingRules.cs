@@ -65,7 +65,7 @@ internal static class RoutingRules
         }
     }
 
-    /// <summary>Tunnels run over IPv4 alone before 1.18 (cilium/cilium#17240).</summary>
+    /// <summary>Rejects a tunnel without IPv4 before Cilium 1.18, which added IPv6 tunnels (cilium/cilium#17240).</summary>
     public static void TunnelUnderlay(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         if (!Native(values) && !values.Flag("ipv4/enabled", true) && !spec.Cilium.Version.IsAtLeast(1, 18))
@@ -115,7 +115,9 @@ internal static class RoutingRules
         }
     }
 
-    /// <summary>Warns about a fault that Cilium mended while it worked on 1.18 (cilium/cilium#37937).</summary>
+    /// <summary>
+    /// Warns about a bug in DSR with Geneve dispatch and iptables masquerading that Cilium 1.18 fixed (cilium/cilium#37937).
+    /// </summary>
     public static void GeneveReplies(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         if (

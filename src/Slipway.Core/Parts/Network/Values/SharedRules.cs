@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>Rules about everything that is not the path of packets.</summary>
+/// <summary>Rules for the helm values that do not concern routing.</summary>
 internal static class SharedRules
 {
-    /// <summary>Settings of the agent that decide whom policies close out, and the values that set them.</summary>
+    /// <summary>Maps the agent settings that affect policy enforcement to the helm values that set them.</summary>
     private static readonly Dictionary<string, string> s_policySettings = new()
     {
         ["enable-policy"] = "policyEnforcementMode",
@@ -18,7 +18,7 @@ internal static class SharedRules
 
     private static readonly long[] s_maglevSizes = [251, 509, 1021, 2039, 4093, 8191, 16381, 32749, 65521, 131071];
 
-    /// <summary>Cilium keeps cluster names to 32 characters so that ClusterMesh can carry them.</summary>
+    /// <summary>Rejects a cluster name of more than 32 characters, which is Cilium's limit for ClusterMesh.</summary>
     public static void ClusterName(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         if (values.Text("cluster/name") is { Length: > 32 } name)
@@ -33,7 +33,8 @@ internal static class SharedRules
     }
 
     /// <summary>
-    /// An identity has 8 bits for the cluster, and 9 where a mesh of 511 is wanted (Cilium: pkg/clustermesh/types/option.go).
+    /// Checks the cluster ID. An identity has 8 bits for it, or 9 bits if maxConnectedClusters is 511 (Cilium:
+    /// pkg/clustermesh/types/option.go).
     /// </summary>
     public static void ClusterId(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
@@ -50,7 +51,7 @@ internal static class SharedRules
         {
             findings.Error("kubeProxyReplacement", $"'{text}' ended with Cilium 1.15; the chart refuses it", "true");
         }
-        // A release that was installed by hand may work with kube-proxy; the final machine configs tell.
+        // A manually installed release may run with kube-proxy. Only the final machine configs show whether kube-proxy is enabled.
         else if (!values.Flag("kubeProxyReplacement") && spec.Cilium.Defaults == CiliumDefaults.Slipway)
         {
             findings.Error(
@@ -134,7 +135,9 @@ internal static class SharedRules
         }
     }
 
-    /// <summary>By these ways a setting reaches the agent without any check, and wins over its value.</summary>
+    /// <summary>
+    /// Rejects policy settings in extraConfig and extraArgs, which bypass validation and override the corresponding helm values.
+    /// </summary>
     public static void HiddenSettings(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         var settings = (values.Node("extraConfig") as JsonObject ?? []).Select(entry => (Path: $"extraConfig/{entry.Key}", entry.Key));
@@ -188,7 +191,10 @@ internal static class SharedRules
         }
     }
 
-    /// <summary>The chart takes anything here, and a word such as "yes" must not leave policies enforced.</summary>
+    /// <summary>
+    /// Requires policyAuditMode to be a boolean. The chart accepts any value, and a typo such as "yes" must not leave the policies
+    /// enforced.
+    /// </summary>
     public static void AuditMode(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         if (values.Node("policyAuditMode") is JsonValue value && !bool.TryParse($"{value}", out _))
@@ -231,7 +237,10 @@ internal static class SharedRules
         }
     }
 
-    /// <summary>In this mode an agent closes all that no policy opens, and no policy of Slipway's is about control planes.</summary>
+    /// <summary>
+    /// Rejects policyEnforcementMode 'always' with the host firewall. That mode denies all traffic that no policy allows, and Slipway has
+    /// no policy for control planes.
+    /// </summary>
     public static void ClosedHosts(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         const string path = "policyEnforcementMode";
@@ -247,7 +256,9 @@ internal static class SharedRules
         }
     }
 
-    /// <summary>A policy that selects by a label which the agents ignore is about nobody, without an error.</summary>
+    /// <summary>
+    /// Rejects a label filter that excludes labels that Slipway's policies select by. Those policies would silently match nothing.
+    /// </summary>
     public static void IdentityLabels(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         if (values.Text("labels") is not { Length: > 0 } list)
@@ -281,7 +292,7 @@ internal static class SharedRules
                 findings.Warning("ipam/mode", $"'{mode}': pods would get addresses from outside network.podCIDRs", "kubernetes");
             }
         }
-        // A release that was installed by hand cannot change its pool without an outage, and Slipway's firewall follows the pool.
+        // Skip a manually installed release: it cannot change its pool without an outage, and Slipway's firewall rules use its pool.
         else if (
             spec.Cilium.Defaults == CiliumDefaults.Slipway
             && PodRanges.OutsideSpec(spec, PodRanges.For(spec, values)) is [var pool, ..]

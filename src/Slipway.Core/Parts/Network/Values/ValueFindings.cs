@@ -1,6 +1,6 @@
 namespace Slipway.Core.Cilium;
 
-/// <summary>Collects findings about values and knows where in cluster.yaml the user wrote each.</summary>
+/// <summary>Collects findings about helm values, and adds each value's position in cluster.yaml.</summary>
 internal sealed class ValueFindings(
     string file,
     int line,
@@ -12,10 +12,12 @@ internal sealed class ValueFindings(
 
     private Severity _worst = Severity.Error;
 
-    /// <summary>The same collection for one rule, which reads its values through <paramref name="reader"/>.</summary>
+    /// <summary>Returns a view of this collection for one rule, which reads its values through <paramref name="reader"/>.</summary>
     public ValueFindings From(ValueReader reader) => new(file, line, places, findings) { _reader = reader };
 
-    /// <summary>For mistakes that a release may be running with: in one that was installed by hand they are warnings.</summary>
+    /// <summary>
+    /// Returns a view that downgrades errors to warnings for a manually installed release, which may already be running with those values.
+    /// </summary>
     public ValueFindings Tolerating(ClusterSpec spec) =>
         new(file, line, places, findings)
         {
@@ -26,7 +28,7 @@ internal sealed class ValueFindings(
     public void Error(string path, string message, string? expected = null, string? hint = null) =>
         Add(_worst, path, message, expected, hint);
 
-    /// <summary>A mistake that does a running cluster no harm.</summary>
+    /// <summary>Reports a value that helm would ignore. It does not harm a running cluster.</summary>
     public void Ignored(string path, string message, string? hint)
     {
         var own = new List<Diagnostic>();
@@ -39,7 +41,7 @@ internal sealed class ValueFindings(
 
     private void Add(Severity severity, string path, string message, string? expected, string? hint)
     {
-        // A generated value stands nowhere in the file: one that the user wrote does not go with it, and that is the place.
+        // A generated value has no position in the file, so point to the user's value that conflicts with it.
         var written = (_reader?.Read ?? []).Prepend(path).FirstOrDefault(places.ContainsKey);
         var at = written is not null ? places[written] : (Line: line, Column: line > 0 ? 1 : 0);
         findings.Add(

@@ -5,13 +5,13 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// Holds the user's keys against those that the chart reads. helm itself accepts nearly everything: no Cilium chart forbids
-/// additional properties, so a misspelt key just has no effect.
+/// Checks the user's keys against the keys that the chart reads. helm accepts almost any key, because no Cilium chart forbids additional
+/// properties, so a misspelled key silently has no effect.
 /// </summary>
-/// <param name="keys">Those of <paramref name="chart"/>, or of the nearest release that is known.</param>
+/// <param name="keys">The keys of <paramref name="chart"/>, or of the nearest known version.</param>
 internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueFindings findings)
 {
-    /// <summary>Keys that people write in good faith, and what is true instead.</summary>
+    /// <summary>Commonly used keys that do not exist, each with a hint.</summary>
     private static readonly Dictionary<string, string> s_misbeliefs = new(StringComparer.Ordinal)
     {
         ["bpf/hostRouting"] = "use bpf.hostLegacyRouting; its meaning is inverted",
@@ -23,7 +23,9 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
         ["auditMode"] = "use policyAuditMode; it applies to the whole cluster",
     };
 
-    /// <summary>False for a later minor release than the keys are of: whatever does not fit them may be right for it.</summary>
+    /// <summary>
+    /// False if the known keys are from another minor version than the chart, in which case a mismatch may still be valid.
+    /// </summary>
     private bool IsSameLine => chart.Line == keys.Chart.Line;
 
     public void Check(JsonObject user)
@@ -50,7 +52,7 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
             var kinds = keys.KindsOf(at);
             if (kinds == ValueKinds.Refused)
             {
-                // The chart asks with 'if', so an empty value passes.
+                // The chart tests the value with 'if', so it accepts an empty value.
                 var isSet = value?.ToJsonString() is not (null or "false" or "0" or "\"\"" or "[]" or "{}");
                 Report(isSet, at, $"removed from the chart; chart {keys.Chart.Line} fails when it is set", null, Advise(at, path, key));
             }
@@ -78,7 +80,7 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
         var readers = KnownCharts.Readers(at);
         if (readers.LastOrDefault(reader => chart.IsAtLeast(reader.Major, reader.Minor)) is { } last)
         {
-            // No error: running clusters carry such values over from older charts, and many have become the default.
+            // Only a warning: running clusters carry such values over from older charts, and many of them have become the default.
             findings.Warning(
                 at,
                 $"chart {keys.Chart} does not read this value, so it has no effect; chart {last} does",
@@ -89,7 +91,7 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
         }
 
         var hint = readers is [var first, ..] ? $"chart {first} reads it; raise cilium.version" : Advise(at, path, key);
-        // A later patch release may have got a new key, but hardly one that looks like a typo of an old one.
+        // A later patch release may have added a key, but is unlikely to add one that looks like a typo of an existing key.
         if (chart <= keys.Chart || (IsSameLine && readers.Count == 0 && Correct(at, path, key) is not null))
         {
             findings.Ignored(at, $"unknown value for chart {keys.Chart.Line}; helm would silently ignore it", hint);
@@ -106,7 +108,10 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
     private string? Advise(string at, string path, string key) =>
         Correct(at, path, key) ?? (Elsewhere(key) is { } elsewhere ? $"there is {elsewhere}" : null);
 
-    /// <summary>An apparent typo may be valid in a later chart: 1.18 renamed localRedirectPolicy.</summary>
+    /// <summary>
+    /// Suggests a correction for an unknown key. An apparent typo may be valid in a later chart; for example, 1.18 renamed
+    /// localRedirectPolicy.
+    /// </summary>
     private string? Correct(string at, string path, string key) =>
         s_misbeliefs.GetValueOrDefault(at)
         ?? DidYouMean.Suggest(key, keys.ChildrenOf(path)) switch
@@ -116,7 +121,7 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
             var near => $"chart {keys.Chart.Line} has {near}; check the values.yaml of your chart",
         };
 
-    /// <summary>The one place where a key of this name does exist.</summary>
+    /// <summary>Returns the path of a key with this name elsewhere in the chart; null unless there is exactly one.</summary>
     private string? Elsewhere(string key) =>
         keys.Paths.Where(path => path.EndsWith($"/{key}", StringComparison.OrdinalIgnoreCase) && keys.Reads(path)).Take(2).ToList()
             is [var only]
@@ -130,7 +135,7 @@ internal sealed class ValueKeyRules(ValueKeys keys, ReleaseVersion chart, ValueF
             JsonValueKind.True or JsonValueKind.False => ValueKinds.Boolean,
             JsonValueKind.Array => ValueKinds.List,
             JsonValueKind.Object => ValueKinds.Map,
-            // helm's schema takes 3.0 for an integer.
+            // helm's schema validation accepts 3.0 as an integer.
             JsonValueKind.Number => double.IsInteger(double.Parse(value.ToJsonString(), CultureInfo.InvariantCulture))
                 ? ValueKinds.Integer | ValueKinds.Number
                 : ValueKinds.Number,

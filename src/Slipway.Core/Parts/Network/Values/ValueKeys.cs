@@ -1,7 +1,7 @@
 namespace Slipway.Core.Cilium;
 
 /// <summary>The values that one release of Cilium's chart reads, with their types.</summary>
-/// <param name="types">By path, as <see cref="TypesOf"/> returns them.</param>
+/// <param name="types">The types of each path, in the format of <see cref="TypesOf"/>.</param>
 internal sealed class ValueKeys(ReleaseVersion chart, IReadOnlyDictionary<string, string> types)
 {
     public const string OpenMap = "object*";
@@ -10,12 +10,14 @@ internal sealed class ValueKeys(ReleaseVersion chart, IReadOnlyDictionary<string
 
     public ReleaseVersion Chart => chart;
 
-    /// <summary>Keys are joined by '/', because keys such as <c>kubernetes.io</c> hold dots.</summary>
+    /// <summary>The paths of all values. Keys are joined by '/', because keys such as <c>kubernetes.io</c> contain dots.</summary>
     public IEnumerable<string> Paths => types.Keys;
 
     public static string ParentOf(string path) => path[..Math.Max(path.LastIndexOf('/'), 0)];
 
-    /// <summary>Types of JSON Schema joined by '|', or one of the words here; null for a path that the chart does not read.</summary>
+    /// <summary>
+    /// Returns the JSON Schema types joined by '|', or a marker such as <see cref="Refused"/>; null if the chart does not read the path.
+    /// </summary>
     public string? TypesOf(string path) => types.GetValueOrDefault(path);
 
     public ValueKinds KindsOf(string path) =>
@@ -55,10 +57,12 @@ internal enum ValueKinds
     Map = 32,
     Null = 64,
 
-    /// <summary>The chart reads the value and says nothing about its type.</summary>
+    /// <summary>The chart reads the value but declares no type.</summary>
     Any = 128,
 
-    /// <summary>A map that passes whatever it holds to a Kubernetes object: annotations, affinity, resources.</summary>
+    /// <summary>
+    /// A map with arbitrary keys that the chart passes to a Kubernetes object, such as annotations, affinity or resources.
+    /// </summary>
     OpenMap = 256,
 
     /// <summary>The chart reads the value only to fail if it is set.</summary>

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>This class words the refusals of the validator gate, and the next step for each of its waits.</summary>
+/// <summary>Builds the validator gate's error messages, and the hint for each of its waits.</summary>
 internal static class GateTexts
 {
     public const string Trial =
@@ -31,7 +31,7 @@ internal static class GateTexts
     private static NextStep UndoHint { get; } =
         new NextStep("go back with", AdvisedCommand.Rollback).Append(", or correct the spec and run 'slipway up'");
 
-    /// <param name="pair">The validator of which both nodes are members; null when there is none.</param>
+    /// <param name="pair">The validator that both nodes belong to; null if they are not a pair.</param>
     public static NextStep HintForOther(NodeSpec node, string other, ValidatorSpec? pair, bool isHolder) =>
         pair switch
         {
@@ -72,7 +72,7 @@ internal static class GateTexts
     public static SlipwayException HaltedMeanwhile(NodeSpec node, string reason) =>
         NotCaughtUp(node, "is back, but its validator sees no new slots since its restart", $"it {reason}", CatchUpHint);
 
-    /// <param name="isBack">The spare has the identity again.</param>
+    /// <param name="isBack">True if the identity has moved back to the spare.</param>
     public static SlipwayException FailedTrial(string validator, string holder, string spare, string fault, bool isBack) =>
         new(
             FailureReason.Unfit,
@@ -116,7 +116,7 @@ internal static class GateTexts
 
     public static SlipwayException NoGap(NodeSpec node, RestartWindowOptions options, TimeSpan longest)
     {
-        // The gate measures the slot time for 20 seconds of the gap.
+        // Leave a margin, because the gate spends 20 seconds of the gap measuring the slot time.
         var minutes = (int)((longest * 0.9) - TimeSpan.FromSeconds(30)).TotalMinutes;
         var option = minutes > 0 ? $"--min-idle-time {minutes}m" : SkipWindow;
         return NoWindow(

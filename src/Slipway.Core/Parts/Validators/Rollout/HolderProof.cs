@@ -1,14 +1,18 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>Adds up the proof that a holder works: a block, or votes for the trial's time where no block is due.</summary>
+/// <summary>
+/// Collects evidence that a holder works: it produces a block or, if no leader slot is due, votes for the whole trial time.
+/// </summary>
 internal sealed class HolderProof(TimeSpan trialTime)
 {
-    /// <summary>A leader slot this near to the trial's start is waited for. That is 40 to 80 seconds.</summary>
+    /// <summary>The trial waits for a leader slot within this many slots of its start, which is 40 to 80 seconds.</summary>
     private const int NearSlots = 200;
 
     private const int LeaderWindow = 4;
 
-    /// <summary>A longer time between two signs of work is a pause, which proves nothing.</summary>
+    /// <summary>
+    /// The most time that one observation of progress adds to the proof. A longer interval is a pause and proves nothing.
+    /// </summary>
     private static readonly TimeSpan s_longestStep = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan s_doubted = TimeSpan.FromSeconds(30);
@@ -22,7 +26,7 @@ internal sealed class HolderProof(TimeSpan trialTime)
     private int _skippedWindows;
     private bool _hasBlock;
 
-    /// <summary>Null until the proof is complete.</summary>
+    /// <summary>A description of the evidence; null until the proof is complete.</summary>
     public string? Evidence =>
         _last switch
         {
@@ -32,7 +36,9 @@ internal sealed class HolderProof(TimeSpan trialTime)
             _ => $"it has voted for {DurationText.Format(trialTime)}, but was not seen to produce a block",
         };
 
-    /// <summary>Any leader loses a window now and then, so only the second one counts.</summary>
+    /// <summary>
+    /// Describes a failed trial, or is null. Every leader occasionally misses a leader window, so only a second miss is a failure.
+    /// </summary>
     public string? Fault => _skippedWindows > 1 ? "it has made no block in two leader windows" : null;
 
     public string Awaited =>
@@ -41,11 +47,14 @@ internal sealed class HolderProof(TimeSpan trialTime)
 
     private bool IsBlockDue => _leaderSlot is { } slot && (_skippedWindows > 0 || (_counts == 1 && slot - _firstSlot <= NearSlots));
 
-    /// <summary>Tells the last slot that is both replayed and voted on. A holder whose replay stands still sends skip votes.</summary>
+    /// <summary>
+    /// Returns the last slot that was both replayed and voted on. Votes alone are not enough, because a holder whose replay has stalled
+    /// still sends skip votes.
+    /// </summary>
     public static long FindWorkedSlot(VoteProgress votes) => votes.HasStake ? Math.Min(votes.Slot, votes.LastVote) : votes.Slot;
 
-    /// <param name="passed">The time since the holder last got further.</param>
-    /// <returns>Whether it has got further.</returns>
+    /// <param name="passed">The time since the holder last made progress.</param>
+    /// <returns>True if the holder has made progress.</returns>
     public bool NoteWork(VoteProgress now, TimeSpan passed)
     {
         if (_last is not null && FindWorkedSlot(now) <= FindWorkedSlot(_last))
@@ -59,14 +68,19 @@ internal sealed class HolderProof(TimeSpan trialTime)
         return true;
     }
 
-    /// <summary>Blocks count once they are final. So the first count waits for the former holder's last blocks.</summary>
+    /// <summary>
+    /// True if it is time to read the block production. Only finalized blocks are counted, so the first reading waits until the previous
+    /// holder's last blocks are final.
+    /// </summary>
     public bool IsCountDue(VoteProgress now) =>
         Math.Min(now.Final, FindWorkedSlot(now)) >= (_counts == 0 ? _firstSlot : _leaderSlot + LeaderWindow);
 
-    /// <param name="production">A client that tells none, or no new leader slots, proves itself by outliving those slots.</param>
+    /// <param name="production">
+    /// The client's block production. If it is null or shows no new leader slots, the client passes by continuing to work past those slots.
+    /// </param>
     public void NoteCount(BlockProduction? production, long? nextLeaderSlot)
     {
-        // The client's counts begin anew with each epoch.
+        // The client's counters reset with each epoch.
         if (production?.LeaderSlots < _production?.LeaderSlots)
         {
             _production = new(0, 0);
@@ -83,7 +97,7 @@ internal sealed class HolderProof(TimeSpan trialTime)
         _counts++;
     }
 
-    /// <summary>Takes back the last part of the proof, because the client may have crashed.</summary>
+    /// <summary>Discards the most recent part of the proof, because the client may have crashed.</summary>
     public void Restart()
     {
         _worked = _worked > s_doubted ? _worked - s_doubted : TimeSpan.Zero;

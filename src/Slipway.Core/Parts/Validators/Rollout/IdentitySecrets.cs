@@ -2,7 +2,7 @@ using Slipway.Core.Refusals;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>This planner creates the Secrets for the keys that 'up --identity' was given. It never changes a Secret that exists.</summary>
+/// <summary>Plans the Secrets for the keypairs passed to 'up --identity'. Never changes an existing Secret.</summary>
 internal static class IdentitySecrets
 {
     public const string FileName = "identity.json";
@@ -23,7 +23,7 @@ internal static class IdentitySecrets
         return ValidatorPlanner.GiveIdentity(desired, observed with { Cluster = observed.Cluster with { Pairs = [.. pairs] } });
     }
 
-    /// <summary>Tells whether the validator still lacks its Secret after this run.</summary>
+    /// <summary>True if the validator will still have no Secret after this run.</summary>
     public static bool IsMissing(DesiredState desired, PairObservation pair) => !pair.HasSecret && !desired.Keypairs.ContainsKey(pair.Name);
 
     public static string DescribeMissing(ClusterSpec spec, ValidatorSpec validator) =>
@@ -78,7 +78,7 @@ internal static class IdentitySecrets
             return Refuse($"that is the identity of {owner}", "one validator for an identity", $"name the keypair of {validator.Name}");
         }
 
-        // Pods keep running when their Secret is deleted, and would get the new key at once.
+        // Pods keep running when their Secret is deleted, and would receive a different key immediately.
         List<string> known = [.. new[] { pair.Identity, pair.AccountIdentity, pair.LastIdentity }.OfType<string>()];
         return known.Count == 0 || known.Contains(key)
             ? null

@@ -2,14 +2,16 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>These rules say which StatefulSets a rollback brings back.</summary>
+/// <summary>Decides which StatefulSets a rollback restores.</summary>
 internal static class RestoredValidators
 {
     /// <summary>
-    /// A restored validator keeps the name that the spec gives it. The name selects the ConfigMap that revokes former holders, and
-    /// switches write only that one.
+    /// Returns the saved StatefulSet, relabeled with the validator's name in the current spec. The name selects the ConfigMap that revokes
+    /// previous holders, and switches write only the ConfigMap with that name.
     /// </summary>
-    /// <returns>Null when no copy was kept, or one with another vote account, whose pod would not ask its record.</returns>
+    /// <returns>
+    /// Null if no copy was saved, or if the copy has another vote account, because its pod would then ignore the holder record.
+    /// </returns>
     public static Manifest? Find(IEnumerable<SetView> former, ValidatorSpec validator, SetView? live)
     {
         var kept = former.FirstOrDefault(set => set.Id == live?.Id);
@@ -35,9 +37,9 @@ internal static class RestoredValidators
         string TermName(string name) => ValidatorObjects.Term(name, validator.Namespace, 0).Id.Name;
     }
 
-    /// <summary>This method names each StatefulSet that a run changed and that its rollback leaves as it is, with the next step.</summary>
+    /// <summary>Describes each StatefulSet that the run changed but the rollback cannot restore, with the next step.</summary>
     /// <param name="desired">The target of the rollback.</param>
-    /// <param name="changed">The targets of the run's changes to settings of validators.</param>
+    /// <param name="changed">The targets of the run's actions that changed validator settings.</param>
     public static IEnumerable<string> FindLeft(DesiredState desired, ObservedState observed, IEnumerable<string?> changed)
     {
         var restored = ValidatorPlanner.Sets(desired, observed).Select(set => set.Wanted.Id);

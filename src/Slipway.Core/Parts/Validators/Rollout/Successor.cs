@@ -4,29 +4,29 @@ using static Slipway.Core.Validators.PodResources;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// A successor is the next pod of a validator, with all that decides whether it can start. It enforces invariant 6: a voting validator
-/// is not stopped while <see cref="FindObstacle"/> finds something.
+/// A validator's next pod, with all facts that decide whether it can start. Enforces invariant 6: a voting validator is not stopped while
+/// <see cref="FindObstacle"/> reports a problem.
 /// </summary>
-/// <param name="Set">The StatefulSet that will make the pod.</param>
+/// <param name="Set">The StatefulSet that will create the pod.</param>
 internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
 {
-    /// <summary>The pod that it replaces; null when there is none.</summary>
+    /// <summary>The current pod; null if there is none.</summary>
     public PodView? Present { get; init; }
 
-    /// <summary>The spec of the pod, as Kubernetes' admission has completed it.</summary>
+    /// <summary>The pod spec after Kubernetes admission has mutated it.</summary>
     public JsonNode? Pod
     {
         get => field ?? Set.Template.Spec;
         init;
     }
 
-    /// <summary>Why Kubernetes refused the pod in a dry run; null when it did not.</summary>
+    /// <summary>The reason why Kubernetes rejected the pod in a dry run; null if it was accepted.</summary>
     public string? Rejection { get; init; }
 
     /// <summary>Null when Kubernetes has no such Node.</summary>
     public KubernetesNode? Seen { get; init; }
 
-    /// <summary>The status of the Node, with its capacity and the part of it that pods can have.</summary>
+    /// <summary>The Node's status, with its capacity and allocatable resources.</summary>
     public JsonNode? NodeStatus { get; init; }
 
     /// <summary>The other pods on the node.</summary>
@@ -37,16 +37,16 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
 
     public IReadOnlyList<PodReference> Missing { get; init; } = [];
 
-    /// <summary>Set when the identity's file is among <see cref="Missing"/>, and its Secret exists.</summary>
+    /// <summary>Set if the identity Secret exists but lacks the keypair file, which is then listed in <see cref="Missing"/>.</summary>
     public Advice? MissingIdentity { get; init; }
 
-    /// <summary>Null when no staked identity depends on its key.</summary>
+    /// <summary>The keypair that the pod will mount; null if no staked identity depends on it.</summary>
     public IdentityKey? Key { get; init; }
 
-    /// <summary>The images that the present pod does not prove to be on the node.</summary>
+    /// <summary>The images that the current pod does not use, and that may therefore be missing on the node.</summary>
     public IEnumerable<string> NewImages => ListImages(Pod).Except(ListImages(Present?.Spec));
 
-    /// <returns>Null when nothing speaks against its start.</returns>
+    /// <returns>Null if nothing prevents the pod from starting.</returns>
     public Advice? FindObstacle() =>
         MissingIdentity
         ?? CheckReferences()
@@ -85,7 +85,9 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
             )
             : null;
 
-    /// <summary>Agave exits if a list of peers has the identity that it starts with (commands/run/execute.rs, validators_set).</summary>
+    /// <summary>
+    /// Checks the peer lists. Agave exits if one of them contains its own startup identity (commands/run/execute.rs, validators_set).
+    /// </summary>
     private Advice? CheckPeers()
     {
         var peers = PodJson.ReadOptions(Pod).Where(option => option.NamesPeers).ToList();
@@ -134,7 +136,7 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
             ),
         };
 
-        // 'up' sets the taints of the machine config anew, and has a refusal of its own for those.
+        // 'up' replaces the taints that come from the machine config, and checks those separately.
         bool Lasts(NodeTaint taint) =>
             taint.IsTransient
                 ? Moment == StartMoment.Now && taint.Key.EndsWith("-pressure", StringComparison.Ordinal)
@@ -203,7 +205,10 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
             )
         ).FirstOrDefault();
 
-    /// <summary>The scheduler evicts pods of a lower priority, and a drain evicts all that can run elsewhere.</summary>
+    /// <summary>
+    /// True if the other pod will still hold its resources. The scheduler preempts pods of lower priority, and a drain evicts all pods that
+    /// can run elsewhere.
+    /// </summary>
     private bool KeepsItsRoom(Manifest other) =>
         new PodView(other.Content) is { HasFinished: false, IsEnding: false }
         && ((int?)other.Content.Field("spec", "priority") ?? 0) >= Parse(Pod.Field("priority"))
@@ -231,14 +236,17 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
         {
             StartMoment.Now => Now(resource),
             StartMoment.AfterUp => planned,
-            // The reboot may be the one that brings the spec's layout.
+            // The reboot may or may not apply the spec's layout, so use the larger value.
             _ => Math.Max(Now(resource), planned),
         };
 
         decimal Now(string name) => Parse(NodeStatus.Field("allocatable", name));
     }
 
-    /// <summary>Kubelet refuses half a core (SMTAlignmentError). A running pod with an odd number shows that a core has one CPU.</summary>
+    /// <summary>
+    /// Checks for an odd CPU request, which the kubelet rejects with SMTAlignmentError. Skipped if a running pod has an odd request, which
+    /// shows that the node has one CPU per core.
+    /// </summary>
     private Advice? CheckCores() =>
         Node.Layout?.Cpus is { WholeCores: true }
         && FindHalfCore(Pod) is { } container
@@ -249,7 +257,7 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
             )
             : null;
 
-    /// <summary>A dry run cannot tell this, because it counts the present pod too.</summary>
+    /// <summary>Checks the ResourceQuotas. A dry run cannot do that, because it also counts the current pod.</summary>
     private Advice? CheckQuotas() =>
         (
             from quota in Quotas
@@ -271,7 +279,7 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
         };
 }
 
-/// <summary>This says when a successor starts, and so which state of its node counts.</summary>
+/// <summary>When the next pod will start, which determines the node state to check it against.</summary>
 internal enum StartMoment
 {
     Now,
@@ -279,13 +287,13 @@ internal enum StartMoment
     /// <summary>The node will have been drained, rebooted and uncordoned.</summary>
     AfterDrain,
 
-    /// <summary>The node will be as the spec wants it.</summary>
+    /// <summary>The node will match the spec.</summary>
     AfterUp,
 }
 
-/// <summary>This is the key that a successor would vote with.</summary>
-/// <param name="Found">Its public key; null when the file is no keypair.</param>
-/// <param name="Staked">The keys that are right. They differ only during a change of identity.</param>
+/// <summary>The keypair that the next pod would vote with.</summary>
+/// <param name="Found">The file's public key; null if the file is not a keypair.</param>
+/// <param name="Staked">The acceptable public keys. They differ only during an identity change.</param>
 internal sealed record IdentityKey(PodReference File, string? Found, IReadOnlyList<string> Staked)
 {
     /// <summary>The public key with which the node starts as a spare; null if it is not known.</summary>

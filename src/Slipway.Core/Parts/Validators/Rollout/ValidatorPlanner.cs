@@ -1,8 +1,8 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Plans the validators of the spec. StatefulSets change before any node does, so that a reboot brings the new pod along; new ones, the
-/// restarts that are left and the first holder follow at the end. A run for some nodes changes no validator.
+/// Plans the validators in the spec. Existing StatefulSets are updated before any node changes, so that a reboot also starts the new pod.
+/// New StatefulSets, the remaining restarts and the first holder come at the end. A run on selected nodes changes no validator.
 /// </summary>
 internal static class ValidatorPlanner
 {
@@ -81,7 +81,9 @@ internal static class ValidatorPlanner
             select (validator, pair);
     }
 
-    /// <summary>The StatefulSet that each node is to have. A rollback wants those that a run has kept, and makes no new one.</summary>
+    /// <summary>
+    /// Returns the desired StatefulSet of each node. A rollback uses the copies that the run saved, and creates no new StatefulSet.
+    /// </summary>
     public static IEnumerable<WantedSet> Sets(DesiredState desired, ObservedState observed) =>
         from one in Pairs(desired, observed)
         from node in desired.ActiveNodes
@@ -91,7 +93,7 @@ internal static class ValidatorPlanner
         where set is not null
         select new WantedSet(one.Validator, one.Pair, node, StopMarks.Keep(new(set), live?.Set), live);
 
-    /// <summary>True for a pod of 'validator manifest' that can run on as it is.</summary>
+    /// <summary>True for a pod from 'validator manifest' that Slipway can adopt without a restart.</summary>
     public static bool IsTakenOver(WantedSet set) =>
         set.Live is { Pod: { } pod } live && live.Set.Pair is null && pod.Image == set.Wanted.Template.Image;
 
@@ -125,7 +127,7 @@ internal static class ValidatorPlanner
         return ValidatorObjects.StatefulSet(desired.Spec, validator, node, memory, live);
     }
 
-    /// <summary>A rollback leaves Services as they are, because a run keeps no copy of them.</summary>
+    /// <summary>Plans the RPC Services. A rollback leaves them unchanged, because a run saves no copy of them.</summary>
     private static IEnumerable<PlannedAction> Services(DesiredState desired, ObservedState observed) =>
         Pairs(desired, observed)
             .Where(_ => desired.FormerValidators is null)
@@ -139,7 +141,7 @@ internal static class ValidatorPlanner
         {
             var node = Handover.ChooseTarget(pair, validator.Nodes);
 
-            // Otherwise the switch is finished at the end of the run, which has restored the StatefulSets by then.
+            // If the switch cannot be finished here, it is finished at the end of the run, after the StatefulSets are restored.
             return pair.On(node)?.Identity is null || !pair.Members.All(Handover.RestartsByRecord)
                 ? null
                 : PlannedAction.Execute(target, $"finish the switch of the staked identity to {node}").On(TargetKind.KubernetesObject);
@@ -238,7 +240,7 @@ internal static class ValidatorPlanner
 
     private static bool IsOutdated(WantedSet set, PairMember live, PodView pod) =>
         (!IsTakenOver(set) && pod.Checksum != set.Wanted.Template.Checksum)
-        // Its next crash would start it with the key of its old Secret, beside the holder.
+        // After a crash, this pod would restart with the key from its old Secret while the holder is voting.
         || (set.Pair.Voter is { } voter && voter != live && !pod.ObeysRecord);
 }
 

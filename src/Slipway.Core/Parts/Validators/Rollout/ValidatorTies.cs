@@ -1,9 +1,9 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>These rules say when a validator that is down keeps another one from stopping. Each is given by its StatefulSet.</summary>
+/// <summary>Decides when a validator that is down blocks the restart of another. Validators are passed as their StatefulSets.</summary>
 internal static class ValidatorTies
 {
-    /// <summary>One validator stands in for another as its spare, or as a second RPC node of the same Solana cluster.</summary>
+    /// <summary>True if one validator may be the other's backup: its spare, or a second RPC node in the same Solana cluster.</summary>
     public static bool MayStandIn(SetView one, SetView other)
     {
         var name = one.Pair;
@@ -13,13 +13,15 @@ internal static class ValidatorTies
             return true;
         }
 
-        // A failover tool may join validators that are not in the spec.
+        // Validators outside the spec may be paired by an external failover tool.
         var isUnknown = name is null || otherName is null;
         var areRpcNodes = one.VoteAccount is null && other.VoteAccount is null;
         return MayShareCluster(one, other) && (isUnknown || areRpcNodes);
     }
 
-    /// <summary>A validator that has started with an image and is down warns against bringing that image to the next one.</summary>
+    /// <summary>
+    /// True if the validator that is down runs the image that the next validator is about to get, so that the image may be the cause.
+    /// </summary>
     public static bool WarnsOfImage(SetView down, PodView? downPod, SetView next, PodView? nextPod) =>
         MayShareCluster(down, next)
         && downPod?.Phase == PodPhase.Running

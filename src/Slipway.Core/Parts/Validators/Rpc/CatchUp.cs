@@ -1,29 +1,34 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// This is the rule for "caught up"; Scripts/ready.sh follows it too. A client's own ledger cannot prove it: for 5 to 10 seconds after a
-/// start the client gets only repaired shreds, so its newest shred is as old as its replay, and getHealth says "ok".
+/// Decides whether a validator client has caught up; Scripts/ready.sh uses the same rule. The client's own ledger is not enough: for 5 to
+/// 10 seconds after a start, the client receives only repaired shreds, so its newest shred is as old as its replay and getHealth returns
+/// "ok".
 /// </summary>
 internal static class CatchUp
 {
     public const int MaxSlotsBehind = ValidatorScripts.MaxSlotsBehind;
 
-    /// <summary>A vote account shows a vote up to this many slots late.</summary>
+    /// <summary>The maximum delay, in slots, until a vote appears in the vote account.</summary>
     public const int LateVoteSlots = 8;
 
-    /// <summary>A holder has failed after this many slots without work.</summary>
+    /// <summary>A holder counts as failed after this many slots without progress.</summary>
     public const int MaxSlotsMissed = 32;
 
-    /// <summary>getHealth says "ok" from here on.</summary>
+    /// <summary>getHealth returns "ok" for a client that is at most this many slots behind.</summary>
     public const int HealthyBehind = 128;
 
-    /// <summary>The slots of two absent leaders may lie between the last block that a client has and the one that it lacks.</summary>
+    /// <summary>
+    /// The maximum number of skipped slots between a client's last block and the block that it lacks: the slots of two absent leaders.
+    /// </summary>
     private const int MaxSkippedSlots = 8;
 
-    /// <summary>A client that still keeps up after this time gets the cluster's newest shreds, and not only repaired ones.</summary>
+    /// <summary>
+    /// A client that still keeps up after this time must be receiving the cluster's newest shreds, not just repaired shreds.
+    /// </summary>
     public static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(12);
 
-    /// <summary>This is about <see cref="MaxSlotsBehind"/> of the shortest slots.</summary>
+    /// <summary>The maximum age of a current block: about <see cref="MaxSlotsBehind"/> slots at the shortest slot time.</summary>
     private static readonly TimeSpan s_maxBlockAge = TimeSpan.FromSeconds(3);
 
     public static ReplayState Judge(ReplaySigns signs) =>
@@ -34,7 +39,7 @@ internal static class CatchUp
             _ when signs.Now.Received <= signs.Before.Received => ReplayState.GetsNoShreds,
             { SlotsBehind: > MaxSlotsBehind } => ReplayState.Behind,
 
-            // An old block proves nothing, because the clock of a cluster may drift.
+            // A recent block proves that the client has caught up. An old block proves nothing, because the cluster's clock may drift.
             { BlockAge: { } age } when age.Duration() <= s_maxBlockAge => ReplayState.CaughtUp,
             { Witness: { } witness } when Judge(witness) == ReplayState.CaughtUp => ReplayState.CaughtUp,
             { Now.Received: null } => ReplayState.OnlyHealthy,
@@ -42,15 +47,19 @@ internal static class CatchUp
             _ => ReplayState.Unconfirmed,
         };
 
-    /// <summary>Tells whether one reading shows a healthy client at the cluster's newest block. Only more show that it goes on.</summary>
+    /// <summary>
+    /// True if a single reading shows the client at the cluster's newest block. Further readings are needed to show that it keeps
+    /// advancing.
+    /// </summary>
     public static bool IsLevel(VoteProgress? votes, TimeSpan? blockAge) =>
         votes is { Newest: > 0 } && votes.Newest - votes.Slot <= MaxSlotsBehind && blockAge?.Duration() <= s_maxBlockAge;
 
     /// <summary>
-    /// Finds the leader slot whose block a standing client waits for in vain. It discards the shreds of its identity's slots, repaired ones
-    /// too (Agave: turbine/src/sigverify_shreds.rs). A client that has no later shreds either is cut off.
+    /// Finds the client's own leader slot whose block it is stalled on. A client discards all shreds of its own identity's slots, even
+    /// repaired shreds (Agave: turbine/src/sigverify_shreds.rs). Returns null if the client has no later shreds either, because it is then
+    /// cut off from the cluster.
     /// </summary>
-    /// <param name="schedule">That of the identity that the client runs with.</param>
+    /// <param name="schedule">The leader schedule of the client's current identity.</param>
     public static long? FindMissingOwnBlock(SlotReading now, LeaderSchedule schedule) =>
         schedule.Next(now.Replayed + 1) is { } own && own - now.Replayed - 1 <= MaxSkippedSlots && (now.Received ?? long.MaxValue) > own
             ? own
@@ -67,30 +76,32 @@ internal enum ReplayState
 
     Behind,
 
-    /// <summary>It keeps up with its own shreds, and nothing shows yet that these are the cluster's newest.</summary>
+    /// <summary>The client replays all shreds that it receives, but nothing confirms yet that they are the cluster's newest.</summary>
     Unconfirmed,
 
-    /// <summary>It tells no newest shred and has no witness, so no wait would show more than getHealth does.</summary>
+    /// <summary>The client does not report its newest shred and has no witness, so getHealth is the only evidence available.</summary>
     OnlyHealthy,
 
     CaughtUp,
 }
 
-/// <param name="Received">The newest slot of which the client has a shred. Only a client with --full-rpc-api tells.</param>
+/// <param name="Received">The newest slot for which the client has a shred. Null unless the client runs with --full-rpc-api.</param>
 internal sealed record SlotReading(long Replayed, long? Received);
 
-/// <summary>These are two readings of a client, and the signs from outside its ledger.</summary>
+/// <summary>Two readings of a client's slots, plus evidence from outside its ledger.</summary>
 internal sealed record ReplaySigns(SlotReading Before, SlotReading Now)
 {
-    /// <summary>The other node of its pair, read just before <see cref="Now"/>.</summary>
+    /// <summary>The readings of the pair's other node, taken just before <see cref="Now"/>.</summary>
     public ReplaySigns? Witness { get; init; }
 
-    /// <summary>The node's time less the time of the newest block that the client has replayed.</summary>
+    /// <summary>The age of the newest block that the client has replayed, by the node's clock.</summary>
     public TimeSpan? BlockAge { get; init; }
 
-    /// <summary>The time since Slipway or the readiness probe first saw it keep up with its shreds.</summary>
+    /// <summary>The time since Slipway or the readiness probe first saw the client keep up with its shreds.</summary>
     public TimeSpan KeptUpFor { get; init; }
 
-    /// <summary>Any witness counts here: even one that stands shows that the cluster has come so far.</summary>
+    /// <summary>
+    /// The client's lag behind its newest shred or its witness. Even a stalled witness shows that the cluster has reached that slot.
+    /// </summary>
     public long SlotsBehind => Math.Max(0, Math.Max(Now.Received ?? 0, Witness?.Now.Replayed ?? 0) - Now.Replayed);
 }

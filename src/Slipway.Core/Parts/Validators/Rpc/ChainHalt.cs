@@ -1,24 +1,30 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// This is the rule for "the Solana cluster stands still". A node that is cut off stands too, and getHealth says "ok" in both cases, so
-/// the rule needs a sign from outside the node's ledger.
+/// Decides whether the Solana cluster has halted. A node that is cut off from the network also stalls, and getHealth returns "ok" in both
+/// cases, so this needs evidence from outside the node's ledger.
 /// </summary>
 internal static class ChainHalt
 {
-    /// <summary>Under Alpenglow each node tells the slot of its last vote, so those of a cluster that stands differ a little.</summary>
+    /// <summary>
+    /// The allowed difference between the nodes' slots. Under Alpenglow, each node reports the slot of its last vote, so the slots differ
+    /// slightly in a halted cluster.
+    /// </summary>
     private const int MaxSlotsApart = 8;
 
-    /// <summary>Fewer could be the operator's own spares and RPC nodes.</summary>
+    /// <summary>The minimum number of unstaked gossip peers. Fewer peers could all be the operator's own spares and RPC nodes.</summary>
     private const int MinUnstakedPeers = 10;
 
-    /// <summary>A cluster gets over a shorter stall by itself.</summary>
+    /// <summary>The minimum duration of a halt. A cluster recovers from a shorter stall by itself.</summary>
     public static readonly TimeSpan MinDuration = TimeSpan.FromMinutes(1);
 
-    /// <summary>Gossip drops an unstaked node after 15 silent seconds, and a staked one after an epoch (Agave: CrdsTimeouts).</summary>
+    /// <summary>
+    /// How long to watch a stalled client. Gossip drops an unreachable peer after 15 seconds if it is unstaked, but only after an epoch if
+    /// it is staked (Agave: CrdsTimeouts).
+    /// </summary>
     public static readonly TimeSpan WatchTime = TimeSpan.FromSeconds(20);
 
-    /// <returns>Null when the cluster goes on, and when nothing shows that it stands.</returns>
+    /// <returns>The evidence for a halt; null if the cluster is advancing or there is no such evidence.</returns>
     public static HaltSign? Judge(ReplaySigns signs, bool waitsForSupermajority, int? unstakedPeers) =>
         signs switch
         {
@@ -30,7 +36,9 @@ internal static class ChainHalt
             _ => null,
         };
 
-    /// <summary>A witness that moves below the client's slot only replays old blocks.</summary>
+    /// <summary>
+    /// True if the client or its witness advances. A witness below the client's slot does not count, because it only replays old blocks.
+    /// </summary>
     public static bool Moves(ReplaySigns signs) =>
         signs.Now != signs.Before || (signs.Witness is { } other && Moves(other) && other.Now.Replayed > signs.Now.Replayed);
 
@@ -39,15 +47,15 @@ internal static class ChainHalt
     public static bool AreLevel(IReadOnlyList<long?> slots) => slots.Max() - slots.Min() <= MaxSlotsApart;
 }
 
-/// <summary>One of these signs shows that a client stands because its cluster does.</summary>
+/// <summary>The evidence that a client has stalled because its cluster has halted.</summary>
 internal enum HaltSign
 {
-    /// <summary>The client says that it waits for the cluster's restart.</summary>
+    /// <summary>The client reports that it is waiting for a supermajority after a cluster restart.</summary>
     Supermajority,
 
-    /// <summary>The client hears other nodes, and gets no blocks.</summary>
+    /// <summary>The client has gossip peers but receives no blocks.</summary>
     Gossip,
 
-    /// <summary>The other node of its pair stands at the same slot. Both may be cut off, and then neither can vote.</summary>
+    /// <summary>The pair's other node has stalled at the same slot. Both may instead be cut off, but then neither can vote.</summary>
     Partner,
 }

@@ -3,18 +3,21 @@ using System.Globalization;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Whether now is a good time to restart a validator (Agave: validator/src/commands/wait_for_restart_window). It does not wait for a new
-/// snapshot, as Agave's command can.
+/// Decides whether a validator can restart now (Agave: validator/src/commands/wait_for_restart_window). Unlike Agave's command, it cannot
+/// wait for a new snapshot.
 /// </summary>
 internal static class RestartWindow
 {
-    /// <summary>Half of Agave's shortest slot (runtime/src/slot_params.rs). A gap that lasts even so needs no measuring.</summary>
+    /// <summary>
+    /// Half of Agave's shortest slot time (runtime/src/slot_params.rs). If a gap is long enough at this slot time, no measurement is
+    /// needed.
+    /// </summary>
     public static readonly TimeSpan ShortestSlot = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Agave's longest slot. Slots that take longer are late, and the cluster may return to its pace at any moment.</summary>
+    /// <summary>Agave's longest slot time. Longer slots are delays, and the cluster may return to its normal pace at any moment.</summary>
     public static readonly TimeSpan LongestSlot = TimeSpan.FromMilliseconds(400);
 
-    /// <returns>Null when the validator is idle for long enough.</returns>
+    /// <returns>The reason to wait; null if the gap before the next leader slot is long enough.</returns>
     public static string? Problem(long slot, LeaderSchedule schedule, TimeSpan slotTime, TimeSpan minIdle)
     {
         var next = schedule.Next(slot);
@@ -26,8 +29,11 @@ internal static class RestartWindow
             : $"it is leader in {minutes}";
     }
 
-    /// <summary>This method tells whether a wait for a gap is in vain. Beyond the schedule's end, gaps like its own are expected.</summary>
-    /// <returns>The longest gap that begins within the timeout, if that is too short; else null.</returns>
+    /// <summary>
+    /// Checks whether waiting for a gap between leader slots is pointless. Gaps beyond the end of the schedule are assumed to resemble the
+    /// known gaps.
+    /// </summary>
+    /// <returns>The longest gap that begins within the timeout, if it is too short; otherwise null.</returns>
     public static TimeSpan? FindShortGap(long slot, LeaderSchedule schedule, TimeSpan slotTime, RestartWindowOptions options)
     {
         var last = slot + (long)(options.Timeout / slotTime);
@@ -43,31 +49,31 @@ internal static class RestartWindow
         return longest < options.MinIdleTime ? longest : null;
     }
 
-    /// <returns>Null when enough other validators vote.</returns>
+    /// <returns>The reason to wait; null if the cluster's delinquent stake is below the limit.</returns>
     public static string? Problem(StakeBalance stake, double maxDelinquent) =>
         stake.Delinquent / stake.Total < maxDelinquent
             ? null
             : string.Create(CultureInfo.InvariantCulture, $"{stake.Delinquent / stake.Total:0.0%} of the cluster's stake is delinquent");
 }
 
-/// <summary>The slots in which a validator is leader, counted from the cluster's beginning.</summary>
+/// <summary>A validator's leader slots, as absolute slot numbers.</summary>
 /// <param name="End">The first slot that the schedule does not cover.</param>
 internal sealed record LeaderSchedule(IReadOnlyList<long> Slots, long End)
 {
     public long? Next(long from) => Slots.Where(slot => slot >= from).Min(slot => (long?)slot);
 
-    /// <param name="slots">Counted from the beginning of the epoch that follows.</param>
+    /// <param name="slots">The leader slots of the next epoch, relative to its first slot.</param>
     public LeaderSchedule WithEpoch(IEnumerable<long> slots, long length) =>
         new([.. Slots, .. slots.Where(slot => slot >= 0 && slot < length).Select(slot => End + slot)], End + length);
 }
 
-/// <param name="Slot">From the epoch's beginning.</param>
+/// <param name="Slot">The slot index within the epoch.</param>
 /// <param name="Slots">Slot count of the whole epoch.</param>
-/// <param name="First">The epoch's first slot, counted from the cluster's beginning.</param>
+/// <param name="First">The absolute number of the epoch's first slot.</param>
 internal sealed record EpochPosition(long Slot, long Slots, long First)
 {
     public long AbsoluteSlot => First + Slot;
 }
 
-/// <summary>In lamports, of all vote accounts.</summary>
+/// <summary>The delinquent and total stake of all vote accounts, in lamports.</summary>
 internal sealed record StakeBalance(double Delinquent, double Total);

@@ -4,22 +4,23 @@ using Slipway.Core.Evidence.Answers;
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// A question to a client's RPC. Several share one command, because each command costs a connection and a process in the pod.
+/// A JSON-RPC request to a validator client. Requests are batched into one command, because each command needs a connection and a process
+/// in the pod.
 /// </summary>
-/// <param name="Parameters">As JSON.</param>
+/// <param name="Parameters">The parameters as JSON.</param>
 internal record RpcQuestion(string Method, string Parameters)
 {
-    /// <summary>Stands between two answers. JSON cannot contain it.</summary>
+    /// <summary>Separates the responses in the output. Valid JSON cannot contain this character.</summary>
     public const char Separator = '\x1e';
 
-    /// <summary>Some 2 MB list all vote accounts of the main cluster.</summary>
+    /// <summary>The size limit for responses. The list of all mainnet vote accounts takes about 2 MB.</summary>
     private const int MaxBytes = 16 * 1024 * 1024;
 
     public static RpcQuestion<string> Identity { get; } = Create("getIdentity", "[]", ValidatorAnswers.Identity);
 
     public static RpcQuestion<NodeHealth> Health { get; } = Create("getHealth", "[]", ValidatorAnswers.Health);
 
-    /// <summary>The newest slot of which it has a shred. Only a validator with --full-rpc-api tells.</summary>
+    /// <summary>Requests the newest slot for which the client has a shred. Needs --full-rpc-api.</summary>
     public static RpcQuestion<SlotCount> Received { get; } = Create("getMaxShredInsertSlot", "[]", ValidatorAnswers.OptionalSlot);
 
     public static RpcQuestion<EpochPosition> Epoch { get; } =
@@ -38,8 +39,11 @@ internal record RpcQuestion(string Method, string Parameters)
 
     private static string Script { get; } = ScriptFiles.Read("ask.sh");
 
-    /// <summary>Without keepUnstakedDelinquents Agave leaves out an account that neither has stake nor votes, as a new one does.</summary>
-    /// <param name="address">Null looks for the account that <paramref name="identity"/> votes with.</param>
+    /// <summary>
+    /// Requests a vote account. Without keepUnstakedDelinquents, Agave omits an account that has no stake and does not vote, such as a new
+    /// account.
+    /// </summary>
+    /// <param name="address">The vote account's address, or null to find the account that <paramref name="identity"/> votes with.</param>
     public static RpcQuestion<VoteAccount> Account(string? address, string identity = "") =>
         Create(
             "getVoteAccounts",
@@ -49,14 +53,17 @@ internal record RpcQuestion(string Method, string Parameters)
             body => ValidatorAnswers.Account(body, address, identity)
         );
 
-    /// <summary>In this order slow answers look like no lag, no chain without final slots, and no missing votes.</summary>
+    /// <summary>
+    /// Returns the requests for a client's vote progress. Their order prevents slow responses from looking like replay lag, stalled
+    /// finalization or missing votes.
+    /// </summary>
     public static RpcQuestion[] Votes(string address) => [Received, Epoch, Final, Account(address)];
 
-    /// <param name="read">Reads the body of the answer.</param>
+    /// <param name="read">Parses the response body.</param>
     public static RpcQuestion<T> Create<T>(string method, string parameters, Func<string, T?> read)
         where T : class => new(method, parameters, response => ValidatorAnswers.Body(response) is { } body ? read(body) : null);
 
-    /// <param name="seconds">The client has so long for all answers.</param>
+    /// <param name="seconds">The timeout for all responses together.</param>
     public static IReadOnlyList<string> Command(int port, int seconds, params IEnumerable<RpcQuestion> questions) =>
         [
             "timeout",
@@ -71,11 +78,11 @@ internal record RpcQuestion(string Method, string Parameters)
         ];
 }
 
-/// <param name="Read">Reads the answer, from its HTTP status line on.</param>
+/// <param name="Read">Parses the complete HTTP response, including the status line.</param>
 internal sealed record RpcQuestion<T>(string Method, string Parameters, Func<string, T?> Read) : RpcQuestion(Method, Parameters)
     where T : class;
 
-/// <summary>The output of one <see cref="RpcQuestion.Command"/>. It ends early when the client stops answering.</summary>
+/// <summary>The output of one <see cref="RpcQuestion.Command"/>. It is truncated if the client stops responding.</summary>
 internal sealed class RpcAnswers(RpcQuestion[] asked, Answer<string> output)
 {
     private readonly string[] _responses = output.Value?.Split(RpcQuestion.Separator) ?? [];
@@ -86,7 +93,7 @@ internal sealed class RpcAnswers(RpcQuestion[] asked, Answer<string> output)
             ? Answer.Read(output.Command, response, question.Read)
             : new(output.Command, null, output.Problem ?? "its response is truncated") { ExitCode = output.ExitCode };
 
-    /// <returns>Null when the client does not tell.</returns>
+    /// <returns>Null if a required response is missing.</returns>
     public VoteProgress? ReadVotes(string address)
     {
         var received = Read(RpcQuestion.Received).Value?.Slots;
@@ -102,7 +109,7 @@ internal sealed class RpcAnswers(RpcQuestion[] asked, Answer<string> output)
         return new(slot, newest, final.Value, lastVote, account.HasStake);
     }
 
-    /// <returns>The age of the newest block that it has replayed; null when the client does not tell.</returns>
+    /// <returns>The age of the newest replayed block; null if the response is missing.</returns>
     public TimeSpan? ReadBlockAge(DateTimeOffset now) =>
         Read(RpcQuestion.Clock).Value is { } block ? (block.Answered ?? now) - block.Made : null;
 }

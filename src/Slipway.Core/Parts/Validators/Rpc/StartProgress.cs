@@ -3,9 +3,9 @@ using static System.FormattableString;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>This is how far a client's start has come (Agave: ValidatorStartProgress in core/src/validator.rs).</summary>
+/// <summary>The startup progress of a validator client (Agave: ValidatorStartProgress in core/src/validator.rs).</summary>
 /// <param name="Stage">One of the constants of this type.</param>
-/// <param name="Text">It follows "it" in a sentence.</param>
+/// <param name="Text">The predicate of a sentence that starts with "it".</param>
 internal sealed record StartProgress(string Stage, string Text)
 {
     public const string Download = "download",
@@ -20,7 +20,7 @@ internal sealed record StartProgress(string Stage, string Text)
 
     public static IReadOnlyList<string> Command(string ledger) => ["bash", "-c", s_script, ScriptName, ledger, ValidatorVolumes.Folder];
 
-    /// <param name="output">That of <see cref="Command"/>, such as <c>ProcessingLedger { slot: 5, max_slot: 9 }...</c>.</param>
+    /// <param name="output">The output of <see cref="Command"/>, such as <c>ProcessingLedger { slot: 5, max_slot: 9 }...</c>.</param>
     /// <returns>Null for a stage that Slipway does not know.</returns>
     public static StartProgress? Parse(string output)
     {

@@ -3,13 +3,13 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Reads what a validator's RPC answers. An answer that makes no sense is null: the server is not trusted.</summary>
+/// <summary>Parses a validator's RPC responses. The server is not trusted, so an invalid or implausible response yields null.</summary>
 internal static class ValidatorAnswers
 {
-    /// <summary>Limit on the slots of an epoch; the main cluster's have 432,000.</summary>
+    /// <summary>The largest accepted epoch length in slots. A mainnet epoch has 432,000.</summary>
     private const long MaxSlots = 100_000_000;
 
-    /// <summary>Thousands of years of slots: sums of slots cannot overflow.</summary>
+    /// <summary>The largest accepted slot number. It covers thousands of years, and sums of slots cannot overflow.</summary>
     private const long MaxAbsoluteSlot = 1L << 40;
 
     /// <summary>Agave: JSON_RPC_SERVER_ERROR_LEADER_SCHEDULE_IDENTITY_NOT_FOUND.</summary>
@@ -17,8 +17,8 @@ internal static class ValidatorAnswers
 
     private const long MethodNotFound = -32601;
 
-    /// <param name="response">HTTP, from its status line on.</param>
-    /// <returns>The body; null when the answer is no success. Firedancer's status 501 becomes Agave's error for a missing method.</returns>
+    /// <param name="response">The complete HTTP response, including the status line.</param>
+    /// <returns>The body; null for an HTTP error. Firedancer's status 501 is converted to Agave's error for a missing method.</returns>
     public static string? Body(string response)
     {
         var end = response.IndexOf("\r\n\r\n", StringComparison.Ordinal);
@@ -69,7 +69,7 @@ internal static class ValidatorAnswers
             return firstSlot is >= 0 and <= MaxAbsoluteSlot ? new EpochPosition(index, length, firstSlot.Value) : null;
         });
 
-    /// <returns>Empty for a validator that is never leader in this epoch: Agave 4.4 and newer answer with an error.</returns>
+    /// <returns>Empty for a validator without leader slots in this epoch, for which Agave 4.4 and later return an error.</returns>
     public static IReadOnlyList<long>? LeaderSlots(string body, string identity) =>
         JsonAnswer.Read<IReadOnlyList<long>>(body, answer =>
             answer["result"].IsObject || answer["error"]["code"].Number == IdentityNotInSchedule
@@ -87,11 +87,11 @@ internal static class ValidatorAnswers
     public static SlotCount? Slot(string body) =>
         JsonAnswer.Read(body, answer => answer["result"].Number is >= 0 and var slot ? new SlotCount(slot) : null);
 
-    /// <returns>No slot when the client does not have the method.</returns>
+    /// <returns>A result without a slot if the client does not have the method.</returns>
     public static SlotCount? OptionalSlot(string body) => IsMethodMissing(body) ? new(null) : Slot(body);
 
-    /// <summary>Reads the Clock sysvar from getAccountInfo, and the node's time from the header Date.</summary>
-    /// <param name="response">HTTP, from its status line on.</param>
+    /// <summary>Reads the Clock sysvar from getAccountInfo, and the node's time from the Date header.</summary>
+    /// <param name="response">The complete HTTP response, including the status line.</param>
     public static BlockTime? BlockTime(string response)
     {
         const string Header = "date:";
@@ -104,8 +104,8 @@ internal static class ValidatorAnswers
         );
     }
 
-    /// <summary>Reads from getVoteAccounts by how many slots the validator's last vote is older than that of half of the others.</summary>
-    /// <returns>No values for a validator without a vote account, and for a client without this method.</returns>
+    /// <summary>Reads from getVoteAccounts how many slots the validator's last vote is behind the median of the other validators.</summary>
+    /// <returns>A record without values if the validator has no vote account or the client does not have the method.</returns>
     public static VoteRecord? Votes(string body, string identity) => JsonAnswer.Read(body, answer =>
         {
             if (answer["error"]["code"].Number == MethodNotFound)
@@ -125,7 +125,7 @@ internal static class ValidatorAnswers
             bool IsOwn(JsonAnswer account) => account["nodePubkey"].Text == identity;
         });
 
-    /// <summary>Reads from getVoteAccounts the account with this address or, without one, the account of this identity.</summary>
+    /// <summary>Finds a vote account in getVoteAccounts by its address or, if the address is null, by its identity.</summary>
     public static VoteAccount? Account(string body, string? address, string identity) => JsonAnswer.Read(body, answer =>
         {
             var current = answer["result"]["current"];
@@ -160,7 +160,7 @@ internal static class ValidatorAnswers
     public static Balance? Balance(string body) =>
         JsonAnswer.Read(body, answer => answer["result"]["value"].Number is >= 0 and var lamports ? new Balance(lamports) : null);
 
-    /// <summary>Reads getBlockProduction, which leaves out an identity that was not leader yet.</summary>
+    /// <summary>Parses getBlockProduction, which omits an identity that has not been leader yet.</summary>
     public static BlockProduction? Production(string body, string identity) => JsonAnswer.Read(body, answer => answer["result"]["value"][
                 "byIdentity"
             ]
@@ -173,7 +173,7 @@ internal static class ValidatorAnswers
                     _ => null,
                 });
 
-    /// <summary>Whether /proc/net/udp has a socket on one of these ports, which every validator that runs has.</summary>
+    /// <summary>True if /proc/net/udp lists a socket in the port range. Every running validator has such a socket.</summary>
     public static bool HasSocket(string table, int first, int last) =>
         table
             .Split('\n')
@@ -182,13 +182,17 @@ internal static class ValidatorAnswers
             .Select(fields => fields[1].Split(':')[^1])
             .Any(port => int.TryParse(port, NumberStyles.HexNumber, null, out var number) && number >= first && number <= last);
 
-    /// <summary>Only accounts that were ranked an epoch earlier may vote, whatever their stake is now.</summary>
+    /// <summary>
+    /// True if the account may vote in this epoch. That depends on its ranking one epoch earlier, not on its current stake.
+    /// </summary>
     private static bool IsAdmitted(JsonAnswer account) => account["epochVoteAccount"].Flag != false;
 
     private static double Sum(JsonAnswer accounts) =>
         accounts.Items.Sum(account => Math.Max(0, (double)(account["activatedStake"].Number ?? 0)));
 
-    /// <summary>Base58 of 32 bytes: it goes into the next question.</summary>
+    /// <summary>
+    /// True if the text looks like a base58 public key. Keys are validated because they are inserted into later requests.
+    /// </summary>
     public static bool IsKey(string text) => text.Length is >= 32 and <= 44 && text.All(char.IsAsciiLetterOrDigit);
 
     private static string? Key(JsonAnswer answer) => answer.Text is { } key && IsKey(key) ? key : null;
@@ -196,7 +200,10 @@ internal static class ValidatorAnswers
 
 internal sealed record GossipNode(string? Identity, string? Client, string? Version)
 {
-    /// <summary>Jito's client changes its name while it is connected (core/src/bam_manager.rs). Of other clients it is unknown.</summary>
+    /// <summary>
+    /// True if Jito's client is connected to BAM, which it signals by changing its client name (core/src/bam_manager.rs). Null for other
+    /// clients.
+    /// </summary>
     public bool? IsBamConnected =>
         Client switch
         {
@@ -218,7 +225,7 @@ internal sealed record NodeHealth(string Text, long? SlotsBehind)
 
 internal sealed record VoteRecord(long? Lag, bool? IsDelinquent);
 
-/// <param name="Identity">The one that may vote with it; null when the cluster has no such account.</param>
+/// <param name="Identity">The identity that may vote with the account; null if the cluster has no such account.</param>
 internal sealed record VoteAccount(string? Address, string? Identity)
 {
     public long? LastVote { get; init; }
@@ -228,5 +235,5 @@ internal sealed record VoteAccount(string? Address, string? Identity)
 
 internal sealed record Balance(long Lamports);
 
-/// <param name="Skipped">Those of the leader slots that have no block.</param>
+/// <param name="Skipped">The number of leader slots without a block.</param>
 internal sealed record BlockProduction(long LeaderSlots, long Skipped);

@@ -5,13 +5,13 @@ namespace Slipway.Core.Validators;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ValidatorState
 {
-    /// <summary>None runs, and none is meant to.</summary>
+    /// <summary>No validator is running, and none is expected.</summary>
     Absent,
 
-    /// <summary>One is meant to run and does not.</summary>
+    /// <summary>A validator should be running but is not.</summary>
     Stopped,
 
-    /// <summary>One may run, and nothing is known of it.</summary>
+    /// <summary>A validator may be running, but it does not respond.</summary>
     Silent,
 
     Behind,

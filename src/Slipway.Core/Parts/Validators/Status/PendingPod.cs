@@ -39,7 +39,9 @@ internal static class PendingPod
             ? new("Slipway has cordoned its node", new("unless a run is still in progress, run", AdvisedCommand.Up))
             : PodTrouble.FindOnNode(set, node);
 
-    /// <summary>The log of an init container that has succeeded does not explain anything.</summary>
+    /// <summary>
+    /// True if a container has a useful log. Init containers that succeeded are ignored, because their logs explain nothing.
+    /// </summary>
     private static bool HasLog(PodView pod)
     {
         var containers = pod.InitContainers.Where(container => !container.IsReady).Append(pod.Client);

@@ -8,37 +8,39 @@ internal enum VotingState
 
     VotingWithoutSpare,
 
-    /// <summary>No node is seen to do the validator's work.</summary>
+    /// <summary>No node is seen to vote for the validator.</summary>
     Silent,
 
     RunningTwice,
 }
 
-/// <summary>The one state of a validator that votes, whatever number of nodes it has.</summary>
+/// <summary>The overall state of a voting validator, across all its nodes.</summary>
 internal sealed record ValidatorCondition(string Name, VotingState State)
 {
-    /// <summary>The names of its nodes.</summary>
+    /// <summary>The names of the validator's nodes.</summary>
     public IReadOnlyList<string> Members { get; private init; } = [];
 
-    /// <summary>What is wrong in a few words, such as <c>main does not vote</c>; null when nothing is.</summary>
+    /// <summary>A short description of the problem, such as <c>main does not vote</c>; null if there is none.</summary>
     public string? Title { get; private init; }
 
-    /// <summary>Null when nothing is wrong.</summary>
+    /// <summary>The cause of the problem and the next step; null if there is no problem.</summary>
     public Advice? Fault { get; private init; }
 
     /// <summary>The nodes whose reports would only repeat <see cref="Fault"/>.</summary>
     public IReadOnlyList<string> Explained { get; private init; } = [];
 
-    /// <summary>The fix is a switch, which a daemon that fails over decides by itself.</summary>
+    /// <summary>True if the fix is an identity switch. A daemon with failover enabled decides on that switch itself.</summary>
     public bool NeedsSwitch { get; private init; }
 
-    /// <summary>It votes, but its records or its pod put that at risk.</summary>
+    /// <summary>True if the validator votes, but its holder records or its pod put that at risk.</summary>
     public bool IsAtRisk { get; private init; }
 
-    /// <summary>Only the spare's view of the vote account shows that it votes.</summary>
+    /// <summary>
+    /// True if the holder cannot be queried, and only the spare's view of the vote account shows that the validator votes.
+    /// </summary>
     public bool IsHolderUnseen => State == VotingState.VotingWithSpare && Fault is not null && !IsAtRisk;
 
-    /// <summary>An operator has stopped what is missing.</summary>
+    /// <summary>True if an operator stopped the missing validator on purpose.</summary>
     public bool IsOnPurpose { get; private init; }
 
     public bool Votes => State is VotingState.VotingWithSpare or VotingState.VotingWithoutSpare;
@@ -52,7 +54,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             _ => "running twice",
         };
 
-    /// <summary>The same state, for somebody who must not advise its switch.</summary>
+    /// <summary>Returns a copy that suggests checking the status instead of switching.</summary>
     public ValidatorCondition WithoutSwitch() =>
         this with
         {
@@ -60,7 +62,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             NeedsSwitch = false,
         };
 
-    /// <summary>The same state, for somebody who saw its unseen holder stand still.</summary>
+    /// <summary>Returns a copy that is marked as at risk, because the unreachable holder had stalled when it last responded.</summary>
     public ValidatorCondition WithStalledHolder(string holder, bool isLost) =>
         this with
         {
@@ -73,10 +75,10 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             IsAtRisk = true,
         };
 
-    /// <summary>Returns a copy that suggests 'slipway approve' if every node at fault waits for the approval of its install.</summary>
+    /// <summary>Returns a copy that suggests 'slipway approve' if every faulty node is waiting for its install to be approved.</summary>
     public ValidatorCondition WithApproval(IReadOnlyList<ReinstallRequest> waiting)
     {
-        // A switch restores the votes sooner. While an unseen holder votes, an install could start a second voter.
+        // A switch restores voting sooner than an install. While an unreachable holder still votes, an install could start a second voter.
         if (Fault is null || NeedsSwitch || IsHolderUnseen || IsAtRisk || State == VotingState.RunningTwice)
         {
             return this;
@@ -99,7 +101,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
         return this with { Fault = new(cause, step.After($"approve each node separately, starting with {first.Node}")) };
     }
 
-    /// <summary>The state of a validator whose nodes can tell nothing of its votes.</summary>
+    /// <summary>Creates the state of a validator whose nodes provide no information about its votes.</summary>
     public static ValidatorCondition ForUnseen(string name, Advice fault, bool isOnPurpose = false) =>
         new(name, VotingState.Silent)
         {
@@ -162,14 +164,14 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 };
             }
 
-            // Without a holder in sight, each member that is not seen to be a spare may be the holder.
+            // If no holder is visible, any member that is not known to be a spare may be the holder.
             var holder = members.Find(member => member.Role == ValidatorRoles.Holder)
                 ?? members
                     .Where(member => member.Role is null && member.State != ValidatorState.Absent)
                     .OrderBy(member => member.StoppedOnPurpose)
                     .ThenByDescending(member => member.ClaimsIdentity)
                     .ThenByDescending(IsLost)
-                    // A wiped machine can be brought back at once.
+                    // Prefer a wiped machine, because it can be reinstalled immediately.
                     .ThenBy(member => FindNode(member)?.State != NodeState.Wiped)
                     .ThenBy(member => member.Starting)
                     .FirstOrDefault();
@@ -228,7 +230,10 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 )
                 : holder.RecordFault?.Advice;
 
-        /// <summary>Neither a switch nor an install may be advised: each would start a second voter.</summary>
+        /// <summary>
+        /// Creates the state of a validator that still votes although its holder was wiped. Must not suggest a switch or an install,
+        /// because either would start a second voter.
+        /// </summary>
         private ValidatorCondition VotingElsewhere(NodeCondition wiped) =>
             new(name, VotingState.VotingWithSpare)
             {
@@ -289,7 +294,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 ? new("none of its pods is deployed", NextStep.Run(AdvisedCommand.Up))
                 : new("no node has its staked identity", new("make sure that the identity runs nowhere else, then run", AdvisedCommand.Up));
 
-        /// <returns>Null when no other node can take the identity, or a switch is not the way.</returns>
+        /// <returns>The switch to suggest; null if no other node can take the identity or a switch would not help.</returns>
         private NextStep? FindSwitch(ValidatorReport? holder)
         {
             if (holder is null)
@@ -351,12 +356,14 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 _ => other is not null && CanVoteAfterSwitch(other) ? SwitchHint.Create(name, other.Node, null) : null,
             };
 
-        /// <summary>One node is lost. The last one gets the identity if it can vote, or else the lost one must come back.</summary>
+        /// <summary>
+        /// Suggests the next step when one node is down: switch to the remaining node if it can vote, or else bring the lost node back.
+        /// </summary>
         private NextStep? FindSwitchBeside(ValidatorReport lost, ValidatorReport last)
         {
             var canVote = CanVoteAfterSwitch(last);
 
-            // A machine that runs at another address, or as another node, must be set right first: the switch would be refused.
+            // If the machine runs at another address or as another node, that must be fixed first, or the switch would be refused.
             return (FindFault(lost).AwayNode is null ? null : FindNode(lost)) switch
             {
                 { State: NodeState.Wiped } => canVote ? SwitchHint.AfterWipe(name, lost.Node, last.Node) : null,
@@ -365,7 +372,10 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             };
         }
 
-        /// <summary>A switch frees a holder that is stuck, restarts a client that hangs, and waits for one that catches up.</summary>
+        /// <summary>
+        /// True if the member could vote after a switch. A switch unblocks a stuck holder, restarts a hung client, and waits for a client
+        /// that is catching up.
+        /// </summary>
         private static bool CanVoteAfterSwitch(ValidatorReport member) =>
             member switch
             {

@@ -9,7 +9,8 @@ internal static class ValidatorFault
         var podProblem = report.Pod is { Problem: { } problem } pod ? $"; pod {pod.Name}: {problem}" : "";
         return report switch
         {
-            // A client that Kubernetes still reaches has a fault of its own, also where the node's Talos API is silent.
+            // Blame the node only if Kubernetes cannot reach the client either. An unreachable Talos API alone does not explain the
+            // client's fault.
             { Identity: null, Starting: false, StoppedOnPurpose: false }
                 when node is { IsAway: true } && (report.Loss is not null || report.State == ValidatorState.Silent) => node.Advice!,
             { MissingIdentity: { } missing } => missing,
@@ -30,7 +31,7 @@ internal static class ValidatorFault
         };
     }
 
-    /// <returns>Null unless the state may pass by itself.</returns>
+    /// <returns>A suggestion to wait if the state may resolve by itself; otherwise null.</returns>
     private static NextStep? FindWait(ValidatorReport report)
     {
         var text = report switch
@@ -43,7 +44,7 @@ internal static class ValidatorFault
         return text is null ? null : NextStep.Do(new ManualStep.Wait(), text, AdvisedCommand.ValidatorLogs(report.Node));
     }
 
-    /// <summary>Finds all reports with the identity of this one, which is among them.</summary>
+    /// <summary>Returns all reports that have the same identity as this report, including this report.</summary>
     public static List<ValidatorReport> FindTwins(ValidatorReport report, IReadOnlyList<ValidatorReport> all) =>
         [.. all.Where(other => other.Identity is not null && other.Identity == report.Identity)];
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>A validator as its pod and its RPC show it. A value that was not seen is null.</summary>
+/// <summary>The state of a validator, according to its pod and its RPC. Values that could not be observed are null.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ValidatorReport
 {
@@ -17,146 +17,154 @@ public sealed record ValidatorReport
     /// <summary>Null where no StatefulSet of <c>slipway validator manifest</c> runs the validator.</summary>
     public ValidatorPodStatus? Pod { get; init; }
 
-    /// <summary>The public key that it runs with now, in base58.</summary>
+    /// <summary>The validator's current identity, as a base58 public key.</summary>
     public string? Identity { get; init; }
 
-    /// <summary>By getHealth, which says "ok" up to 128 slots early.</summary>
+    /// <summary>The result of getHealth, which returns "ok" for a client that is up to 128 slots behind.</summary>
     public bool? Healthy { get; init; }
 
     public long? SlotsBehind { get; init; }
 
-    /// <summary>Null also without a vote account, and while it is too far behind to know.</summary>
+    /// <summary>
+    /// True if the vote account is delinquent. Null if there is no vote account, or the client is too far behind to know.
+    /// </summary>
     public bool? Delinquent { get; init; }
 
-    /// <summary>The newest slot that it has processed.</summary>
+    /// <summary>The newest slot that the client has processed.</summary>
     public long? Slot { get; init; }
 
-    /// <summary>False when it is leader neither in this epoch nor in the next.</summary>
+    /// <summary>False if the validator has no leader slot in the rest of this epoch or in the next.</summary>
     public bool? HasLeaderSlots { get; init; }
 
     public long? NextLeaderSlot { get; init; }
 
-    /// <summary>By the slot time that was measured for this report.</summary>
+    /// <summary>The estimated time until the next leader slot, based on the slot time measured for this report.</summary>
     public double? SecondsToLeaderSlot { get; init; }
 
-    /// <summary>The name of the spec's validator that it belongs to.</summary>
+    /// <summary>The name of the validator in the spec that this node belongs to.</summary>
     [JsonInclude]
     internal string? Pair { get; init; }
 
-    /// <summary><c>holder</c> or <c>spare</c>; null also without a vote account.</summary>
+    /// <summary><c>holder</c> or <c>spare</c>; null if the role is unknown or there is no vote account.</summary>
     [JsonInclude]
     internal string? Role { get; init; }
 
-    /// <summary>In words: another validator has its identity, or nobody votes for its pair. Null when neither was seen.</summary>
+    /// <summary>
+    /// Describes a conflict: another validator has the same identity, or no node of the pair votes. Null if neither was observed.
+    /// </summary>
     [JsonInclude]
     internal string? Conflict { get; init; }
 
     /// <summary>True if the <see cref="Conflict"/> is only that this spare sees no votes of an unreachable or starting holder.</summary>
     internal bool MissesVotesOfHolder { get; init; }
 
-    /// <summary>In words: the next step for an operator. Null when there is none.</summary>
+    /// <summary>The next step for an operator, as text; null if there is none.</summary>
     [JsonInclude]
     internal string? Advice => Step?.ToString();
 
     internal NextStep? Step { get; init; }
 
-    /// <summary>It loads a snapshot or replays its ledger.</summary>
+    /// <summary>True while the client loads a snapshot or replays its ledger.</summary>
     [JsonInclude]
     internal bool Starting { get; init; }
 
-    /// <summary>A start is at <c>download</c>, <c>load</c>, <c>replay</c>, <c>supermajority</c> or <c>running</c>.</summary>
+    /// <summary>The startup stage: <c>download</c>, <c>load</c>, <c>replay</c>, <c>supermajority</c> or <c>running</c>.</summary>
     [JsonInclude]
     internal string? StartStage { get; init; }
 
-    /// <summary>'validator stop' has stopped it.</summary>
+    /// <summary>True if the validator was stopped with 'validator stop'.</summary>
     [JsonInclude]
     internal bool StoppedOnPurpose { get; init; }
 
-    /// <summary>Its Solana cluster stands still, by the rule of <see cref="ChainHalt"/>.</summary>
+    /// <summary>True if the Solana cluster has halted, as decided by <see cref="ChainHalt"/>.</summary>
     [JsonInclude]
     internal bool ClusterHalted { get; init; }
 
-    /// <summary>The client has this name in gossip, such as <c>Agave</c>, <c>JitoLabs</c> or <c>AgaveBam</c>.</summary>
+    /// <summary>The client name in gossip, such as <c>Agave</c>, <c>JitoLabs</c> or <c>AgaveBam</c>.</summary>
     [JsonInclude]
     internal string? Client { get; init; }
 
     [JsonInclude]
     internal string? Version { get; init; }
 
-    /// <summary>This is null also for a client that is not meant to connect.</summary>
+    /// <summary>True if the client is connected to BAM. Null if that is unknown or the client is not configured for BAM.</summary>
     [JsonInclude]
     internal bool? BamConnected { get; init; }
 
-    /// <summary>Its replay stands while the cluster goes on.</summary>
+    /// <summary>True if replay has stalled while the Solana cluster advances.</summary>
     [JsonInclude]
     internal bool Stuck { get; init; }
 
-    /// <summary>It is stuck before a block that its identity made.</summary>
+    /// <summary>True if replay has stalled because the client lacks a block that its own identity produced.</summary>
     [JsonInclude]
     internal bool LacksOwnBlock { get; init; }
 
-    /// <summary>The identity that its vote account names.</summary>
+    /// <summary>The identity that the vote account names.</summary>
     internal string? AccountIdentity { get; init; }
 
-    /// <summary>The age in slots of its vote account's last vote, if it has caught up and sees that the votes have stopped.</summary>
+    /// <summary>
+    /// The age in slots of the vote account's last vote. Set only if the client has caught up and sees that voting has stopped.
+    /// </summary>
     internal long? SlotsWithoutVote { get; init; }
 
-    /// <summary>It has caught up, and sees a recent vote in its vote account.</summary>
+    /// <summary>True if the client has caught up and sees a recent vote in the vote account.</summary>
     internal bool SeesVotes { get; init; }
 
     /// <inheritdoc cref="PairMember.Loss"/>
     internal string? Loss { get; init; }
 
-    /// <summary>True if it has replayed all that it received, and no new blocks arrive.</summary>
+    /// <summary>True if the client has replayed all shreds that it received, and no new blocks arrive.</summary>
     internal bool GetsNoBlocks { get; init; }
 
-    /// <summary>Why its pod has not started any container; null if one has run.</summary>
+    /// <summary>The reason why the pod has not started any container; null if a container has run.</summary>
     internal Advice? PendingPod { get; init; }
 
-    /// <summary>Its pod was deleted, and has not ended yet.</summary>
+    /// <summary>True if the pod is terminating.</summary>
     internal bool IsEnding { get; init; }
 
-    /// <summary>Its record calls it the holder.</summary>
+    /// <summary>True if the node's holder record names it as the holder.</summary>
     internal bool ClaimsIdentity { get; init; }
 
-    /// <summary>A node of its pair has had the identity.</summary>
+    /// <summary>True if a node of the pair has ever held the staked identity.</summary>
     internal bool HasHadHolder { get; init; }
 
-    /// <summary>The state of its pair; null for a validator that does not vote.</summary>
+    /// <summary>The state of the pair; null for a non-voting validator.</summary>
     internal ValidatorCondition? Condition { get; init; }
 
     [JsonInclude]
     internal string? VoteAccount { get; init; }
 
-    /// <summary>This and the next three are the holder's alone.</summary>
+    /// <summary>The identity's balance. The balances and the leader slot counts are set only for the holder.</summary>
     [JsonInclude]
     internal long? IdentityLamports { get; init; }
 
     [JsonInclude]
     internal long? VoteAccountLamports { get; init; }
 
-    /// <summary>In this epoch, so far.</summary>
+    /// <summary>The number of leader slots so far in this epoch.</summary>
     [JsonInclude]
     internal long? LeaderSlots { get; init; }
 
-    /// <summary>Those of <see cref="LeaderSlots"/> that have no block.</summary>
+    /// <summary>The number of <see cref="LeaderSlots"/> without a block.</summary>
     [JsonInclude]
     internal long? SkippedSlots { get; init; }
 
-    /// <summary>Set when the records of its pair disagree. <see cref="Advice"/> then has the next step.</summary>
+    /// <summary>Set if the pair's holder records are inconsistent. <see cref="Advice"/> then has the next step.</summary>
     internal RecordFault? RecordFault { get; init; }
 
-    /// <summary>Why its next pod could be a second holder; null when it could not.</summary>
+    /// <summary>The reason why the next pod could become a second holder; null if it cannot.</summary>
     internal Advice? SecondHolder { get; init; }
 
-    /// <summary>Set when its Secret lacks the identity's file. <see cref="Advice"/> then says the same.</summary>
+    /// <summary>Set if the identity Secret lacks the keypair file. <see cref="Advice"/> then reports the same problem.</summary>
     internal Advice? MissingIdentity { get; init; }
 
     /// <summary>The data disks that its node has mounted.</summary>
     [JsonInclude]
     internal IReadOnlyList<DiskSpace>? Disks { get; init; }
 
-    /// <summary>It was seen not to do its work. One that does not answer is neither this nor well.</summary>
+    /// <summary>
+    /// True if the validator was observed not to work. A validator that does not respond counts as neither failing nor healthy.
+    /// </summary>
     internal bool IsFailing =>
         State is ValidatorState.Stopped or ValidatorState.Behind
         || Starting
@@ -165,7 +173,7 @@ public sealed record ValidatorReport
         || MissingIdentity is not null
         || IsEnding;
 
-    /// <summary>Adds the age of its vote account's last vote, which only a client that has caught up can tell.</summary>
+    /// <summary>Adds the age of the vote account's last vote, which only a client that has caught up can report.</summary>
     internal ValidatorReport WithVoteAge(long? slots) =>
         this with
         {
@@ -188,9 +196,9 @@ public sealed record ValidatorReport
     }
 }
 
-/// <param name="Name">With its namespace: <c>validators/w1-0</c>.</param>
+/// <param name="Name">The pod name with its namespace, such as <c>validators/w1-0</c>.</param>
 /// <param name="State"><c>ready</c>, <c>not ready</c>, <c>pending</c>, <c>missing</c> or <c>unknown</c>.</param>
-/// <param name="Problem">Why it is not ready, in Kubernetes' words.</param>
+/// <param name="Problem">The reason why the pod is not ready, as reported by Kubernetes.</param>
 /// <param name="Outdated">True when the StatefulSet has changed since the pod started.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ValidatorPodStatus(string Name, string State, string? Problem, bool Outdated);

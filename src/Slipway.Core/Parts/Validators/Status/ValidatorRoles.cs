@@ -1,15 +1,15 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>Who has a staked identity, as the validators themselves tell.</summary>
+/// <summary>Determines which node holds a staked identity, based on the validators' own RPC responses.</summary>
 internal static class ValidatorRoles
 {
-    /// <summary>Runs with the identity of its vote account, or with the former one during a change of identity.</summary>
+    /// <summary>The node runs with its vote account's identity, or with the previous identity during an identity change.</summary>
     public const string Holder = "holder";
 
-    /// <summary>Has a vote account and runs with another identity: it follows the cluster, and never votes.</summary>
+    /// <summary>The node has a vote account but runs with another identity, so it follows the cluster without voting.</summary>
     public const string Spare = "spare";
 
-    /// <returns>Null for a validator outside any pair whose vote account the cluster lacks.</returns>
+    /// <returns>The role; null if the validator is not in a pair and its vote account does not exist in the cluster.</returns>
     public static string? Find(string identity, VoteAccount account, bool isInPair) =>
         account.Identity == identity ? Holder
         : account.Identity is not null || isInPair ? Spare
@@ -32,7 +32,7 @@ internal static class ValidatorRoles
         ];
     }
 
-    /// <param name="others">Of these, only identity, pair, role and state count.</param>
+    /// <param name="others">The reports of the other nodes. Only their identity, pair, role and state are used.</param>
     private static ValidatorReport Judge(ValidatorReport report, List<ValidatorReport> others)
     {
         var conflict = SharesIdentity(report, others) ?? IsOneOfTwoHolders(report);
@@ -82,7 +82,7 @@ internal static class ValidatorRoles
         return null;
     }
 
-    /// <returns>The next step for a trouble that the other node of its pair has no part in; null when there is none.</returns>
+    /// <returns>The next step for a problem that does not involve the pair's other node; null if there is no such problem.</returns>
     public static NextStep? FindOwnStep(ValidatorReport report) =>
         report switch
         {
@@ -100,7 +100,9 @@ internal static class ValidatorRoles
             _ => null,
         };
 
-    /// <summary>One that does not answer is reported as unknown by itself.</summary>
+    /// <summary>
+    /// True if the node may be the holder. That includes an unreachable node, whose own report already shows its state as unknown.
+    /// </summary>
     private static bool MayHold(ValidatorReport report, string? staked) =>
         report switch
         {

@@ -26,7 +26,7 @@ internal enum MemberState
     /// <summary>The client has the identity but cannot continue: it lacks one of its own blocks, or the key was replaced.</summary>
     Stuck,
 
-    /// <summary>The member was told to release the identity, and has not done so.</summary>
+    /// <summary>The member was asked to release the identity, but has not done so.</summary>
     Releasing,
 
     /// <summary>The member is a spare whose client hangs. It has no claim to the identity, but needs a restart to be of use.</summary>
@@ -82,10 +82,11 @@ internal abstract record MoveResult
 
 /// <summary>
 /// Decides how a staked identity moves to a node. An identity has at most one holder: before a member takes it, every other member has
-/// released it or was terminated. Only the disks and the clients decide, so an interrupted switch can be finished without a journal.
+/// released it or was terminated. Decisions depend only on the disks and the clients, so an interrupted switch can be finished without a
+/// journal.
 /// </summary>
 /// <param name="Source">The member with the current vote history; null if no history is provably current.</param>
-/// <param name="Unseen">The members that are <see cref="Silent"/> while no other is seen to have the identity.</param>
+/// <param name="Unseen">The members in the state <see cref="Silent"/>, if no member is observed to have the identity.</param>
 internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Unseen)
 {
     public PairMember? FirstUnseen => Unseen.Count > 0 ? Unseen[0] : null;
@@ -195,7 +196,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return false;
         }
 
-        // A spare of the same term has not taken over. A member with a new disk, which has no record, might have.
+        // A spare with a record of the same term has not taken over. A member with a new disk has no record, and might have taken over.
         var otherRecords = pair.Members.Where(other => other != member).Select(other => other.Record);
         return pair.Members.Count > 1
             && otherRecords.All(record => record is { State: HolderRecord.Spare } && record.Term == released.Term);
@@ -213,7 +214,9 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         return nodes.OrderBy(node => ListDrawbacks(pair, node)).First();
     }
 
-    /// <summary>Lists what speaks against a node as the target. The first field that differs decides, and the lower value wins.</summary>
+    /// <summary>
+    /// Returns the sort key of a node as a possible target. The first field that differs decides, and the lower value wins.
+    /// </summary>
     private static (bool IsUnreachable, bool MustCatchUp, int StateRank, bool IsStopped, bool IsRecordedHolder) ListDrawbacks(
         PairObservation pair,
         string node
@@ -226,7 +229,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         // Members that can vote immediately come first, then members that have to start, and the current holder last.
         MemberState[] bestFirst = [Spare, Released, Starting, Taking, Silent, Gone, Releasing, Holder];
 
-        // The first two count only while the identity has lost its holder, because every delay then costs votes.
+        // The first two fields apply only while the identity has no holder, because every delay then costs votes.
         return (
             IsUnreachable: pair.HasLostHolder && member is null or { IsOutOfReach: true },
             MustCatchUp: pair.HasLostHolder && !isCaughtUpSpare,
@@ -236,8 +239,8 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         );
     }
 
-    /// <summary>Chooses the node to which 'validator start' gives an identity that no pod has started with.</summary>
-    /// <returns>Null when there never was a holder, or it may be a member that cannot be queried.</returns>
+    /// <summary>Chooses the node to which 'validator start' gives the identity if no pod has started with it.</summary>
+    /// <returns>Null if there never was a holder, or if a member that cannot be queried may be the holder.</returns>
     public static string? ChooseAfterStart(PairObservation pair)
     {
         if (pair.EmptiedHolder is { } last)
@@ -265,7 +268,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
 
     public static bool ObeysRecord(PairMember member) => member.Pod is { ObeysRecord: true };
 
-    /// <summary>True when the member is certainly not needed for the identity.</summary>
+    /// <summary>True if the member is certainly not the holder, so that it can be stopped without affecting the identity.</summary>
     public static bool IsHeldWithout(PairMember member, PairObservation pair)
     {
         if (pair.VoteAccount is null)
@@ -283,7 +286,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     }
 
     /// <summary>
-    /// Checks that the identity never had a holder. A missing term is not enough, because a spare's record may stem from a switch to the
+    /// True if the identity never had a holder. A missing term does not prove that, because a spare's record may come from a switch to the
     /// unreachable member.
     /// </summary>
     private static bool NeverHeld(PairObservation pair) =>

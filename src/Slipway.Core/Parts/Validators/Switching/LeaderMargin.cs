@@ -1,29 +1,29 @@
 namespace Slipway.Core.Validators;
 
 /// <summary>
-/// Keeps a change of holder away from the identity's leader slots. A client that takes the identity just before one panics, and a client
-/// that lacks one of the identity's blocks never gets it.
+/// Keeps an identity switch away from the identity's leader slots. A client that takes the identity just before a leader slot panics, and a
+/// client that lacks a block of its own identity can never fetch it.
 /// </summary>
-/// <param name="Before">Slots until the next leader slot.</param>
-/// <param name="After">Slots that the new holder has replayed since the last one.</param>
+/// <param name="Before">The minimum number of slots until the next leader slot.</param>
+/// <param name="After">The minimum number of slots that the new holder must have replayed since the last leader slot.</param>
 internal sealed record LeaderMargin(int Before, int After)
 {
     /// <summary>
-    /// A take that was delayed is refused this many slots before a leader slot, which leaves 2.2 seconds or more. The client's block loop
-    /// needs up to one of them to notice a new identity (Agave: block_creation_loop.rs).
+    /// A delayed command to take the identity is refused within this many slots of a leader slot, which is at least 2.2 seconds. The
+    /// client's block loop needs up to one second to notice a new identity (Agave: block_creation_loop.rs).
     /// </summary>
     private const int LastChance = 12;
 
-    /// <summary>A gap that lies further ahead, 15 minutes or more, is not worth the wait.</summary>
+    /// <summary>The number of slots to search for a gap, which is at least 15 minutes. A later gap is not worth waiting for.</summary>
     private const int Horizon = 4500;
 
-    /// <summary>This margin loses no block: peers took up to 3 seconds to find a new holder.</summary>
+    /// <summary>The margin that loses no block. Measured: peers took up to 3 seconds to find a new holder.</summary>
     public static LeaderMargin Full { get; } = new(48, 8);
 
-    /// <summary>This margin is for --skip-restart-window, and for an identity that makes no blocks now.</summary>
+    /// <summary>The shorter margin, for --skip-restart-window and for an identity that currently produces no blocks.</summary>
     public static LeaderMargin Least { get; } = new(24, 4);
 
-    /// <returns>Null when the identity can move now.</returns>
+    /// <returns>The reason to wait; null if the identity can move now.</returns>
     public string? FindObstacle(long slot, LeaderSchedule schedule) =>
         schedule.Next(slot - After) switch
         {
@@ -44,7 +44,9 @@ internal sealed record LeaderMargin(int Before, int After)
     public SlotWindow WindowAt(long slot, LeaderSchedule schedule) => new(slot - After, (schedule.Next(slot) ?? schedule.End) - LastChance);
 }
 
-/// <summary>The slots in which a step may run. The pod checks them itself, so a delayed request cannot miss them unnoticed.</summary>
+/// <summary>
+/// The slot range in which a step may run. The pod checks the range itself, so a delayed request cannot run outside it unnoticed.
+/// </summary>
 internal sealed record SlotWindow(long First, long Last)
 {
     private const int SlotsToHandOver = 4;

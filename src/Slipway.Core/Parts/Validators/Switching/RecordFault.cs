@@ -4,20 +4,22 @@ internal enum RecordFaultKind
 {
     TwoHolders,
 
-    /// <summary>The ConfigMap is missing, or revokes less than the disks know.</summary>
+    /// <summary>The term ConfigMap is missing, or has an older term than the records on the disks.</summary>
     LostTerm,
 
-    /// <summary>The ConfigMap is missing, and a disk that may know the newest term cannot be read.</summary>
+    /// <summary>The term ConfigMap is missing, and a disk that may have the newest term cannot be read.</summary>
     UnknownTerm,
 
-    /// <summary>The voter would start again as a spare.</summary>
+    /// <summary>The voting node's record is revoked, so the node would restart as a spare.</summary>
     RevokedVoter,
 
-    /// <summary>The voter is revoked, and a member whose disk cannot be read may be the holder of the newer term.</summary>
+    /// <summary>The voting node's record is revoked, and a member whose disk cannot be read may be the holder of the newer term.</summary>
     DoubtfulVoter,
 }
 
-/// <summary>A disagreement between a pair's records and its ConfigMap. Plans, the status and the daemon all take it from here.</summary>
+/// <summary>
+/// An inconsistency between a pair's holder records and its term ConfigMap. Plans, the status and the daemon all use this type.
+/// </summary>
 internal sealed record RecordFault(RecordFaultKind Kind, string Cause, NextStep Step)
 {
     public Advice Advice => new(Cause, Step);

@@ -5,7 +5,7 @@ internal static class SecondHolders
 {
     /// <summary>Checks whether a StatefulSet's pod would ignore its record and start with another validator's staked key.</summary>
     /// <param name="sets">All validators of the cluster.</param>
-    /// <returns>An obstacle whose text follows "its validator" in a sentence; null when there is none.</returns>
+    /// <returns>An obstacle whose text continues a sentence that starts with "its validator"; null if there is none.</returns>
     public static Advice? Find(SetView set, IEnumerable<SetView> sets)
     {
         if (set.Template.ObeysRecord || sets.FirstOrDefault(other => IsRival(set, other)) is not { } rival)
@@ -28,7 +28,7 @@ internal static class SecondHolders
             return false;
         }
 
-        // Two validators outside the spec may share a vote account: their operator's own tool moves the identity.
+        // Validators outside the spec may share a vote account, because an external tool moves their identity.
         if (other.Pair is not null && other.VoteAccount == set.VoteAccount)
         {
             return true;

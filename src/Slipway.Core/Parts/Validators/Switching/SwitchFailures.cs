@@ -24,10 +24,12 @@ internal enum SwitchFault
     /// <summary>The identity votes, and no member is seen to have it.</summary>
     VotesElsewhere,
 
-    /// <summary>Kubernetes does not accept a new term, so no client may be ended.</summary>
+    /// <summary>Kubernetes rejects a new term, so no client may be terminated.</summary>
     TermRefused,
 
-    /// <summary>A failover ends because the validator works again or was stopped, or because its fence was killed.</summary>
+    /// <summary>
+    /// A failover was aborted because the validator works again or was stopped, or because its fencing script was killed.
+    /// </summary>
     CalledOff,
 
     /// <summary>A failover can confirm neither the outage nor a recovery, so the daemon must observe the pair again.</summary>
@@ -58,7 +60,7 @@ internal static class SwitchFailures
             Found = found,
         };
 
-    /// <summary>Adds where the identity is now.</summary>
+    /// <summary>Returns a copy of the error whose next step also says which node has the identity.</summary>
     public static SlipwayException WithOutcome(SlipwayException error, string validator, string? holder)
     {
         var step = error.Step?.UnlessOnlyText() ?? NextStep.Retry(error.Hint ?? "fix the cause, and run the same command again");

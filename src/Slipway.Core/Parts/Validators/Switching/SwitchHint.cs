@@ -1,6 +1,6 @@
 namespace Slipway.Core.Validators;
 
-/// <summary>The step that moves an identity away from a holder that has failed. Every view and message takes it from here.</summary>
+/// <summary>Builds the suggested step for moving an identity away from a failed holder. All views and messages use it.</summary>
 internal static class SwitchHint
 {
     /// <param name="lost">The holder's node, if it cannot be made to release the identity.</param>
@@ -22,7 +22,9 @@ internal static class SwitchHint
             lost
         );
 
-    /// <summary>Advises a snapshot first, because only etcd knows that a powered-off holder has lost the identity.</summary>
+    /// <summary>
+    /// Suggests an etcd snapshot before the step, because only etcd records that a powered-off holder has lost the identity.
+    /// </summary>
     public static NextStep AfterSnapshot(NextStep start, string lost) =>
         start.After($"if a switch took the identity from {lost}, first take a snapshot of etcd");
 

@@ -11,7 +11,9 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     /// <summary>How each member was terminated. An entry is valid until the member responds, or another run raises the term.</summary>
     private readonly Dictionary<string, HolderEnd> _ended = [];
 
-    /// <summary>The members on which a step has failed. Their records cannot show that if the disk is full.</summary>
+    /// <summary>
+    /// The members on which a step has failed. They are tracked here, because a full disk prevents their records from showing it.
+    /// </summary>
     private readonly HashSet<string> _refusing = [];
 
     private readonly HashSet<string> _silentInPlan = [.. silentInPlan];
@@ -82,7 +84,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
         return (silence.HasBegun && member.HasTimedOut) || silence.HasHeld(asked);
     }
 
-    /// <returns>False when the node has refused before.</returns>
+    /// <returns>False if the node has refused a step before.</returns>
     public bool NoteRefusal(string node) => _refusing.Add(node);
 
     public void NoteStuck(string node) => _stuck = node;
@@ -125,7 +127,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 /// <summary>How a member was terminated. In each case, the client that may have had the identity is gone.</summary>
 internal enum HolderEnd
 {
-    /// <summary>Its client was killed, and its own disk says that it is a spare.</summary>
+    /// <summary>The client was killed, and the record on its disk marks the member as a spare.</summary>
     Killed,
 
     /// <summary>The kubelet terminated the pod. The next pod reads the new term, unless the kubelet's cache is stale.</summary>

@@ -43,7 +43,7 @@ internal sealed record SwitchPolicy
     /// <summary>If the target fails while a node has the identity, the switch may return to the previous holder.</summary>
     public required bool MayTurnBackFromHolder { get; init; }
 
-    /// <summary>One timeout is enough to treat a member as unresponsive, because the missing votes are a second sign.</summary>
+    /// <summary>One timeout is enough to treat a member as unresponsive, because the missing votes confirm it.</summary>
     public required bool TimeoutProvesSilence { get; init; }
 
     /// <summary>The target's replay is known to advance, so one observation can show that the target is ready.</summary>

@@ -2,19 +2,19 @@ using Slipway.Core.Rollouts;
 
 namespace Slipway.Core.Evidence.Effects;
 
-/// <summary>The Cilium agents of a cluster, by the spec's names of their nodes.</summary>
+/// <summary>Finds the Cilium agent pods for the nodes of the spec.</summary>
 internal sealed class AgentPods(IPods kubernetes, IFacts latest)
 {
-    /// <summary>Why a node without an agent does not answer.</summary>
+    /// <summary>The problem that is reported for a node without an agent.</summary>
     public const string Missing = CiliumPods.Missing;
 
     public static AgentPods For(RunContext run) => new(run.Kubernetes, run.Facts);
 
-    /// <summary>The agent of each node that has one, by Kubernetes' names of the nodes.</summary>
+    /// <summary>Returns the agent pods, keyed by Kubernetes node name.</summary>
     public static async Task<Dictionary<string, ClusterPod>> FindByNodeAsync(IPods kubernetes, CancellationToken cancellationToken) =>
         CiliumPods.ByNode(await CiliumPods.ListAsync(kubernetes, cancellationToken));
 
-    /// <summary>One interview for each node, also for those whose agent cannot be asked.</summary>
+    /// <summary>Returns an <see cref="AgentQueries"/> for every node, including nodes whose agent cannot be queried.</summary>
     public async Task<IReadOnlyList<(NodeSpec Node, AgentQueries Agent)>> FindAsync(
         IReadOnlyList<NodeSpec> nodes,
         CancellationToken cancellationToken
@@ -35,7 +35,7 @@ internal sealed class AgentPods(IPods kubernetes, IFacts latest)
 
         ClusterPod? FindPod(NodeSpec node)
         {
-            // The Node at this node's address is another node of the spec if that one has moved there.
+            // The Kubernetes Node with this node's address may belong to another node of the spec that has taken over the address.
             var registered = latest.Cluster.NodeFor(node)?.Name ?? node.Name;
             var isOtherNode = registered != node.Name && (pods.ContainsKey(node.Name) || latest.Nodes.ContainsKey(registered));
             return pods.GetValueOrDefault(isOtherNode ? node.Name : registered);

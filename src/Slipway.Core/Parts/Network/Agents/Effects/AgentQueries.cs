@@ -4,8 +4,8 @@ using Slipway.Core.Flows;
 
 namespace Slipway.Core.Evidence.Effects;
 
-/// <summary>Asks the Cilium agent of one node. A failed query gives an answer with a problem, never an exception.</summary>
-/// <param name="agent">Null when the node has none; <paramref name="problem"/> says why.</param>
+/// <summary>Queries the Cilium agent of one node. A failed query does not throw; its result describes the problem.</summary>
+/// <param name="agent">Null if no agent was found on the node; <paramref name="problem"/> says why.</param>
 internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? problem)
 {
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(20);
@@ -35,7 +35,7 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
     public Task<Answer<T>> RunAsync<T>(IReadOnlyList<string> command, Func<string, T?> read, CancellationToken cancellationToken)
         where T : class => RunAsync(command, result => result.Output, read, cancellationToken);
 
-    /// <param name="choose">Which part of the command's words are the answer.</param>
+    /// <param name="choose">Selects the part of the command's output to parse.</param>
     private async Task<Answer<T>> RunAsync<T>(
         IReadOnlyList<string> command,
         Func<CommandResult, string> choose,
@@ -61,7 +61,9 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
         }
     }
 
-    /// <summary>Rules of the kernel's older interface are told by a program of their own; a warning on standard error names it.</summary>
+    /// <summary>
+    /// Lists the iptables rules. Also runs iptables-legacy-save if iptables-save warns on stderr that legacy tables exist.
+    /// </summary>
     public async Task<Answer<IReadOnlyList<IptablesRule>>> AskIptablesAsync(CancellationToken cancellationToken)
     {
         var hidden = false;
@@ -104,7 +106,7 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
         }
     }
 
-    /// <summary>Finds pods in the agent's namespace that run on its node; none when Kubernetes does not answer.</summary>
+    /// <summary>Finds pods in the agent's namespace that run on its node. Returns none if the Kubernetes API request fails.</summary>
     public async Task<IEnumerable<ClusterPod>> FindPodsOfNodeAsync(string labels, CancellationToken cancellationToken)
     {
         try

@@ -1,8 +1,9 @@
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>
-/// The state of one of Cilium's DaemonSets on the living nodes. Kubernetes counts each dead node against maxUnavailable, and never gives it
-/// a new pod (Kubernetes: pkg/controller/daemon/update.go). So its own counts never say "done", and enough dead nodes stop it altogether.
+/// The rollout state of a Cilium DaemonSet on the nodes that are up. Kubernetes counts each node that is down against maxUnavailable and
+/// never replaces its pod (Kubernetes: pkg/controller/daemon/update.go). The DaemonSet's status therefore never shows a complete rollout,
+/// and the rollout stalls if enough nodes are down.
 /// </summary>
 /// <param name="dead">Kubernetes' names of the nodes that are down.</param>
 internal sealed class AgentRollout(Workload set, IReadOnlyList<ClusterPod> pods, IReadOnlyCollection<string> dead)
@@ -17,12 +18,12 @@ internal sealed class AgentRollout(Workload set, IReadOnlyList<ClusterPod> pods,
                 .OrderBy(pod => pod.Node, StringComparer.Ordinal),
         ];
 
-    /// <summary>Each living node has a ready pod, old or new.</summary>
+    /// <summary>True if every node that is up has a ready pod, whether outdated or current.</summary>
     public bool IsReady =>
         set.TemplateGeneration is not null
         && _living.Count(pod => pod is { Ready: true, IsTerminating: false }) >= Math.Max(set.Desired - dead.Count, 1);
 
-    /// <summary>Kubernetes will replace none of the outdated pods.</summary>
+    /// <summary>True if so many nodes are down that Kubernetes will not replace the outdated pods.</summary>
     public bool IsStalled => dead.Count >= set.MaxUnavailable && Outdated.Count > 0;
 
     public bool IsDone => set.Current || (IsReady && Outdated.Count == 0);

@@ -7,8 +7,10 @@ internal sealed class CiliumFacts(ICluster kubernetes, KubernetesFacts api, Fact
     public static CiliumFacts For(RunContext run) =>
         new(run.Kubernetes, KubernetesFacts.For(run), run.Facts, run.Wanted.Spec.Cilium.Owner, run.Ports.Time);
 
-    /// <summary>helm's newest revision; or, where another tool manages Cilium, the release that its live objects show.</summary>
-    /// <param name="named">The spec's key.</param>
+    /// <summary>
+    /// Returns the latest helm revision. If another tool manages Cilium, derives the release from the live objects instead.
+    /// </summary>
+    /// <param name="named">The owner that the spec declares in <c>cilium.owner</c>.</param>
     public static async Task<ReleaseObservation?> FindReleaseAsync(
         ICluster kubernetes,
         CiliumOwner named,
@@ -27,7 +29,7 @@ internal sealed class CiliumFacts(ICluster kubernetes, KubernetesFacts api, Fact
         return ForeignRelease.Describe(owner, recorded, agents, config);
     }
 
-    /// <summary>Without the comparison, which takes a request for each object.</summary>
+    /// <summary>Reads the release but skips the drift check, which needs one request per object.</summary>
     public async Task ObserveReleaseAsync(CancellationToken cancellationToken)
     {
         if (Latest.Cluster.ApiReady)

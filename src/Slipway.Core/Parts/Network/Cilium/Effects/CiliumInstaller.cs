@@ -27,7 +27,7 @@ internal sealed class CiliumInstaller(
     public Task RollBackAsync(int revision, CancellationToken cancellationToken) =>
         RepeatAsync(() => helm.RollbackAsync(Release, revision, cancellationToken), cancellationToken);
 
-    /// <exception cref="SlipwayException">Unsafe: somebody else's helm may be changing the release.</exception>
+    /// <exception cref="SlipwayException">Unsafe: another helm process may be changing the release.</exception>
     public void ThrowIfHelmRuns()
     {
         if (RunningHelm.FindRefusal(latest.Cluster) is { } refusal)
@@ -36,7 +36,9 @@ internal sealed class CiliumInstaller(
         }
     }
 
-    /// <summary>helm gives up at once when the API goes away under it; its requests are safe to retry.</summary>
+    /// <summary>
+    /// Retries a helm call, because helm fails immediately when it loses the Kubernetes API. Its requests are safe to retry.
+    /// </summary>
     private async Task RepeatAsync(Func<Task> call, CancellationToken cancellationToken)
     {
         await foreach (var isLast in clock.Time.AttemptsAsync(clock.Options.CiliumTimeout, facts.AwaitAsync, cancellationToken))
@@ -69,7 +71,7 @@ internal sealed class CiliumInstaller(
         var outdated = HubbleCertificates.FindOutdated(desired, latest.Cluster);
         if (outdated.Count > 0)
         {
-            // A chart that is out of reach must not cost a certificate that is still valid.
+            // Check that the chart is available before deleting certificates that are still valid.
             await helm.CheckChartAsync(cilium.Chart, cilium.Version.ToString()[1..], cancellationToken);
         }
 

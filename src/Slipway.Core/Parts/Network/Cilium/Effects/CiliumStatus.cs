@@ -1,19 +1,19 @@
 namespace Slipway.Core.Cilium.Effects;
 
-/// <summary>Whether Cilium runs.</summary>
+/// <summary>Checks whether Cilium's workloads are ready.</summary>
 internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, DesiredState desired, IFacts latest, RunOptions options)
 {
-    /// <summary>For one agent to restart: 12 s were measured, without the pull of a new image.</summary>
+    /// <summary>The time allowed for one agent to restart. Measured: 12 s, without an image pull.</summary>
     private static readonly TimeSpan s_restart = TimeSpan.FromSeconds(30);
 
-    /// <summary>Parts of kubelet's reasons, such as ImagePullBackOff, ErrImagePull and RunContainerError.</summary>
+    /// <summary>Substrings of the kubelet's failure reasons, such as ImagePullBackOff, ErrImagePull and RunContainerError.</summary>
     private static readonly string[] s_failures = ["BackOff", "Err", "exit code"];
 
     public static CiliumStatus For(RunContext run) => new(run.Kubernetes, RegisteredNodes.For(run), run.Wanted, run.Facts, run.Options);
 
     public Verification Verify() => CreateVerification(CheckReadyAsync);
 
-    /// <summary>Leaves out Hubble's relay and UI, which may have started on the previous pod network.</summary>
+    /// <summary>Verifies Cilium without Hubble Relay and Hubble UI, which may have started on the previous pod network.</summary>
     public Verification VerifyAgents() => CreateVerification(token => CheckReadyAsync(withHubble: false, token));
 
     public Task<Verdict> CheckReadyAsync(CancellationToken cancellationToken) =>
@@ -22,7 +22,7 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
     private Verification CreateVerification(Func<CancellationToken, Task<Verdict>> check) =>
         new(
             [new Condition("Cilium's agents and operator are ready", null, check)],
-            // They restart one after the other.
+            // The agents restart one at a time.
             options.CiliumTimeout + (s_restart * desired.ActiveNodes.Count)
         );
 
@@ -38,7 +38,7 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
         var dead = workloads.Exists(workload => workload.Ready < workload.Desired) ? await FindDeadAsync(cancellationToken) : [];
         var pods = dead.Count == 0 ? [] : await kubernetes.FindPodsAsync(CiliumPlanner.ReleaseNamespace, "", cancellationToken);
         var waiting = workloads
-            // Relay and UI may be on a dead node, and no later change needs them.
+            // Hubble Relay and Hubble UI may be on a node that is down, and no later change needs them.
             .Where(workload => dead.Count == 0 || workload.Name is not ("hubble-relay" or "hubble-ui"))
             .Where(workload => !IsReady(workload, pods, dead))
             .ToList();
@@ -59,21 +59,26 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
         var unready = await FindUnreadyPodsAsync(waiting, dead, cancellationToken);
         string?[] reasons = [string.Join(", ", counts), silent?.Reason, Describe(unready)];
 
-        // A silent node does not explain a pod that fails on another node.
+        // An unreachable node does not explain a pod that fails on another node, so prefer the failing pod's node.
         var blamed = silent is null ? null : unready.Find(pod => HasFailed(pod) && pod.Node.Length > 0)?.Node ?? silent.Value.Name;
         return Verdict.Waiting(string.Join("; ", reasons.Where(reason => reason is { Length: > 0 })), blamed);
     }
 
-    /// <summary>Waiting does not end a stalled rollout. The plan has an action for it, unless Cilium has another owner.</summary>
+    /// <summary>
+    /// True if the workload is ready. A stalled rollout counts as ready, because waiting would not finish it; the plan has a separate
+    /// action for it, unless another tool manages Cilium.
+    /// </summary>
     private static bool IsReady(Workload workload, IReadOnlyList<ClusterPod> pods, IReadOnlyList<string> dead) =>
         workload.Current
             ? workload.Ready >= Math.Max(workload.Desired - dead.Count, Math.Min(workload.Desired, 1))
             : new AgentRollout(workload, pods, dead) is { IsReady: true } and ({ IsDone: true } or { IsStalled: true });
 
-    /// <summary>By the facts of the run, without a request.</summary>
+    /// <summary>True if a node outside this run is down, according to the cached facts.</summary>
     public bool HasDead => ListDead(latest.Cluster.Nodes ?? []).Count > 0;
 
-    /// <summary>Finds the nodes outside this run that are down. Kubernetes still wants an agent on each, and maybe an operator.</summary>
+    /// <summary>
+    /// Finds the nodes outside this run that are down. Kubernetes still expects an agent, and possibly an operator pod, on each.
+    /// </summary>
     public async Task<IReadOnlyList<string>> FindDeadAsync(CancellationToken cancellationToken) =>
         ListDead(await kubernetes.NodesAsync(cancellationToken));
 
@@ -100,7 +105,9 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
 
     private static bool HasFailed(ClusterPod pod) => s_failures.Any(failure => pod.Problem!.Contains(failure, StringComparison.Ordinal));
 
-    /// <summary>Each reason once. Containers that have failed come first: the other pods often only wait for them.</summary>
+    /// <summary>
+    /// Describes the unready pods, grouped by reason. Failed containers come first, because the other pods often just wait for them.
+    /// </summary>
     private static string Describe(List<ClusterPod> pods)
     {
         var reasons = pods.OrderByDescending(HasFailed)
@@ -111,8 +118,8 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
     }
 
     /// <summary>
-    /// Relay and UI tolerate no taint, so in a cluster of control planes and tainted workers alone they wait for a node that is yet
-    /// to come, and the run must not wait with them.
+    /// True if the cluster has an untainted worker. Hubble Relay and Hubble UI tolerate no taints, so without such a worker they stay
+    /// pending, and the run must not wait for them.
     /// </summary>
     public static bool TakesOrdinaryPods(DesiredState desired) => desired.ActiveWorkers.Any(node => node.Taints.Count == 0);
 }

@@ -1,11 +1,13 @@
 namespace Slipway.Core.Cilium.Effects;
 
-/// <summary>Run condition: a Cilium that another tool manages has the values that the spec needs.</summary>
+/// <summary>Checks that a Cilium installation managed by another tool has the values that the spec needs.</summary>
 internal sealed class OwnerCheck(DesiredState desired, IFacts latest, EffectRecorder effects, RunOptions options)
 {
     public static OwnerCheck For(RunContext run) => new(run.Wanted, run.Facts, run.Effects, run.Options);
 
-    /// <summary>Empty for a repair of the daemon and for a run on some nodes: neither has a part in that.</summary>
+    /// <summary>
+    /// Returns no condition for a repair by the daemon or a run on selected nodes, because neither is responsible for Cilium's values.
+    /// </summary>
     public IEnumerable<Condition> Create() =>
         latest.Cluster.Release?.Owner is not null && options.Supervisor is null && desired.Concerns(CiliumPlanner.Target)
             ? [new Condition("Cilium has the values that the spec needs", null, _ => Task.FromResult(Judge()))]

@@ -6,15 +6,17 @@ namespace Slipway.Core.Cilium.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReleaseComparison
 {
-    /// <summary>Asks the API server in a dry run what helm's version of each object would become, as 'kubectl diff' does.</summary>
-    /// <exception cref="SlipwayException">The API does not answer (Unreachable, TimedOut).</exception>
+    /// <summary>
+    /// Finds drift like 'kubectl diff': a server-side dry run shows what each object would be with helm's version applied.
+    /// </summary>
+    /// <exception cref="SlipwayException">Unreachable or TimedOut: the Kubernetes API does not respond.</exception>
     public static Task<ReleaseDrift> FindDriftAsync(
         ICluster kubernetes,
         ReleaseObservation? release,
         CancellationToken cancellationToken
     ) => FindDriftAsync(kubernetes, release, _ => { }, cancellationToken);
 
-    /// <param name="onRead">Gets each live object, so that nobody has to ask for it again.</param>
+    /// <param name="onRead">Receives each live object, so that the caller does not have to fetch it again.</param>
     internal static async Task<ReleaseDrift> FindDriftAsync(
         ICluster kubernetes,
         ReleaseObservation? release,
@@ -22,7 +24,7 @@ public static class ReleaseComparison
         CancellationToken cancellationToken
     )
     {
-        // After a failed upgrade the objects belong to no single revision, and another owner keeps them by its own record.
+        // After a failed upgrade, the objects match no single revision. Another owner reconciles them against its own record.
         if (release is not { Status: "deployed", Owner: null })
         {
             return ReleaseDrift.None;
@@ -33,7 +35,7 @@ public static class ReleaseComparison
         var deleted = new List<ManifestId>();
         foreach (var recorded in objects)
         {
-            // helm puts an object without a namespace into that of the release.
+            // helm creates an object that has no namespace in the release's namespace.
             var id = recorded.Id.Namespace.Length > 0 ? recorded.Id : recorded.Id with { Namespace = release.Namespace };
             try
             {
@@ -52,7 +54,8 @@ public static class ReleaseComparison
             }
             catch (SlipwayException error) when (error.Reason is not (FailureReason.Unreachable or FailureReason.TimedOut))
             {
-                // A webhook that denies one dry run must not hide the other objects. Its answer can quote a Secret.
+                // Continue with the other objects if a webhook denies one dry run. The error for a Secret is replaced, because it may quote
+                // the Secret.
                 gap ??= id.Kind == "Secret" ? $"the API server refused a request for {id}" : error.Message;
             }
         }

@@ -1,7 +1,8 @@
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>
-/// Talos makes its manifests once and never takes them away: what a config without "none" brought stays beside Cilium.
+/// Checks that flannel and kube-proxy are gone. Talos creates its manifests once and never deletes them, so components from an earlier
+/// machine config keep running alongside Cilium.
 /// </summary>
 internal sealed class ReplacedNetworking(ICluster kubernetes, bool keepsKubeProxy)
 {

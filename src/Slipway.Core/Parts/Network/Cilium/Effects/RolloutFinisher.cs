@@ -3,8 +3,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>
-/// Ends a change of Cilium on the living nodes when dead ones stop Kubernetes' own rollout: it deletes one outdated pod at a time. That
-/// edits nothing in the release, so an interrupted run leaves nothing to undo.
+/// Finishes a Cilium rollout that has stalled because nodes are down, by deleting the outdated pods on the other nodes one at a time. The
+/// release is not modified, so an interrupted run leaves nothing to undo.
 /// </summary>
 internal sealed class RolloutFinisher(
     ICluster kubernetes,
@@ -15,7 +15,10 @@ internal sealed class RolloutFinisher(
     RunClock clock
 )
 {
-    /// <summary>A node that fails after its agent's restart does not count as dead: the new values may be the cause.</summary>
+    /// <summary>
+    /// The nodes whose agent was restarted. If such a node goes down, the rollout does not skip it, because the new values may be the
+    /// cause.
+    /// </summary>
     private readonly HashSet<string> _restarted = [];
 
     private ClusterPod? _next;
@@ -25,7 +28,7 @@ internal sealed class RolloutFinisher(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // Kubernetes needs most of a minute to notice that a silent node is down.
+        // Also check for nodes that the run excludes: Kubernetes needs almost a minute to mark an unreachable node as down.
         if (desired.LeftOut.Count == 0 && !status.HasDead)
         {
             return;
@@ -54,7 +57,7 @@ internal sealed class RolloutFinisher(
         }
     }
 
-    /// <summary>Met when a pod is to be deleted now, and when the rollout has ended.</summary>
+    /// <summary>Selects the next pod to delete. The condition is met if there is such a pod or if the rollout is complete.</summary>
     private async Task<Verdict> FindNextAsync(CancellationToken cancellationToken)
     {
         var dead = (await status.FindDeadAsync(cancellationToken)).Except(_restarted).ToList();
@@ -66,7 +69,8 @@ internal sealed class RolloutFinisher(
             .Where(set => !set.IsDone)
             .ToList();
 
-        // The operator tolerates a dead node, so it stays there, and a new one may be placed there. A pod that is being deleted repels it.
+        // The operator tolerates a node that is down, so its pod stays there, and a replacement may be scheduled there too. A terminating
+        // operator pod keeps replacements off that node.
         _next = pods.Where(pod => pod.Name.StartsWith("cilium-operator-", StringComparison.Ordinal) && dead.Contains(pod.Node))
             .GroupBy(pod => pod.Node)
             .FirstOrDefault(onNode => !onNode.Any(pod => pod.IsTerminating))

@@ -6,17 +6,17 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Filter.Effects;
 
 /// <summary>
-/// Verifies that the filter runs where it should: its extension in the image that the node booted, its service up, and by the agent's own
-/// report attached to the NICs and in the wanted mode.
+/// Verifies the packet filter on each node that should run it: the booted image has the extension, the service is running, and the agent
+/// reports that the filter is attached to the NICs in the desired mode.
 /// </summary>
 internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, RunClock clock)
 {
-    /// <summary>Nodes that are told by name; beyond that, how many there are.</summary>
+    /// <summary>The maximum number of nodes to list by name. For more nodes, only the count is shown.</summary>
     private const int Named = 3;
 
     public static FilterConditions For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Clock);
 
-    /// <summary>Empty when no node shall have the filter.</summary>
+    /// <summary>Returns no condition if no node should run the filter.</summary>
     public IEnumerable<Condition> Create()
     {
         var guarded = desired.NodesInScope.Where(node => AgentConfigJson.IsWanted(desired.Spec, node)).ToList();
@@ -56,7 +56,7 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
             var detail = await port.DetailAsync(cancellationToken);
             if (FilterJudge.ImageProblem(desired.Spec.Xdp.Version, detail.Extensions) is { } missing)
             {
-                // All upgrades are done: waiting brings nothing into an image.
+                // Fail immediately: all upgrades are done, so waiting cannot add the extension to the image.
                 var image = NodeImage.Select(desired.Spec, node);
                 return Verdict.Failed($"{node.Name}: {missing}; it was installed from {image.Name}: {image.Anew}, with the extension") with
                 {
@@ -89,7 +89,7 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
                 return Verdict.Waiting($"{node.Name}: {first}", node.Name) with { Fix = FilterJudge.SuggestRestart(node) };
             }
 
-            // An old agent without a stake table does all that it can. The run goes on, but does not call the mode active.
+            // An old agent without a stake table cannot provide full protection. The run continues, but does not report the mode as active.
             var protection = FilterStatus.Read(file.Text!)!.DecideProtection();
             var isHindered = desired.Spec.Xdp.Mode != FilterMode.Observe && protection.NeedsUpgrade;
             return isHindered ? Verdict.Skipped($"{node.Name} is {protection.Label}") : Verdict.Met;

@@ -1,9 +1,10 @@
 namespace Slipway.Core.Filter.Effects;
 
 /// <summary>
-/// Waits until a node's agent reports the filter's settings that the node was sent. Talos mounts a service's files only at its start, and
-/// restarts it for a changed document but not for a new one (Talos: controllers/runtime/extension_service.go). So an agent that runs
-/// without a file is restarted here, and its filter stays attached meanwhile. One that somebody has stopped is started.
+/// Waits until a node's filter agent reports the settings that were applied to the node. Talos mounts a service's files only when the
+/// service starts, and restarts it for a changed config document but not for a new document (Talos:
+/// controllers/runtime/extension_service.go). This class therefore restarts an agent that runs without its settings file; the filter stays
+/// attached meanwhile. It also starts an agent that was stopped.
 /// </summary>
 internal sealed class FilterDelivery(ITalosFleet fleet, ClusterSpec spec, EffectRecorder effects, RunClock clock)
 {
@@ -14,7 +15,7 @@ internal sealed class FilterDelivery(ITalosFleet fleet, ClusterSpec spec, Effect
 
     public static FilterDelivery For(RunContext run) => new(run.Ports.Fleet, run.Wanted.Spec, run.Effects, run.Clock);
 
-    /// <param name="before">The node before it got <paramref name="sent"/>.</param>
+    /// <param name="before">The node's state before <paramref name="sent"/> was applied.</param>
     /// <exception cref="SlipwayException">The agent rejects the settings, or does not report them in time.</exception>
     public async Task AwaitAsync(NodeSpec node, NodeObservation before, Sensitive sent, CancellationToken cancellationToken)
     {
@@ -34,7 +35,8 @@ internal sealed class FilterDelivery(ITalosFleet fleet, ClusterSpec spec, Effect
             );
         }
 
-        // The mode does not reveal a new limit or port, and a stopped agent's status stays in place. Only a new load time proves a reload.
+        // Only a new load time proves a reload: the mode does not reveal a new rate limit or port, and a stopped agent leaves its last
+        // status behind.
         var mustReload = before.IsFilterStopped || FilterSettings.AreChangedBy(ConfigDiff.Between(live.Reveal(), sent.Reveal()));
         var outdatedLoad = mustReload ? before.FilterAgent?.LoadedAt : null;
         var poll = new AgentPoll(fleet, effects, spec, node, mode, outdatedLoad, wasStopped: before.IsFilterStopped);

@@ -4,8 +4,9 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Filter.Effects;
 
 /// <summary>
-/// Sends nodes the filter's settings and nothing else: a node gets its own live config back, in which only the agent's file is another.
-/// As the way out of a filter that drops too much, this needs no lock. A run that began before may then still send the former mode.
+/// Changes only the packet filter's settings: each node gets its own live config back, with only the agent's file replaced. This takes no
+/// lock, because it is the emergency fix for a filter that drops too much. A run that started earlier may therefore still apply the
+/// previous mode.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FilterSettingsChange
@@ -20,11 +21,11 @@ public sealed class FilterSettingsChange
 
     public Plan Plan { get; }
 
-    /// <summary>False when every node answered, and none has a filter.</summary>
+    /// <summary>False if every node responded and none has a filter.</summary>
     internal bool MayHaveFilters => _nodes.Count > 0 || Plan.Unknown.Count > 0;
 
     /// <summary>
-    /// Looks at the nodes whose filter the spec wants; null when none that answers has one whose settings could be changed.
+    /// Prepares the change for the nodes that have a filter in the spec. Returns null if no reachable node has filter settings to change.
     /// </summary>
     public static async Task<FilterSettingsChange?> PrepareAsync(RunContext run, CancellationToken cancellationToken)
     {
@@ -39,7 +40,7 @@ public sealed class FilterSettingsChange
         return change._nodes.Count == 0 ? null : change;
     }
 
-    /// <param name="change">Makes the new config of a node whose live one was read; null when it has no filter.</param>
+    /// <param name="change">Builds a node's new config from its live config; returns null if the node has no filter.</param>
     internal static async Task<FilterSettingsChange> PrepareAsync(
         RunContext run,
         IReadOnlyList<NodeSpec> guarded,
@@ -51,7 +52,7 @@ public sealed class FilterSettingsChange
         return Create(guarded, run.Facts.Snapshot(), change);
     }
 
-    /// <param name="change">Makes the new config of a node whose live one was read; null when it has no filter.</param>
+    /// <param name="change">Builds a node's new config from its live config; returns null if the node has no filter.</param>
     internal static FilterSettingsChange Create(
         IEnumerable<NodeSpec> guarded,
         ObservedState observed,
@@ -69,7 +70,8 @@ public sealed class FilterSettingsChange
                 unknown.Add(new UnknownPart(node.Name, seen.Failure?.Message ?? "cannot read the filter settings from its machine config"));
             }
 
-            // On the saved config, the change would bring a staged one into force, or be refused for the reboot that this needs.
+            // Start from the active config. Starting from the saved config would activate staged changes, or be rejected because they need
+            // a reboot.
             if ((seen.ActiveConfig ?? seen.Config) is not { } live || change(node, seen with { Config = live }) is not { } config)
             {
                 continue;
@@ -94,7 +96,9 @@ public sealed class FilterSettingsChange
         return new FilterSettingsChange(new Plan(actions, []) { Unknown = unknown }, nodes);
     }
 
-    /// <summary>Sends them to all nodes at once, and waits for their agents. A node that fails keeps none from the others.</summary>
+    /// <summary>
+    /// Applies the settings to all nodes in parallel and waits for their agents. A failure on one node does not stop the others.
+    /// </summary>
     /// <returns>The errors, by node.</returns>
     public async Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken)
     {

@@ -32,7 +32,7 @@ internal sealed class FilterSettingsSender(
             );
         });
 
-        // Also the nodes that had these settings already: their agents may not work by them.
+        // Also wait for nodes that already had these settings, because their agents may not have loaded them.
         await ForEachAsync([.. nodes.Keys.Except(problems.Keys)], (node, token) =>
             delivery.AwaitAsync(node, nodes[node.Name].Before, nodes[node.Name].Config, token)
         );

@@ -2,8 +2,11 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Filter.Effects;
 
-/// <summary>The status file of a node's agent, and the time to judge its age by: the node's, since the agent writes by that.</summary>
-/// <param name="Now">Null for a node that does not tell its time.</param>
+/// <summary>
+/// The status file of a node's agent, together with the node's time. The agent writes timestamps by the node's clock, so the file's age
+/// must be measured by that clock.
+/// </summary>
+/// <param name="Now">Null if the node does not report its time.</param>
 internal sealed record TimedStatus(FileContent File, DateTimeOffset? Now)
 {
     /// <summary>Reads the clock before the file, so that a slow read cannot make a fresh status look old.</summary>
@@ -24,7 +27,7 @@ internal sealed record TimedStatus(FileContent File, DateTimeOffset? Now)
     {
         var now = known ?? (await readClock())?.Earliest;
         var file = await readFile();
-        // A status that seems dated ahead may have been written during a slow read.
+        // A status that appears to be dated in the future may have been written during a slow read.
         if (
             FilterJudge.DescribeProblem(file, now, out var status) is not null
             && status?.WrittenAt > now

@@ -5,8 +5,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>
-/// These conditions see a change of Cilium or of a policy where it acts: in the agents, and in the programs that they build for each
-/// endpoint. An agent that is not ready is left out, since it reads everything when it starts.
+/// Verifies that a change to Cilium or a network policy has taken effect in the agents and in each endpoint's eBPF programs. Agents that
+/// are not ready are skipped, because an agent loads the current state when it starts.
 /// </summary>
 internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired, IFacts latest, EffectRecorder effects, RunLog log)
 {
@@ -17,7 +17,10 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
     /// <summary>True when this run has changed Cilium or a policy.</summary>
     public bool HasChanges => effects.Done.Any(action => action.Phase is PhaseIds.Cni or PhaseIds.Cilium or PhaseIds.Policies);
 
-    /// <summary>Each agent has the stored version of the run's policies, and none of Slipway's that was deleted.</summary>
+    /// <summary>
+    /// Creates the condition that each agent has loaded the stored version of the run's policies, and has removed the deleted policies of
+    /// Slipway.
+    /// </summary>
     public IEnumerable<Condition> CreateLoaded()
     {
         const string Description = "Cilium's agents have loaded the policies";
@@ -38,10 +41,13 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
         }
     }
 
-    /// <summary>Each endpoint has programs with its agent's rules and settings. The answers are long, so only a change asks.</summary>
+    /// <summary>
+    /// Creates the condition that every endpoint has been regenerated with its agent's rules and settings. It is checked only after a
+    /// change, because the responses are large.
+    /// </summary>
     /// <remarks>
-    /// A pod that starts during an import may stay behind the agent's revision, with the right rules (cilium/cilium#48195).
-    /// So each endpoint is held against the revision that it is meant to have.
+    /// Each endpoint is compared with its own desired revision, because a pod that starts during a policy import may have the right rules
+    /// but stay behind the agent's revision (cilium/cilium#48195).
     /// </remarks>
     public IEnumerable<Condition> CreateRebuilt()
     {
@@ -90,7 +96,9 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
         return stored;
     }
 
-    /// <param name="passed">These nodes are not asked again: in a large cluster some pod is always starting.</param>
+    /// <param name="passed">
+    /// The nodes that have already passed. They are not checked again, because in a large cluster some pod is always starting.
+    /// </param>
     private async Task<Verdict> JudgeAsync<T>(
         string description,
         HashSet<string> passed,

@@ -4,14 +4,17 @@ using Slipway.Core.Evidence.Effects;
 
 namespace Slipway.Core.Policies.Effects;
 
-/// <summary>Notices when the CoreDNS pods of one node stop resolving outside names. A node always reaches its own pods.</summary>
+/// <summary>
+/// Detects when the CoreDNS pods on one node stop resolving external names. The queries come from that node, which can always reach its own
+/// pods.
+/// </summary>
 internal sealed class DnsWatch(AgentQueries agent, TimeProvider time)
 {
     private readonly List<ClusterPod> _servers = [];
 
     public bool HasServers => _servers.Count > 0;
 
-    /// <summary>Chooses the pods that resolve names now: what is broken already is not the policies' fault.</summary>
+    /// <summary>Selects the pods that currently resolve names, so that existing failures are not blamed on the policies.</summary>
     public async Task BeginAsync(CancellationToken cancellationToken)
     {
         foreach (var pod in await agent.FindPodsOfNodeAsync("k8s-app=kube-dns", cancellationToken))
@@ -23,7 +26,7 @@ internal sealed class DnsWatch(AgentQueries agent, TimeProvider time)
         }
     }
 
-    /// <returns>Null while all of those pods still resolve names.</returns>
+    /// <returns>Null if all selected pods still resolve names.</returns>
     public async Task<string?> FindFailureAsync(CancellationToken cancellationToken)
     {
         foreach (var pod in _servers)

@@ -9,13 +9,15 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>
-/// Goes back to audit mode at once. A new release would do it node by node, as its agents restart. It is safe to repeat, and needs no Talos
-/// API: policies may have closed that.
+/// Switches all nodes to audit mode immediately, whereas a helm upgrade would switch them one at a time as the agents restart. It is safe
+/// to repeat, and does not use the Talos API, which the policies may have blocked.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EnforcementStop
 {
-    /// <summary>An agent builds the programs of all its endpoints anew, and the old ones drop packets until then.</summary>
+    /// <summary>
+    /// The time allowed for an agent to regenerate all its endpoints. Their previous eBPF programs drop packets until then.
+    /// </summary>
     private static readonly TimeSpan s_rebuilding = TimeSpan.FromMinutes(1);
 
     private readonly ICluster _kubernetes;
@@ -49,11 +51,11 @@ public sealed class EnforcementStop
 
     internal static EnforcementStop For(RunContext run) => new(run.Kubernetes, run.Effects, run.Clock);
 
-    /// <summary>Outside of a run.</summary>
+    /// <summary>Stops enforcement as a standalone command, outside of an 'up' run.</summary>
     public static Task<StoppedEnforcement> RunAsync(RunContext run, CancellationToken cancellationToken) =>
         RunAsync(run, [], cancellationToken);
 
-    /// <param name="openRpc">Nodes that are left as they are, because only policies guard their validator's RPC.</param>
+    /// <param name="openRpc">Nodes that keep enforcing, because only the network policies protect their validator's RPC port.</param>
     internal static async Task<StoppedEnforcement> RunAsync(
         RunContext run,
         IReadOnlyList<string> openRpc,
@@ -63,14 +65,14 @@ public sealed class EnforcementStop
         var started = run.Clock.Now;
         run.Log.Phase = PhaseIds.Cilium;
         var stopped = await EnforcementStop.For(run).RunAsync(openRpc, [], cancellationToken);
-        // Else the next run would take this one for interrupted.
+        // Without this event, the next run would treat this run as interrupted.
         run.Log.Report(
             new RunFinished(stopped.Problems.Count == 0, stopped.Nodes.Count, started.Age) { Time = run.Ports.Time.GetUtcNow() }
         );
         return stopped;
     }
 
-    /// <param name="dead">Kubernetes' names of the nodes that are not asked.</param>
+    /// <param name="dead">The Kubernetes names of the nodes that are down and must be skipped.</param>
     internal Task<StoppedEnforcement> RunBesideAsync(IReadOnlyList<string> dead, CancellationToken cancellationToken) =>
         RunAsync([], dead, cancellationToken);
 
@@ -80,7 +82,7 @@ public sealed class EnforcementStop
         CancellationToken cancellationToken
     )
     {
-        // Names first: audit mode does not open them.
+        // Allow all DNS names first, because audit mode does not affect DNS rules.
         var opened = new List<PolicyVersion>();
         var names = await FindProblemAsync(() => AllowNamesAsync(opened, cancellationToken));
         var agents = await AgentPods.FindByNodeAsync(_kubernetes, cancellationToken);
@@ -89,7 +91,7 @@ public sealed class EnforcementStop
             async (agent, token) => (agent.Key, Problem: await FindProblemAsync(() => StopAsync(agent.Key, agent.Value, token))),
             cancellationToken
         );
-        // Only now, so that a slow agent delays no other node's switch.
+        // Wait only after all agents have the command, so that a slow agent does not delay the switch on other nodes.
         var nodes = await InParallel.SelectAsync(
             told,
             async (node, token) => (node.Key, Problem: node.Problem ?? await AwaitAuditAsync(agents[node.Key], opened, token)),
@@ -131,7 +133,8 @@ public sealed class EnforcementStop
         _effects.StepAsync(node, "stop enforcing policies", async () =>
         {
             var interview = new AgentQueries(_kubernetes, agent, null);
-            // In a trial only the node's own endpoint enforces. The agent's option is set already then, and would rebuild nothing.
+            // During a trial, only the host endpoint enforces. The agent-wide option is already enabled then, so setting it would have no
+            // effect.
             var own = (await interview.AskHostAsync(cancellationToken)).Value?.FirstOrDefault(endpoint => endpoint.IsHost);
             if (own is { JudgesIngress: true, IsAudit: false })
             {
@@ -144,7 +147,7 @@ public sealed class EnforcementStop
             }
         });
 
-    /// <returns>Null once the agent drops nothing by a policy; else why it still may.</returns>
+    /// <returns>Null once the agent no longer enforces any policy; otherwise the reason why it may still drop packets.</returns>
     private async Task<string?> AwaitAuditAsync(ClusterPod pod, List<PolicyVersion> opened, CancellationToken cancellationToken)
     {
         var agent = new AgentQueries(_kubernetes, pod, null);
@@ -166,7 +169,7 @@ public sealed class EnforcementStop
                 return answer.Problem ?? "no response";
             }
 
-            // A new option of the agent raises its revision, and rebuilds every endpoint.
+            // Changing an agent option raises the agent's policy revision and regenerates every endpoint.
             return endpoints.FirstOrDefault(endpoint => endpoint is { IsAudit: false, Enabled: not "none" }) is { } enforcing
                 ? $"endpoint {enforcing.Id} enforces its policies"
                 : AgentConditions.FindUnsettled([
@@ -175,7 +178,7 @@ public sealed class EnforcementStop
         }
     }
 
-    /// <summary>A failure to open one must not keep the others closed.</summary>
+    /// <summary>Returns the error message instead of throwing, so that one failure does not leave the other nodes enforcing.</summary>
     private static async Task<string?> FindProblemAsync(Func<Task> open)
     {
         try
@@ -190,7 +193,7 @@ public sealed class EnforcementStop
     }
 }
 
-/// <param name="Nodes">Where policies only count now.</param>
-/// <param name="Problems">The parts that are not open yet, and why.</param>
+/// <param name="Nodes">The nodes that are in audit mode.</param>
+/// <param name="Problems">The nodes or DNS rules that may still block traffic, with the reasons.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StoppedEnforcement(IReadOnlyList<string> Nodes, IReadOnlyList<string> Problems);

@@ -53,7 +53,7 @@ internal sealed class EnforcementTrial(
 
     private async Task TestNodeAsync(NodeSpec node, AgentQueries agent, CancellationToken cancellationToken)
     {
-        // The trial of a killed run may still be active on the node.
+        // A trial from an aborted run may still be active on the node.
         var host = await AwaitAuditAsync(node, agent, cancellationToken);
         var dns = new DnsWatch(agent, clock.Time);
         await dns.BeginAsync(cancellationToken);
@@ -107,7 +107,7 @@ internal sealed class EnforcementTrial(
         }
     }
 
-    /// <returns>Null once the node has answered for long enough with its policies in force; else what happened instead.</returns>
+    /// <returns>Null once the node has responded for long enough with its policies enforced; otherwise the failure.</returns>
     private async Task<TrialFailure?> WatchAsync(
         NodeSpec node,
         AgentQueries agent,
@@ -138,7 +138,7 @@ internal sealed class EnforcementTrial(
                 lastFailure = new("they break the cluster's DNS", failure);
                 enforced.Break();
             }
-            // A later answer may have got through only because the timer has ended the trial.
+            // After the time limit, a response may have succeeded only because the timer ended the trial.
             else if (enforced.HasHeld(asked) && started.IsWithin(s_timeLimit))
             {
                 return null;

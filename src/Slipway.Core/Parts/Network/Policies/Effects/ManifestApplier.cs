@@ -7,7 +7,10 @@ internal sealed class ManifestApplier(ICluster kubernetes, DesiredState desired,
 {
     public static ManifestApplier For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Clock);
 
-    /// <summary>Cilium's operator makes the CRDs some seconds after it starts: until then their kind is not found.</summary>
+    /// <summary>
+    /// Applies an object, with retries. Cilium's operator creates the CRDs a few seconds after it starts, and their kinds are not found
+    /// until then.
+    /// </summary>
     public async Task ApplyAsync(Manifest manifest, CancellationToken cancellationToken)
     {
         var waited = false;
@@ -17,7 +20,7 @@ internal sealed class ManifestApplier(ICluster kubernetes, DesiredState desired,
             {
                 if (waited && NamespaceOf(manifest) is { } home)
                 {
-                    // Gone meanwhile, when it was being deleted.
+                    // Recreate the namespace, in case it was terminating and has since been deleted.
                     await kubernetes.ApplyAsync(home, cancellationToken);
                 }
 
@@ -46,13 +49,13 @@ internal sealed class ManifestApplier(ICluster kubernetes, DesiredState desired,
     {
         manifest = PolicyStamp.Add(manifest, latest.Cluster.Objects.GetValueOrDefault(manifest.Id));
 
-        // All rules change in one write: a restored selector beside somebody's deny rule could cut off every node.
+        // Replace all rules in one write. Restoring only the selector while a manually added deny rule remains could cut off every node.
         if (latest.Cluster.OwnedPolicies.ContainsKey(manifest.Id) && await kubernetes.GetAsync(manifest.Id, cancellationToken) is { } own)
         {
             await ReplaceRulesAsync(manifest, own, cancellationToken);
         }
 
-        // A policy that is not Slipway's yet is first adopted, which fails when its fields conflict.
+        // The apply adopts a policy that Slipway does not own yet, and fails if its fields conflict.
         return await ReplaceRulesAsync(manifest, await kubernetes.ApplyAsync(manifest, cancellationToken), cancellationToken);
     }
 

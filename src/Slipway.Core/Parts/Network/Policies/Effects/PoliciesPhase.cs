@@ -48,8 +48,8 @@ internal sealed class PoliciesPhase(
     }
 
     /// <summary>
-    /// Before Cilium begins to drop packets: what is tried then is what will be enforced. Only DNS names stay open until the trial has
-    /// passed.
+    /// Applies the policies before Cilium starts to enforce them, so that the trial tests the final rules. All DNS names stay allowed until
+    /// the trial has passed.
     /// </summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
@@ -58,7 +58,7 @@ internal sealed class PoliciesPhase(
         await ApplyAsync([.. actions.Select(action => action with { Phase = PhaseIds.Policies })], cancellationToken);
     }
 
-    /// <summary>Before Cilium's agents restart in audit mode, one after the other.</summary>
+    /// <summary>Switches all nodes to audit mode at once, before the agents restart in that mode one at a time.</summary>
     public async Task StopEnforcingAsync(CancellationToken cancellationToken)
     {
         await KeepAsync(cancellationToken);
@@ -69,7 +69,9 @@ internal sealed class PoliciesPhase(
         }
     }
 
-    /// <summary>Also when no policy differs yet: reverting the mode needs the policies that belong to it.</summary>
+    /// <summary>
+    /// Saves the live policies for a rollback, even if none has changed, because rolling back the mode also needs the matching policies.
+    /// </summary>
     private async Task KeepAsync(CancellationToken cancellationToken)
     {
         await ObserveAsync(cancellationToken);

@@ -6,7 +6,7 @@ using Slipway.Core.Probes;
 
 namespace Slipway.Core.Policies.Effects;
 
-/// <summary>Reads the policies of the spec, those that Slipway applied earlier, and everybody else's.</summary>
+/// <summary>Reads the live policies: those in the spec, those that Slipway applied earlier, and those of other owners.</summary>
 internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, DesiredState desired, FactStore latest, TimeProvider time)
     : ObjectFacts(UnknownParts.Policies, api, latest)
 {
@@ -39,7 +39,7 @@ internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, Desi
             );
         }
 
-        // Leftovers of a killed 'verify' in other namespaces are removed together with its own namespace.
+        // Deleting the namespace of an aborted 'verify' also removes its leftovers in other namespaces.
         foreach (var (id, live) in await kubernetes.OwnedAsync("v1", "Namespace", cancellationToken))
         {
             if (ProbeMarks.IsLeftOver(live, time.GetUtcNow()))
@@ -72,11 +72,11 @@ internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, Desi
             return [];
         }
 
-        // Agents that are about to be replaced may still have the mode of the release before.
+        // Outdated agents may still run in the mode of the previous helm revision.
         var workloads = await kubernetes.WorkloadsAsync(CiliumPlanner.ReleaseNamespace, cancellationToken);
         if (workloads.FirstOrDefault(agents => agents is { Kind: "DaemonSet", Name: CiliumPlanner.Release, Current: false }) is { } rolling)
         {
-            // Beside a dead node the DaemonSet never counts as rolled out, so each pod is judged by itself.
+            // While a node is down, the DaemonSet never finishes its rollout, so check each pod individually.
             var pods = await AgentPods.FindByNodeAsync(kubernetes, cancellationToken);
             var outdated = rolling.FindOutdated(pods.Values);
             var current = ready.Where(node =>

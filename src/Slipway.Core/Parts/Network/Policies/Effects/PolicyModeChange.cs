@@ -4,8 +4,8 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>
-/// Prepares a Cilium release change. If it starts policy enforcement, each node tests that first; if it ends enforcement,
-/// all nodes open at once.
+/// Prepares a change of the Cilium release. If the change turns policy enforcement on, each node is tested first. If it turns enforcement
+/// off, all nodes switch to audit mode at once.
 /// </summary>
 internal sealed class PolicyModeChange(
     PoliciesPhase policies,
@@ -20,7 +20,7 @@ internal sealed class PolicyModeChange(
     public static PolicyModeChange For(RunContext run) =>
         new(PoliciesPhase.For(run), AgentConditions.For(run), EnforcementTrial.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
 
-    /// <summary>Whether policies only count now, and are enforced afterwards.</summary>
+    /// <summary>True if the cluster is in audit mode and this run turns enforcement on.</summary>
     public bool EndsAudit => latest.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, desired.CiliumValues);
 
     public async Task PrepareAsync(CancellationToken cancellationToken)
@@ -28,7 +28,7 @@ internal sealed class PolicyModeChange(
         if (EndsAudit)
         {
             await policies.PrepareAsync(cancellationToken);
-            // Else the trial might pass with the former policies.
+            // Wait for the agents to load the new policies, or the trial could pass with the previous policies.
             var poller = new ConditionPoller(log, clock.Time, clock.Options);
             await poller.WaitAsync(PhaseIds.Cilium, [.. agents.CreateLoaded()], clock.Options.PolicyTimeout, cancellationToken);
             await trial.RunAsync(cancellationToken);
@@ -39,7 +39,10 @@ internal sealed class PolicyModeChange(
         }
     }
 
-    /// <summary>An upgrade may overwrite an edit that switched policies off, so corrected policies must be there first.</summary>
+    /// <summary>
+    /// Prepares a helm upgrade. The upgrade may revert a manual edit that disabled enforcement, so the corrected policies are applied
+    /// first.
+    /// </summary>
     public async Task PrepareUpgradeAsync(CancellationToken cancellationToken)
     {
         if (latest.Cluster.ReleaseDrift.TouchesEnforcement && !CiliumPlanner.IsAudit(desired.CiliumValues) && !EndsAudit)

@@ -2,7 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies.Effects;
 
-/// <summary>Whether the policies that the run applies are in force. A change that waits for another run is not waited for.</summary>
+/// <summary>
+/// Verifies that the policies that this run applies are active. Does not wait for changes that are deferred to a later run.
+/// </summary>
 internal sealed class PolicyStatus(ICluster kubernetes, AgentConditions agents, DesiredState desired, IFacts latest, RunOptions options)
 {
     public static PolicyStatus For(RunContext run) => new(run.Kubernetes, AgentConditions.For(run), run.Wanted, run.Facts, run.Options);
@@ -19,7 +21,8 @@ internal sealed class PolicyStatus(ICluster kubernetes, AgentConditions agents, 
             options.PolicyTimeout
         )
         {
-            // Else the last phase asks, so that a stale agent on another node keeps no validator from starting.
+            // Without changes, only the last phase checks the agents, so that a stale agent on another node does not block a validator's
+            // start.
             Then = agents.HasChanges ? new([.. agents.CreateLoaded()], options.PolicyTimeout) : null,
         };
 
@@ -45,7 +48,7 @@ internal sealed class PolicyStatus(ICluster kubernetes, AgentConditions agents, 
             return Verdict.Met;
         }
 
-        // Accepted by the API server is not accepted by Cilium: its operator parses the policy and writes the condition.
+        // The API server may accept a policy that Cilium rejects. Cilium's operator parses the policy and sets the Valid condition.
         var valid = Valid(live);
         return valid?["status"]?.GetValue<string>() switch
         {

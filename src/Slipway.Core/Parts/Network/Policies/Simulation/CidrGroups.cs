@@ -2,12 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>Lists of address ranges that are objects of their own, and to which policies refer by name.</summary>
+/// <summary>Resolves references to CiliumCIDRGroup objects, which are named lists of CIDRs.</summary>
 internal static class CidrGroups
 {
     public const string Kind = "CiliumCIDRGroup";
 
-    /// <summary>The policy's spec with the ranges of all known groups in it.</summary>
+    /// <summary>Returns the policy's spec with each reference to a known group replaced by the group's CIDRs.</summary>
     public static JsonObject Resolve(JsonObject spec, ILookup<string, Manifest> groups)
     {
         if (groups.Count == 0)

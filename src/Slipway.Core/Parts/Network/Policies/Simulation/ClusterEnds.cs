@@ -3,14 +3,17 @@ using System.Net;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>The ends of connections that a spec knows by name.</summary>
+/// <summary>Creates the connection endpoints for a simulation from the nodes, pods and networks in the spec.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterEnds
 {
-    /// <summary>Public addresses for documentation (RFC 5737), and one of a public DNS server.</summary>
+    /// <summary>Candidate addresses for an unknown sender: three documentation addresses (RFC 5737) and a public DNS server.</summary>
     private static readonly string[] s_strangers = ["198.51.100.1", "203.0.113.1", "192.0.2.1", "9.9.9.9"];
 
-    /// <summary>With the labels that policies select nodes by: the spec's, and the one that Talos sets on control planes.</summary>
+    /// <summary>
+    /// Creates a node endpoint with the labels that policies select by: those in the spec, and the role label that Talos sets on control
+    /// planes.
+    /// </summary>
     public static NetworkEnd Node(NodeSpec node)
     {
         var labels = new SortedDictionary<string, string>(ValidatorNodes.LabelsOf(node).ToDictionary(), StringComparer.Ordinal);
@@ -22,7 +25,10 @@ public static class ClusterEnds
         return NetworkEnd.Node(node.Name, labels, node.Role == NodeRole.ControlPlane);
     }
 
-    /// <summary>A node at one of its addresses. Cilium knows other nodes only by their InternalIPs (cilium/cilium#14912).</summary>
+    /// <summary>
+    /// Creates the endpoint for a specific address of a node. Cilium identifies other nodes only by their InternalIPs
+    /// (cilium/cilium#14912).
+    /// </summary>
     internal static NetworkEnd NodeAt(ClusterSpec spec, NodeSpec node, IPAddress address) =>
         spec.NetworkOf(node).KubeletAddresses is { Count: > 0 } listed && !listed.Contains(address)
             ? Node(node) with
@@ -32,7 +38,9 @@ public static class ClusterEnds
             }
             : Node(node);
 
-    /// <summary>One control plane and one worker of all with the same policies, firewall and ports: the others fare alike.</summary>
+    /// <summary>
+    /// Returns one representative of each group of nodes that have the same role, policies, firewall and forwarded ports.
+    /// </summary>
     public static IReadOnlyList<NetworkEnd> KindsOfNodes(ClusterSpec spec, PolicySimulation policies) =>
         [
             .. spec
@@ -59,7 +67,7 @@ public static class ClusterEnds
             Name = "Jupiter API pods",
         };
 
-    /// <summary>Those whom the spec names as clients of the Jupiter API pods.</summary>
+    /// <summary>Returns the clients of the Jupiter API pods that the spec lists.</summary>
     public static IEnumerable<NetworkEnd> JupiterClients(ClusterSpec spec) =>
         spec.Policies.JupiterClients.Select(client =>
             Cidrs.TryParse(client, out var range)
@@ -70,7 +78,7 @@ public static class ClusterEnds
                 : NetworkEnd.Pod(client, new Dictionary<string, string>())
         );
 
-    /// <summary>Null when such pods are not in the spec.</summary>
+    /// <summary>Returns a validator pod; null if the spec has no validators that run as ordinary pods.</summary>
     public static NetworkEnd? ValidatorPod(ClusterSpec spec) =>
         spec.Policies.ValidatorPods.Count == 0
             ? null
@@ -81,7 +89,7 @@ public static class ClusterEnds
 
     public static NetworkEnd OtherPod() => NetworkEnd.Pod("default", new Dictionary<string, string>()) with { Name = "other pods" };
 
-    /// <summary>One address of each network of operators; none when the spec has no such networks.</summary>
+    /// <summary>Returns one address from each operator network in the spec.</summary>
     public static IReadOnlyList<NetworkEnd> Operators(ClusterSpec spec) =>
         [
             .. Cidrs
@@ -105,7 +113,7 @@ public static class ClusterEnds
             .Distinct()
             .Select(source => NetworkEnd.Outside(source.Range.BaseAddress) with { Name = $"{source.Name} {source.Range}" });
 
-    /// <summary>Lists the senders that only a control plane's firewall tells from other nodes and from strangers.</summary>
+    /// <summary>Lists the senders that only a control plane's firewall distinguishes from other nodes and unknown senders.</summary>
     internal static IEnumerable<NetworkEnd> ControlPlaneClients(ClusterSpec spec)
     {
         if (spec.FindForeignEndpoint() is { } address)
@@ -125,7 +133,7 @@ public static class ClusterEnds
         }
     }
 
-    /// <summary>An address that the spec does not know.</summary>
+    /// <summary>Returns an unknown sender: an address outside all networks that the spec lists.</summary>
     public static NetworkEnd Stranger(ClusterSpec spec) => Stranger(spec, firewalls: null);
 
     internal static NetworkEnd Stranger(ClusterSpec spec, FirewallSimulation? firewalls)

@@ -19,7 +19,7 @@ public static class ControlTraffic
         new Dictionary<string, string> { ["k8s-app"] = "kube-dns" }
     );
 
-    /// <summary>The needed connections that a set of policies would drop.</summary>
+    /// <summary>Describes the required connections that the policies would drop.</summary>
     /// <returns>Such as <c>the Talos API (50000/tcp) of val-1 from operators 192.0.2.0/24: ingress denied by mine</c>.</returns>
     public static IReadOnlyList<string> FindCut(ClusterSpec spec, PolicySimulation policies) =>
         [
@@ -33,14 +33,14 @@ public static class ControlTraffic
                 .Select(need => $"{need.Port.Name} ({need.Port.Range}) of {need.To.Name} from {need.From.Name}: {need.Verdict.Reason}"),
         ];
 
-    /// <summary>CoreDNS may move to any node, and asks that node's resolver.</summary>
+    /// <summary>Lists the DNS lookups from CoreDNS to each node's host resolver. CoreDNS may be scheduled on any node.</summary>
     private static IEnumerable<(TrafficPort Port, NetworkEnd From, NetworkEnd To)> Lookups(ClusterSpec spec, PolicySimulation policies) =>
         from node in ClusterEnds.KindsOfNodes(spec with { Nodes = [.. spec.Nodes.Where(node => HostDns.IsJudged(spec, node))] }, policies)
         select (TrafficTable.Dns, NetworkEnd.Pod(s_clusterDns.Namespace, s_clusterDns.Labels, node.On), node);
 
     /// <summary>
-    /// Traffic that nodes send out of the cluster. Validators in pods are left out: nobody knows whether there are any, and a policy that
-    /// closes all pods would always cut them off.
+    /// Lists the required egress of the nodes. Validator pods are omitted: the cluster may have none, and every default-deny policy for
+    /// pods would be reported as blocking them.
     /// </summary>
     private static IEnumerable<(TrafficPort Port, NetworkEnd From, NetworkEnd To)> Egress(ClusterSpec spec, PolicySimulation policies)
     {

@@ -3,15 +3,18 @@ using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>Judges connections to the nodes' own addresses by Talos' firewall, which knows senders by their addresses alone.</summary>
-/// <param name="chains">By node name; null for a node whose config cannot be read.</param>
+/// <summary>Evaluates connections to the nodes' own addresses against Talos' firewall, which identifies senders only by address.</summary>
+/// <param name="chains">The firewall of each node by name; null for a node whose config cannot be read.</param>
 internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<string, FirewallChain?> chains)
 {
     private const int MaxNamed = 4;
 
     private const string AnyAddress = "0.0.0.0/0";
 
-    /// <summary>With a tunnel, a pod's packets to another node's own address may be masqueraded as those of their node.</summary>
+    /// <summary>
+    /// The source ranges of pod traffic. With a tunnel, they include the node addresses, because pod traffic to another node may be
+    /// masqueraded.
+    /// </summary>
     private readonly IReadOnlyList<string> _pods =
     [
         .. PodRanges.For(spec),
@@ -20,7 +23,7 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
 
     public bool IsWhole => chains.Values.All(chain => chain is not null);
 
-    /// <summary>The networks that rules single out, so that their addresses are no strangers.</summary>
+    /// <summary>The networks that firewall rules list explicitly. Their addresses cannot represent an unknown sender.</summary>
     public IEnumerable<string> NamedNetworks =>
         Cidrs
             .ParseAll(chains.Values.SelectMany(chain => chain?.Rules ?? []).SelectMany(rule => rule.Subnets.Concat(rule.Except)).Distinct())
@@ -29,7 +32,7 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
 
     public bool MayGuard(NetworkEnd end) => end.Kind == EndKind.Node && ChainOf(end) is not { IsOn: false };
 
-    /// <summary>Returns the same text for nodes with the same firewall.</summary>
+    /// <summary>Returns a key that is equal for nodes with the same firewall.</summary>
     public string KindOf(NetworkEnd node) =>
         ChainOf(node) is { } chain
             ? string.Join(
@@ -42,7 +45,7 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
             )
             : "";
 
-    /// <summary>Finds the ports inside a range that a rule may close although both ends of the range are open.</summary>
+    /// <summary>Finds the ports inside a range that a rule may block even if the range's first and last ports are open.</summary>
     public IEnumerable<int> FindRestricted(NetworkEnd node, PortRange ports) =>
         ChainOf(node) is { Blocks: false } chain
             ? chain.Rules.SelectMany(rule => rule.Ports).Select(range => range.From).Where(port => ports.First < port && port < ports.Last)
@@ -67,11 +70,11 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
         var isLookup = source.Kind == EndKind.Pod && port == HostDns.Port && transport != Transport.Sctp;
         if (isLookup && chain.Blocks && HostDns.ServesPods(spec, target))
         {
-            // Talos itself admits the pod ranges of the machine config to its resolver (network/nftables_chain_config.go).
+            // Talos itself allows the pod ranges of the machine config to reach its resolver (network/nftables_chain_config.go).
             ranges = [.. PodRanges.OutsideSpec(spec, PodRanges.For(spec))];
         }
 
-        // A stranger without an address is none of those whom a rule for everybody excepts.
+        // For a sender with an unknown address, assume that the exceptions of a rule that allows everyone do not apply.
         var closed = ranges.FindAll(range =>
             !chain.Admits(protocol, port, rule => range == AnyAddress ? rule.Admits(range) : rule.AdmitsAll(range))
         );
@@ -90,7 +93,7 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
 
     private FirewallChain? ChainOf(NetworkEnd node) => chains.GetValueOrDefault(node.On ?? "");
 
-    /// <summary>Lists the ranges that an end may send from; none when they are unknown.</summary>
+    /// <summary>Lists the possible source ranges of an endpoint; empty if they are unknown.</summary>
     private IReadOnlyList<string> AddressesOf(NetworkEnd source, NodeSpec target) =>
         source switch
         {
@@ -101,7 +104,9 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
             _ => _pods,
         };
 
-    /// <summary>A node without a name stands for the others of its role, or for all nodes where there is no such other.</summary>
+    /// <summary>
+    /// Returns the nodes that an unnamed source node represents: all nodes of its role except the target, or all nodes if that leaves none.
+    /// </summary>
     private IReadOnlyList<NodeSpec> OtherNodes(NetworkEnd source, NodeSpec target)
     {
         var others = (source.HasKubernetesApi ? spec.ControlPlanes : spec.Workers).Where(node => node.Name != target.Name).ToList();

@@ -5,8 +5,8 @@ using Slipway.Core.Cilium;
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>
-/// Finds connections that are sent on to a pod before host policies or Talos' firewall see them: those to a NodePort, a hostPort or an
-/// address of a Service (cilium/cilium#12781, siderolabs/talos#12955).
+/// Finds connections that are forwarded to a pod before host policies or Talos' firewall see them: connections to a NodePort, a hostPort or
+/// a Service address (cilium/cilium#12781, siderolabs/talos#12955).
 /// </summary>
 internal sealed class ForwardedPorts
 {
@@ -22,11 +22,11 @@ internal sealed class ForwardedPorts
     private readonly ClusterSpec _spec;
     private readonly List<Forward> _known;
 
-    /// <summary>The range of NodePorts while the cluster's Services are unknown.</summary>
+    /// <summary>The NodePort range if the cluster's Services are unknown; otherwise null.</summary>
     private readonly PortRange? _unseen;
 
-    /// <param name="live">The cluster's Services and pods; null when it was not asked.</param>
-    /// <param name="nameOf">Gives the spec's name for Kubernetes' name of a node.</param>
+    /// <param name="live">The cluster's Services and pods; null if the cluster was not queried.</param>
+    /// <param name="nameOf">Maps a Kubernetes node name to the node's name in the spec.</param>
     public ForwardedPorts(ClusterSpec spec, ValueReader values, IReadOnlyList<Manifest>? live, Func<string, string> nameOf)
     {
         _spec = spec;
@@ -39,7 +39,7 @@ internal sealed class ForwardedPorts
 
     public IEnumerable<TrafficPort> List(NetworkEnd end) => Find(end).Select(forward => forward.Port).DistinctBy(port => port.Range);
 
-    /// <summary>Corrects the verdict for a connection that does not end where it was sent, or may not.</summary>
+    /// <summary>Corrects the verdict for a connection that is, or may be, forwarded to a pod.</summary>
     public PolicyVerdict Correct(PolicyVerdict verdict, NetworkEnd destination, int port, Transport transport)
     {
         if (Find(destination).FirstOrDefault(one => one.Port.Ports.First == port && one.Port.Transport == transport) is { } forward)
@@ -83,7 +83,9 @@ internal sealed class ForwardedPorts
             );
     }
 
-    /// <summary>In the node's own network a hostPort is an ordinary socket, which policies and firewall do guard.</summary>
+    /// <summary>
+    /// Reads a pod's hostPorts. Skips hostNetwork pods, whose ports are ordinary sockets that the policies and the firewall do protect.
+    /// </summary>
     private static IEnumerable<Forward> ReadPod(Manifest pod, Func<string, string> nameOf) =>
         pod.Content["spec"] is { } spec && $"{spec["hostNetwork"]}" != "true"
             ? Items(spec["containers"])
@@ -103,6 +105,6 @@ internal sealed class ForwardedPorts
 
     private static IEnumerable<JsonNode> Items(JsonNode? list) => (list as JsonArray ?? []).OfType<JsonNode>();
 
-    /// <summary>Without a node or an address, the port is forwarded on all nodes.</summary>
+    /// <summary>A forwarded port. If it has no node and no address, it is forwarded on all nodes.</summary>
     private sealed record Forward(TrafficPort Port, string? Node = null, string? Address = null);
 }

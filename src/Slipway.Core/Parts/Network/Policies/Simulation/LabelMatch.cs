@@ -2,15 +2,15 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>Whether a selector of a Cilium policy selects a pod or a node.</summary>
+/// <summary>Evaluates the selectors of Cilium policies against pods and nodes.</summary>
 internal static class LabelMatch
 {
     public const string NamespaceKey = "io.kubernetes.pod.namespace";
     private const string NamespaceLabels = "io.cilium.k8s.namespace.labels.";
 
     /// <summary>
-    /// Labels that Cilium keeps out of identities, by how they begin (pkg/labelsfilter, defaultLabelPrefixCfg). A selector for them selects
-    /// nothing.
+    /// The label prefixes that Cilium excludes from identities (pkg/labelsfilter, defaultLabelPrefixCfg). A selector that requires such a
+    /// label matches nothing.
     /// </summary>
     private static readonly string[] s_ignored =
     [
@@ -27,7 +27,7 @@ internal static class LabelMatch
         "topology.kubernetes.io",
     ];
 
-    /// <summary>Labels that a selector asks for and no pod and no node has, as Cilium sees them.</summary>
+    /// <summary>Returns the labels that the selector requires but that Cilium excludes from identities.</summary>
     public static IEnumerable<string> FindIgnored(JsonNode? selector) =>
         (selector?["matchLabels"] as JsonObject ?? [])
             .Select(label => label.Key)
@@ -40,13 +40,16 @@ internal static class LabelMatch
             .Select(key => Split(key).Name)
             .Where(name => name != NamespaceKey && IsIgnored(name));
 
-    /// <summary>The selector of a whole policy: the policy's subject.</summary>
-    /// <param name="ns">The policy's namespace; empty for a cluster-wide one.</param>
+    /// <summary>True if a policy's endpointSelector or nodeSelector selects the endpoint.</summary>
+    /// <param name="ns">The policy's namespace; empty for a cluster-wide policy.</param>
     public static bool SelectsSubject(JsonNode? selector, string ns, NetworkEnd end) =>
         (ns.Length == 0 || end.Namespace == ns) && Matches(selector, Identity(end, end));
 
-    /// <summary>A selector in a rule. Without a word about namespaces, it means its own, or any pod for a cluster-wide policy.</summary>
-    /// <param name="subject">The end that the policy selects.</param>
+    /// <summary>
+    /// True if a rule's peer selector matches the endpoint. A selector without a namespace label matches only the policy's namespace, or
+    /// all namespaces in a cluster-wide policy.
+    /// </summary>
+    /// <param name="subject">The endpoint that the policy selects.</param>
     public static bool SelectsPeer(JsonNode? selector, string ns, NetworkEnd subject, NetworkEnd end)
     {
         var keys = Keys(selector).ToList();
@@ -101,11 +104,13 @@ internal static class LabelMatch
             .Concat(PolicyRules.Items(selector?["matchExpressions"]).Select(expression => $"{expression.Item["key"]}"))
             .Select(Split);
 
-    /// <summary>A key may begin with the source of the label: <c>k8s:app</c>, <c>reserved:host</c>; none means any.</summary>
+    /// <summary>
+    /// Splits a key such as <c>k8s:app</c> or <c>reserved:host</c> into label source and name. The default source is "any".
+    /// </summary>
     private static (string Source, string Name) Split(string key) =>
         key.Split(':', 2) is [var source, var name] ? (source, name) : ("any", key);
 
-    /// <param name="seenBy">A node is "host" for what runs on it.</param>
+    /// <param name="seenBy">The observing endpoint. A node is "host" to endpoints on that node, and "remote-node" to all others.</param>
     private static List<(string Source, string Name, string Value)> Identity(NetworkEnd end, NetworkEnd seenBy) =>
         [
             .. end.Labels.Where(label => !IsIgnored(label.Key)).Select(label => ("k8s", label.Key, label.Value)),

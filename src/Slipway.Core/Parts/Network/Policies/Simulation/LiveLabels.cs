@@ -2,11 +2,15 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>Labels that nodes have in Kubernetes: policies select by them, whether the spec names them or not.</summary>
+/// <summary>
+/// Adds the nodes' live Kubernetes labels to the spec, because policies also select by labels that the spec does not list.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LiveLabels
 {
-    /// <summary>The spec as policies see its nodes. Where both know a label, the spec's value counts: a run sets it.</summary>
+    /// <summary>
+    /// Returns the spec with the live labels added to its nodes. The spec's value wins in a conflict, because a run would set it.
+    /// </summary>
     public static ClusterSpec AddTo(ClusterSpec spec, ClusterObservation seen) =>
         spec with
         {

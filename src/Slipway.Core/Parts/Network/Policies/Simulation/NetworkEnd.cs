@@ -5,11 +5,11 @@ namespace Slipway.Core.Policies.Simulation;
 
 internal enum EndKind
 {
-    /// <summary>The network of a node: Talos, kubelet, and all pods with host networking, validators among them.</summary>
+    /// <summary>The host network of a node: Talos, the kubelet, and all hostNetwork pods, including validators.</summary>
     Node,
     Pod,
 
-    /// <summary>Cilium's own endpoint on each node, which the other nodes' health checks ask.</summary>
+    /// <summary>Cilium's health endpoint on each node, which the other nodes probe.</summary>
     Health,
     Outside,
 }
@@ -20,12 +20,12 @@ public sealed record NetworkEnd
 {
     private NetworkEnd() { }
 
-    /// <summary>For people.</summary>
+    /// <summary>The display name.</summary>
     public required string Name { get; init; }
 
     internal EndKind Kind { get; private init; }
 
-    /// <summary>The node that it is, or runs on; null for one that is not known.</summary>
+    /// <summary>The node that this endpoint is or runs on; null if it is unknown.</summary>
     internal string? On { get; private init; }
 
     internal bool HasKubernetesApi { get; private init; }
@@ -36,10 +36,13 @@ public sealed record NetworkEnd
 
     internal IPAddress? Address { get; init; }
 
-    /// <summary>The address by which a node was named, if Kubernetes does not list it. To other nodes' agents it is "world".</summary>
+    /// <summary>
+    /// The node address that the connection uses, if it is not an InternalIP. The agents on other nodes identify such an address as
+    /// "world".
+    /// </summary>
     internal IPAddress? UnlistedAddress { get; init; }
 
-    /// <summary>Whether rules on address ranges are about it.</summary>
+    /// <summary>True if CIDR rules can match this endpoint.</summary>
     internal bool IsInRanges
     {
         get => field || Kind == EndKind.Outside;
@@ -48,7 +51,7 @@ public sealed record NetworkEnd
 
     internal string? DnsName { get; private init; }
 
-    /// <param name="labels">Those of the Kubernetes node.</param>
+    /// <param name="labels">The labels of the Kubernetes Node.</param>
     public static NetworkEnd Node(string name, IReadOnlyDictionary<string, string> labels, bool hasKubernetesApi) =>
         new()
         {
@@ -59,7 +62,7 @@ public sealed record NetworkEnd
             HasKubernetesApi = hasKubernetesApi,
         };
 
-    /// <param name="node">The name of the node that it runs on; null for one that is no other end's.</param>
+    /// <param name="node">The node that the pod runs on; null if it shares no node with the other endpoints.</param>
     public static NetworkEnd Pod(string ns, IReadOnlyDictionary<string, string> labels, string? node = null) =>
         new()
         {
@@ -88,10 +91,10 @@ public sealed record NetworkEnd
             Address = address,
         };
 
-    /// <summary>Servers outside, wherever they are: a rule on some addresses may mean them.</summary>
+    /// <summary>Creates external servers with unknown addresses, which any CIDR rule may match.</summary>
     public static NetworkEnd OutsideServers(string name) => new() { Name = name, Kind = EndKind.Outside };
 
-    /// <summary>The same by its DNS name, for connections that go out.</summary>
+    /// <summary>Creates an external endpoint that is identified by its DNS name, for egress connections.</summary>
     public static NetworkEnd Outside(string dnsName) =>
         new()
         {

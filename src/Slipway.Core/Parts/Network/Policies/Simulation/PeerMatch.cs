@@ -4,24 +4,25 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>
-/// Whether a rule means the other end of a connection. Null when the policy alone does not tell: services, cloud groups, groups of CIDRs,
-/// and the addresses of DNS names.
+/// Matches a rule against the peer of a connection. The result is null if the policy alone cannot decide: for Services, cloud provider
+/// groups, CIDR groups, and the addresses of DNS names.
 /// </summary>
 internal static class PeerMatch
 {
     /// <param name="ns">The policy's namespace.</param>
-    /// <param name="subject">The end that the policy selects.</param>
+    /// <param name="subject">The endpoint that the policy selects.</param>
     public static bool? Matches(JsonObject rule, string ns, bool ingress, NetworkEnd subject, NetworkEnd peer)
     {
         var fields = ingress ? PolicyFields.IngressPeers : PolicyFields.EgressPeers;
         var named = fields.Where(field => rule[field] is JsonArray).ToList();
-        // Only ports: everybody. Neither ports nor peers: nobody, which is how a policy closes a pod.
+        // A rule with only ports matches every peer. A rule with neither ports nor peers matches none, which is how a policy denies all
+        // traffic.
         return named.Count == 0
             ? rule["toPorts"] is JsonArray { Count: > 0 }
             : Any(named.SelectMany(field => (JsonArray)rule[field]!, (field, item) => Matches(field, item, ns, subject, peer)));
     }
 
-    /// <summary>True when one is; else null when one may be.</summary>
+    /// <summary>A three-valued OR: true if any value is true, otherwise null if any value is null, otherwise false.</summary>
     public static bool? Any(IEnumerable<bool?> answers)
     {
         bool? any = false;
@@ -60,7 +61,7 @@ internal static class PeerMatch
         {
             "all" => true,
             "world" => peer.Kind == EndKind.Outside,
-            // Known to clusters with both families alone.
+            // These entities exist only in dual-stack clusters.
             "world-ipv4" or "world-ipv6" => peer.Kind == EndKind.Outside ? null : false,
             "cluster" => peer.Kind != EndKind.Outside,
             "host" => peer.Kind == EndKind.Node && peer.On == subject.On,
@@ -100,7 +101,7 @@ internal static class PeerMatch
         var pattern = $"{selector?["matchName"] ?? selector?["matchPattern"]}".TrimEnd('.');
         if (pattern.Contains("**", StringComparison.Ordinal))
         {
-            // One label before Cilium 1.19, any number since.
+            // '**' matches one label before Cilium 1.19, and any number of labels since.
             return null;
         }
 

@@ -4,19 +4,19 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>Reads Cilium policies that somebody wrote, in YAML or JSON.</summary>
+/// <summary>Reads user-written Cilium policies from YAML or JSON.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicyFile
 {
     /// <summary>
-    /// The policies in the file, and the groups of address ranges that they refer to, with what Cilium's agents would refuse in them.
+    /// Returns the policies and CIDR groups in the file, and adds a finding for everything that Cilium's agents would reject.
     /// </summary>
-    /// <param name="file">The name for findings.</param>
-    /// <param name="cilium">The release that has to understand them.</param>
+    /// <param name="file">The file name to report in findings.</param>
+    /// <param name="cilium">The Cilium version that must accept the policies.</param>
     public static IReadOnlyList<Manifest> Read(string file, string text, ReleaseVersion cilium, ICollection<Diagnostic> findings) =>
         Read(file, text, cilium, null, findings);
 
-    /// <param name="values">Those that the chart is installed with; null when they are not known.</param>
+    /// <param name="values">The helm values of the release; null if they are unknown.</param>
     internal static IReadOnlyList<Manifest> Read(
         string file,
         string text,

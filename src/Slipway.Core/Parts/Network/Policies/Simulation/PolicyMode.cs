@@ -10,16 +10,16 @@ public sealed record PolicyMode
 {
     private readonly Dictionary<string, IPAddress> _nodes = [];
 
-    /// <summary>True when all that no policy opens is closed (policyEnforcementMode: always).</summary>
+    /// <summary>True if all traffic that no policy allows is denied (policyEnforcementMode: always).</summary>
     internal bool ClosesAll { get; private init; }
 
     /// <summary>True when no policy is enforced (policyEnforcementMode: never).</summary>
     internal bool ClosesNothing { get; private init; }
 
-    /// <summary>True when rules on address ranges mean nodes, too (policyCIDRMatchMode).</summary>
+    /// <summary>True if CIDR rules also match nodes (policyCIDRMatchMode).</summary>
     internal bool RangesMeanNodes { get; private init; }
 
-    /// <param name="values">Those that the chart is installed with.</param>
+    /// <param name="values">The helm values of the release.</param>
     public static PolicyMode Read(ClusterSpec spec, JsonObject values)
     {
         var enforcement = $"{values["policyEnforcementMode"]}";
@@ -44,7 +44,9 @@ public sealed record PolicyMode
         return mode;
     }
 
-    /// <summary>The other end as the rules of <paramref name="subject"/> see it. To its own node, no agent applies ranges.</summary>
+    /// <summary>
+    /// Returns the peer as the rules of <paramref name="subject"/> see it. An agent never applies CIDR rules to its own node.
+    /// </summary>
     internal NetworkEnd See(NetworkEnd peer, NetworkEnd subject) =>
         peer switch
         {

@@ -20,11 +20,10 @@ public sealed class PolicySimulation
     private readonly PolicyMode _mode;
 
     /// <param name="policies">
-    /// Whole objects, as they are applied or as the API returns them, with the groups of address ranges that they refer to; other kinds are
-    /// left out.
+    /// Complete policy objects, as applied or as returned by the API, and the CIDR groups that they refer to. Other kinds are ignored.
     /// </param>
     /// <param name="audit">Whether Cilium only reports what it would drop.</param>
-    /// <param name="mode">Null for what Cilium does without values of the user's own.</param>
+    /// <param name="mode">Null for Cilium's default mode.</param>
     public PolicySimulation(IEnumerable<Manifest> policies, bool audit = false, PolicyMode? mode = null)
     {
         _audit = audit;
@@ -42,7 +41,7 @@ public sealed class PolicySimulation
     /// <summary>Talos' firewall on the nodes; null when Cilium's policies are evaluated alone.</summary>
     internal FirewallSimulation? Firewalls { get; init; }
 
-    /// <summary>Null when only connections to an end's own sockets are evaluated.</summary>
+    /// <summary>The ports that are forwarded to pods; null if the simulation ignores forwarding.</summary>
     internal ForwardedPorts? Forwarded { get; init; }
 
     /// <summary>The address family that the host firewall drops before any policy; null when policies are evaluated alone.</summary>
@@ -147,7 +146,7 @@ public sealed class PolicySimulation
         return defaultDeny;
     }
 
-    /// <summary>Returns the verdict that drops a connection which no rule matches, or null if it passes.</summary>
+    /// <summary>Returns the default-deny verdict for a connection that no rule matches; null if the connection is allowed.</summary>
     private PolicyVerdict? FindDefaultDeny(List<(ManifestId Id, JsonObject Spec)> selecting, Side side)
     {
         // Kubelet must reach the pods of its node: Cilium allows that without a rule.

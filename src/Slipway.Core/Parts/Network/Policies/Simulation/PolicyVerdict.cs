@@ -15,17 +15,19 @@ public enum PolicyOutcome
 {
     Allowed,
 
-    /// <summary>Audit mode lets it pass, and Hubble reports it. Enforced, it would be dropped.</summary>
+    /// <summary>Audit mode allows the connection and Hubble reports it. An enforced policy would drop it.</summary>
     Audited,
 
     Dropped,
 
-    /// <summary>A rule decides that goes by something which policies do not say, such as the addresses behind a DNS name.</summary>
+    /// <summary>The outcome depends on information outside the policies, such as the addresses behind a DNS name.</summary>
     Unknown,
 }
 
 /// <summary>Whether a new connection gets through, and why.</summary>
-/// <param name="Policy">The name of the policy that decides; null when there is none, or several close the port together.</param>
+/// <param name="Policy">
+/// The name of the deciding policy; null if there is none, or if several policies deny the connection by default.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PolicyVerdict(PolicyOutcome Outcome, string Reason, string? Policy = null)
 {

@@ -4,12 +4,14 @@ using System.Text.Json.Nodes;
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>Matches a rule against a port. The result is null for a named port, which only the pod can resolve.</summary>
-/// <remarks>Ingress looks names up in the ports of the selected endpoint (Cilium: pkg/policy/l4.go); a node has none.</remarks>
+/// <remarks>
+/// An ingress rule resolves a named port against the ports of the selected endpoint (Cilium: pkg/policy/l4.go). A node has no named ports.
+/// </remarks>
 internal static class PortMatch
 {
     public static readonly PortRange All = new(1, 65535);
 
-    /// <param name="areNamesKnown">False where the port is that of a node which the policy selects.</param>
+    /// <param name="areNamesKnown">False if the port belongs to a node that the policy selects, where a named port never matches.</param>
     public static bool? Matches(JsonObject rule, int port, Transport transport, bool areNamesKnown)
     {
         if (rule["toPorts"] is not JsonArray { Count: > 0 } entries)

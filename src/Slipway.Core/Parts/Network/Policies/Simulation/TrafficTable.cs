@@ -4,16 +4,16 @@ using Slipway.Core.Cilium;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>A service, or one port of many.</summary>
-/// <param name="Name">For people, such as <c>kubelet</c>.</param>
+/// <summary>A named port or port range, or a sample port that represents many ports.</summary>
+/// <param name="Name">The display name, such as <c>kubelet</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrafficPort(string Name, PortRange Ports, Transport Transport)
 {
-    /// <summary>Names of a port that stands for all ports, and for all that the rows above do not name.</summary>
+    /// <summary>The names of sample ports: Any represents all ports, and Other represents all ports that no earlier row lists.</summary>
     internal const string Any = "all, such as",
         Other = "others, such as";
 
-    /// <summary>The name as the subject of a sentence.</summary>
+    /// <summary>The port as a phrase for messages.</summary>
     internal string Subject =>
         Name switch
         {
@@ -28,7 +28,7 @@ public sealed record TrafficPort(string Name, PortRange Ports, Transport Transpo
     internal static TrafficPort Single(string name, int port, Transport transport) => new(name, new PortRange(port, port), transport);
 }
 
-/// <summary>Whether one end reaches one port of another.</summary>
+/// <summary>The verdict for a connection from one endpoint to a port of another.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrafficRow(string To, string From, TrafficPort Port, PolicyVerdict Verdict);
 
@@ -36,19 +36,19 @@ public sealed record TrafficRow(string To, string From, TrafficPort Port, Policy
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TrafficTable
 {
-    /// <summary>Where most validators listen, and the entry points of the Solana clusters.</summary>
+    /// <summary>The gossip port of most validators and of the Solana clusters' entrypoints.</summary>
     internal static readonly TrafficPort Gossip = TrafficPort.Single("gossip", 8001, Transport.Udp);
 
     internal static readonly TrafficPort Dns = TrafficPort.Single("DNS", 53, Transport.Udp);
 
     internal static readonly TrafficPort Time = TrafficPort.Single("NTP", 123, Transport.Udp);
 
-    /// <summary>A public address that no list of reserved ranges has.</summary>
+    /// <summary>A public address outside all reserved ranges.</summary>
     internal static readonly NetworkEnd Internet = NetworkEnd.Outside(IPAddress.Parse("9.9.9.9")) with { Name = "the internet" };
 
     /// <param name="from">The sources; when empty, one of each kind that the spec knows.</param>
-    /// <param name="to">To whom; when empty, one node of each kind, the pods that policies protect, and the internet.</param>
-    /// <param name="ports">To which ports; when empty, those that matter for the end.</param>
+    /// <param name="to">The destinations; when empty, one node of each kind, the pods that policies protect, and the internet.</param>
+    /// <param name="ports">The destination ports; when empty, the ports that are relevant for each destination.</param>
     public static IReadOnlyList<TrafficRow> Build(
         ClusterSpec spec,
         PolicySimulation policies,

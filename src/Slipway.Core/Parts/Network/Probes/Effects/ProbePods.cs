@@ -43,10 +43,10 @@ public sealed class ProbePods : IAsyncDisposable
         _time = time;
     }
 
-    /// <summary>Returns when every pod has an address and the program, and those that serve do so.</summary>
+    /// <summary>Creates the pods. Returns once every pod has an address and the probe program, and all servers are listening.</summary>
     /// <param name="program">The executable: <see cref="ProbeProgram"/>.</param>
-    /// <param name="alone">Refuses while another run has pods, for measurements that need the network for themselves.</param>
-    /// <exception cref="SlipwayException">Also when a pod does not start; all of them are removed then.</exception>
+    /// <param name="alone">True to fail if another run has probe pods, for measurements that need an undisturbed network.</param>
+    /// <exception cref="SlipwayException">A request failed or a pod did not start. All pods are then removed.</exception>
     public static async Task<ProbePods> PlaceAsync(
         ICluster cluster,
         ReadOnlyMemory<byte> program,
@@ -75,10 +75,10 @@ public sealed class ProbePods : IAsyncDisposable
         }
     }
 
-    /// <summary>The pod's own address; its node's when it is in the host's network.</summary>
+    /// <summary>Returns the pod's address, which is the node's address for a hostNetwork pod.</summary>
     public IPAddress Address(string pod) => IPAddress.Parse(_pods[pod].Address);
 
-    /// <summary>The ClusterIP of the Service in front of a pod that serves.</summary>
+    /// <summary>Returns the ClusterIP of a server pod's Service.</summary>
     public IPAddress ServiceAddress(string pod) => _services[pod];
 
     /// <summary>Exposes a TCP port of a pod on all nodes, until the pods are removed.</summary>
@@ -91,8 +91,10 @@ public sealed class ProbePods : IAsyncDisposable
             ?? throw new SlipwayException(FailureReason.Kubernetes, $"Service {manifest.Id.Name} got no NodePort");
     }
 
-    /// <summary>Runs one command. A refusal by the network is a result; see also <see cref="ProbeReport.Problem"/>.</summary>
-    /// <exception cref="SlipwayException">The command did not run, or did not report.</exception>
+    /// <summary>
+    /// Runs a probe command in a pod. A blocked connection is a result, not an exception; see also <see cref="ProbeReport.Problem"/>.
+    /// </summary>
+    /// <exception cref="SlipwayException">The command did not run or printed no report.</exception>
     public async Task<ProbeReport> RunAsync(string pod, ProbeCommand command, CancellationToken cancellationToken)
     {
         var result = await _cluster.ExecAsync(
@@ -111,13 +113,13 @@ public sealed class ProbePods : IAsyncDisposable
             );
     }
 
-    /// <summary>Removes the pods also when the run was cancelled. A pod that cannot be removed now ends by itself.</summary>
+    /// <summary>Removes the pods, even if the run was cancelled. A pod that cannot be removed terminates at its deadline.</summary>
     public async ValueTask DisposeAsync()
     {
         using var deadline = new CancellationTokenSource(s_removal * 2, _time);
         try
         {
-            // The next measurement must not meet pods that are still terminating.
+            // Wait until the pods are gone, so that they cannot disturb the next measurement.
             await foreach (var _ in _time.AttemptsAsync(s_removal, s_poll, deadline.Token))
             {
                 if (await RemoveAsync(_manifests.IsOwn, deadline.Token) == 0)
@@ -128,11 +130,11 @@ public sealed class ProbePods : IAsyncDisposable
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
-            // A later run looks for them again.
+            // A later run removes the remaining objects.
         }
     }
 
-    /// <returns>How many pods are still there.</returns>
+    /// <returns>The number of pods that still exist.</returns>
     private async Task<int> RemoveAsync(Func<JsonObject, bool> which, CancellationToken cancellationToken)
     {
         var pods = 0;
@@ -152,7 +154,7 @@ public sealed class ProbePods : IAsyncDisposable
     private async Task<IEnumerable<(ManifestId Id, JsonObject Live)>> FindAsync(string kind, CancellationToken cancellationToken) =>
         (await _cluster.OwnedAsync("v1", kind, cancellationToken)).Where(found => ProbeMarks.IsOfProbes(found.Live));
 
-    /// <param name="home">Our namespace, which others see as well.</param>
+    /// <param name="home">This run's namespace, which is compared with the namespaces of other runs.</param>
     private async Task RefuseCompanyAsync(JsonObject home, CancellationToken cancellationToken)
     {
         var other = (await FindAsync("Namespace", cancellationToken)).FirstOrDefault(found =>
@@ -204,7 +206,9 @@ public sealed class ProbePods : IAsyncDisposable
         }
     }
 
-    /// <summary>A LimitRange that refuses our requests or limits fills in its own for a pod without any.</summary>
+    /// <summary>
+    /// Creates a pod. If a LimitRange rejects its requests or limits, retries without them, so that the LimitRange's defaults apply.
+    /// </summary>
     private async Task CreatePodAsync(ProbePod pod, string image, string owner, CancellationToken cancellationToken)
     {
         try
@@ -219,7 +223,7 @@ public sealed class ProbePods : IAsyncDisposable
             }
             catch (SlipwayException again) when (again.Reason == FailureReason.PermissionDenied)
             {
-                // The first refusal says by how much a quota is exceeded; the second only that limits are missing.
+                // Rethrow the first error, which says by how much a quota is exceeded. The second only says that limits are missing.
                 ExceptionDispatchInfo.Throw(refusal);
             }
         }
@@ -228,7 +232,7 @@ public sealed class ProbePods : IAsyncDisposable
     private async Task StartAsync(ProbePod pod, ReadOnlyMemory<byte> program, CancellationToken cancellationToken)
     {
         var running = _pods[pod.Name] = await WaitForStartAsync(pod, cancellationToken);
-        // Renamed at the end, since a server starts as soon as the file is there.
+        // Copy to a temporary name first, because a server starts as soon as the file exists.
         var file = ProbeManifests.Program;
         var copy = $"head -c {program.Length} > {file}.new && chmod 755 {file}.new && mv {file}.new {file}";
         var result = await _cluster.ExecAsync(running, ProbeManifests.Container, ["bash", "-c", copy], program, s_copy, cancellationToken);
@@ -273,7 +277,7 @@ public sealed class ProbePods : IAsyncDisposable
             found = await _cluster.FindPodsAsync(ns, $"{ProbeMarks.Label}={name}", token);
             return found switch
             {
-                // Running, not ready: some are never to be ready.
+                // Wait for Running instead of Ready, because some probe pods never become ready by design.
                 [{ IsRunning: true, Address.Length: > 0 }] => null,
                 [] => "no such pod",
                 _ => found[0].Problem ?? "its kubelet has reported nothing about it",
@@ -284,16 +288,16 @@ public sealed class ProbePods : IAsyncDisposable
     private static string Shorten(string text) => text.Length <= 300 ? text.Trim() : text[..300];
 }
 
-/// <summary>The file slipway-probe on this machine. Publishing slipway puts it beside slipway.</summary>
+/// <summary>Locates the slipway-probe executable on this machine. Publishing puts it next to the slipway executable.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProbeProgram
 {
     private const string Name = "slipway-probe";
 
-    /// <summary>Names the file where it lies elsewhere.</summary>
+    /// <summary>The environment variable that overrides the path of the executable.</summary>
     private const string Variable = "SLIPWAY_PROBE";
 
-    /// <exception cref="SlipwayException">It is not there.</exception>
+    /// <exception cref="SlipwayException">The file cannot be read.</exception>
     public static async Task<byte[]> ReadAsync(CancellationToken cancellationToken)
     {
         var file = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Probes.Reports;
 
-/// <summary>How a path or a DNS server answered a probe.</summary>
+/// <summary>The result of a probe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProbeOutcome
 {
@@ -11,19 +11,19 @@ public enum ProbeOutcome
     [JsonStringEnumMemberName("answered")]
     Answered,
 
-    /// <summary>The other side said no: a reset, "port unreachable", or the DNS code REFUSED.</summary>
+    /// <summary>The peer refused: a TCP reset, an ICMP "port unreachable", or the DNS code REFUSED.</summary>
     [JsonStringEnumMemberName("refused")]
     Refused,
 
-    /// <summary>Silence: a policy that drops looks like this, and so does a dead host.</summary>
+    /// <summary>No response. The cause may be a policy that drops the packets, or a host that is down.</summary>
     [JsonStringEnumMemberName("timed-out")]
     TimedOut,
 
-    /// <summary>No route, or the address does not answer on its own network.</summary>
+    /// <summary>There is no route, or the host does not respond on its local network.</summary>
     [JsonStringEnumMemberName("unreachable")]
     Unreachable,
 
-    /// <summary>The packet is larger than the path's MTU and must not be split.</summary>
+    /// <summary>The packet exceeds the path MTU and must not be fragmented.</summary>
     [JsonStringEnumMemberName("too-big")]
     TooBig,
 

@@ -2,18 +2,18 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Probes.Reports;
 
-/// <summary>The one JSON object that slipway-probe prints. The program and its readers share this file.</summary>
+/// <summary>The JSON object that slipway-probe prints. The probe and the code that parses its output share this source file.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProbeReport
 {
     /// <summary>The command that ran, such as "connect".</summary>
     public required string Command { get; init; }
 
-    /// <summary>Why nothing could be measured; null when something was.</summary>
+    /// <summary>The reason why nothing could be measured; null on success.</summary>
     public string? Problem { get; init; }
 
     /// <summary>
-    /// True when the measuring thread had real-time priority. Without it, other work on the node is part of each time.
+    /// True if the measuring thread had real-time priority. Otherwise, the times include delays from other work on the node.
     /// </summary>
     public bool RealTime { get; init; }
 
@@ -32,12 +32,14 @@ public sealed record ProbeReport
     /// <summary>Result of nftables: the names of the tables that have a NAT chain, in any address family.</summary>
     public IReadOnlyList<string>? NatTables { get; init; }
 
-    /// <summary>Result of overflow: datagrams that found the socket full. Of knock: connections begun. Of send: datagrams sent.</summary>
+    /// <summary>
+    /// For overflow, the datagrams dropped at the full socket. For knock, the connections started. For send, the datagrams sent.
+    /// </summary>
     public long? Packets { get; init; }
 }
 
 /// <summary>Result of connect, resolve and datagram.</summary>
-/// <param name="Milliseconds">Until the answer, or until the probe gave up.</param>
+/// <param name="Milliseconds">The time until the response or the timeout.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AnswerReport(ProbeOutcome Outcome, double Milliseconds)
 {
@@ -55,13 +57,16 @@ public sealed record AnswerReport(ProbeOutcome Outcome, double Milliseconds)
     public int? PathMtu { get; init; }
 }
 
-/// <summary>Result of rate. Each datagram has arrived, is lost on the way, or was dropped because the server read too slowly.</summary>
-/// <param name="PerSecond">Packets that reached the server's socket, a second.</param>
-/// <param name="Unread">Packets that reached the server's socket and found it full; null when the kernel does not say.</param>
+/// <summary>
+/// The result of the rate command. Each datagram either arrived, was lost in the network, or was dropped because the server read too
+/// slowly.
+/// </summary>
+/// <param name="PerSecond">The packets per second that reached the server's socket.</param>
+/// <param name="Unread">The packets dropped because the server's socket buffer was full; null if the kernel does not report them.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RateReport(long Sent, long Arrived, long Lost, long? Unread, int Size, double Seconds, long PerSecond);
 
-/// <summary>Result of latency and rpc: a new TCP connection and one answer, in microseconds.</summary>
+/// <summary>The result of the latency and rpc commands: the time for a new TCP connection plus one response, in microseconds.</summary>
 /// <param name="Failed">Connections without an answer; the percentiles do not include them.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LatencyReport(int Count, int Failed, double P50, double P99, double P999, double Max);
@@ -80,6 +85,8 @@ public sealed record ServeReport(int Port, long Packets, long Bytes, long Echoed
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BpfReport(double Seconds, int Cpus, IReadOnlyList<BpfTime> Times);
 
-/// <param name="Hook">"tc" and "xdp" see each packet. "other" counts interruptions as well, so its time is an upper limit.</param>
+/// <param name="Hook">
+/// The hook type. "tc" and "xdp" run for each packet. The time of "other" includes interruptions, so it is an upper bound.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BpfTime(string Hook, long Runs, long Nanoseconds);

@@ -5,8 +5,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Keeps the last pod with a validator's old settings until the holder has proven the new ones, and gives it the identity back if the
-/// holder fails. The pods tell whether a trial is due, so the next run repeats one that was interrupted.
+/// Keeps the spare on a validator's old settings until the holder has proven the new settings, and moves the identity back to the spare if
+/// the holder fails. Whether a trial is due is derived from the pods, so the next run repeats an interrupted trial.
 /// </summary>
 internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, ClientLogKeeper crashes, RunLog log, RunClock clock)
 {
@@ -15,10 +15,10 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>A halted chain resumes at a much later slot, and the holder's vote needs this long to follow.</summary>
+    /// <summary>The time allowed for the holder's vote to catch up when a halted chain resumes at a much later slot.</summary>
     private static readonly TimeSpan s_voteDelay = TimeSpan.FromSeconds(4);
 
-    /// <summary>A trial ends without a result when the holder is seen neither to work nor to fail for this long.</summary>
+    /// <summary>The trial ends without a result if the holder shows neither progress nor a failure for this long.</summary>
     private static readonly TimeSpan s_unseenTimeout = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentBag<string> _provenNodes = [];
@@ -30,7 +30,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
 
     /// <param name="spare">The node that is about to go down.</param>
     /// <returns>False when no trial was due.</returns>
-    /// <exception cref="SlipwayException">The holder has failed, or could not be judged.</exception>
+    /// <exception cref="SlipwayException">The holder failed, or its state could not be determined.</exception>
     public async Task<bool> RunIfDueAsync(ValidatorSpec validator, NodeSpec spare, CancellationToken cancellationToken)
     {
         if (validator.Nodes.Any(_provenNodes.Contains))
@@ -65,7 +65,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         return true;
     }
 
-    /// <returns>Null unless the spare runs the old settings, and the holder has the new ones.</returns>
+    /// <returns>The holder, if it has the new settings and the spare still runs the old settings; otherwise null.</returns>
     private static PairMember? FindUpgradedHolder(PairObservation pair, string spare)
     {
         var holder = pair.Voter ?? pair.Recorded;
@@ -81,7 +81,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         static bool IsCurrent(PairMember member) => member.Pod?.Checksum == member.Set.Template.Checksum;
     }
 
-    /// <returns>How the holder has failed; null when the proof is complete.</returns>
+    /// <returns>A description of the holder's failure; null if it passed the trial.</returns>
     private async Task<string?> WatchAsync(
         PairObservation pair,
         string holder,
@@ -166,7 +166,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
         }
     }
 
-    /// <summary>Detects a quick restart or a failover. Votes continue after both, so they do not reveal them.</summary>
+    /// <summary>Detects a quick restart or a failover. The votes do not reveal either, because voting continues afterwards.</summary>
     private async Task<string?> FindChangeAsync(ValidatorSpec validator, PairMember holder, CancellationToken cancellationToken)
     {
         var pair = await pairs.ObserveAsync(validator, cancellationToken);

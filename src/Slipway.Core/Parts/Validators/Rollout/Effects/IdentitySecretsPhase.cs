@@ -3,8 +3,12 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>This phase creates the Secrets that <see cref="IdentitySecrets"/> plans. No other code sends an identity's key.</summary>
-/// <param name="throwIfRefused">Repeats the refusals of the preflight, during which Kubernetes may not have answered.</param>
+/// <summary>
+/// Creates the identity Secrets that <see cref="IdentitySecrets"/> plans. This is the only code that uploads an identity keypair.
+/// </summary>
+/// <param name="throwIfRefused">
+/// Repeats the preflight checks, because the Kubernetes API may have been unreachable during the preflight.
+/// </param>
 internal sealed class IdentitySecretsPhase(
     ValidatorFacts facts,
     ICluster kubernetes,
@@ -39,7 +43,7 @@ internal sealed class IdentitySecretsPhase(
         var id = ValidatorObjects.SecretOf(validator);
         var key = Encoding.UTF8.GetBytes(desired.Keypairs[validator.Name].Json.Reveal());
 
-        // It lacks Slipway's label, so no apply is ever forced on it, and no list of Slipway's own Secrets fetches the key.
+        // The Secret has no Slipway label, so Slipway never force-applies it, and listing Slipway's own Secrets never fetches the key.
         var secret = new JsonObject
         {
             ["apiVersion"] = id.ApiVersion,

@@ -3,8 +3,11 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>The gate's part for a validator with a spare: one of its two nodes goes down at a time, and not while it votes.</summary>
-/// <param name="wipes">The nodes lose their disks, and with them a holder's record.</param>
+/// <summary>
+/// The part of the validator gate that handles a validator with a spare: only one of its two nodes goes down at a time, and not while that
+/// node votes.
+/// </summary>
+/// <param name="wipes">True if the nodes' disks will be wiped, which also deletes their holder records.</param>
 internal sealed class PairGate(
     ClusterSpec spec,
     bool wipes,
@@ -15,7 +18,7 @@ internal sealed class PairGate(
     RunClock clock
 )
 {
-    /// <summary>The node of each validator whose turn it is.</summary>
+    /// <summary>For each validator, the node that is currently allowed to go down.</summary>
     private readonly ConcurrentDictionary<string, string> _turns = [];
 
     public static PairGate For(RunContext run, bool wipes) =>
@@ -31,7 +34,7 @@ internal sealed class PairGate(
             return;
         }
 
-        // However many nodes may go at once: else the identity could move to a spare that is about to be drained.
+        // This applies regardless of --at-once. Otherwise, the identity could move to a spare that is about to be drained.
         await clock.RetryUntilAsync(
             clock.Options.Drain.RestartWindow.Timeout,
             _ =>
@@ -52,7 +55,9 @@ internal sealed class PairGate(
         );
     }
 
-    /// <param name="isHalted">The Solana cluster stands still. The holder then loses no votes, and comes back with the identity.</param>
+    /// <param name="isHalted">
+    /// True if the Solana cluster has halted. The holder then misses no votes, so it keeps the identity unless its disk is wiped.
+    /// </param>
     public Task HandOverAsync(NodeSpec node, bool isHalted, CancellationToken cancellationToken) =>
         (wipes || !isHalted) && FindPair(node) is { } validator
             ? identities.MoveAwayAsync(validator, node.Name, cancellationToken)

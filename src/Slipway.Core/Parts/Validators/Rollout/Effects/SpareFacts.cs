@@ -3,7 +3,7 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Gathers the facts for <see cref="SwitchAnnouncement"/> in commands that do not observe the whole cluster.</summary>
 internal static class SpareFacts
 {
-    /// <summary>Reads the pairs' StatefulSets and the Node objects, which tell the plan whether a spare exists and is ready.</summary>
+    /// <summary>Reads the pairs' StatefulSets and the Node objects, which show whether a spare exists and is ready.</summary>
     /// <returns>The run's facts, with nothing added if no node belongs to a pair or the Kubernetes API does not respond.</returns>
     public static async Task<ObservedState> ObserveAsync(RunContext run, HashSet<string> nodes, CancellationToken cancellationToken)
     {
@@ -26,7 +26,7 @@ internal static class SpareFacts
         }
     }
 
-    /// <summary>Adds the spec's validators as far as their StatefulSets describe them.</summary>
+    /// <summary>Adds a pair observation for each validator in the spec, based only on the StatefulSets.</summary>
     public static ObservedState AddPairs(ObservedState facts, ClusterSpec spec, IReadOnlyList<SetView> sets)
     {
         var pairs = spec.Validators.Select(validator =>

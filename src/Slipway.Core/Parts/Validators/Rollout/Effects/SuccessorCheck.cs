@@ -3,8 +3,9 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// A restart, a reboot and a new StatefulSet pass this check. The next pod must never be a second holder (invariant 5). If a validator
-/// runs, the next pod must also be able to start (invariant 6). A validator that is down has nothing to lose, so its rescue goes ahead.
+/// Checks a validator's next pod before a restart, a reboot or a new StatefulSet. The next pod must never become a second holder (invariant
+/// 5). If the validator is running, the next pod must also be able to start (invariant 6). That second check is skipped for a validator
+/// that is already down, so that it can be recovered.
 /// </summary>
 internal sealed class SuccessorCheck(
     ClusterSpec spec,
@@ -33,14 +34,16 @@ internal sealed class SuccessorCheck(
 
     private StartMoment? AfterReboot => clock.Options.Drain.Skip ? null : StartMoment.AfterDrain;
 
-    /// <summary>Finds out for a plan whether a node's validator may be stopped and started again. It changes nothing.</summary>
+    /// <summary>Checks, without changing anything, whether a node's validator can safely be stopped and started again.</summary>
     /// <param name="moment">Null when the pod is kept, as in a reboot without a drain.</param>
-    /// <returns>Null when nothing speaks against it.</returns>
+    /// <returns>The refusal, or null if the restart is safe.</returns>
     public async Task<SlipwayException?> FindRefusalAsync(NodeSpec node, StartMoment? moment, CancellationToken cancellationToken) =>
         (await JudgeAsync(node, moment, cancellationToken)).Refusal;
 
-    /// <summary>Does the same for the plan of a reboot.</summary>
-    /// <returns>Null also while Kubernetes does not answer: a reboot may be what mends that, and the run asks again.</returns>
+    /// <summary>Checks, without changing anything, whether the validators on these nodes can safely go through a reboot.</summary>
+    /// <returns>
+    /// The first refusal, or null. Also null if the Kubernetes API is unreachable: the reboot may fix that, and the run checks again.
+    /// </returns>
     public async Task<SlipwayException?> FindRebootRefusalAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         try
@@ -55,7 +58,7 @@ internal sealed class SuccessorCheck(
         }
     }
 
-    /// <summary>Checks as a plan does, then gets the images onto the node and revokes a former holder's record.</summary>
+    /// <summary>Runs the checks, then pulls the images on the node and revokes a previous holder's record.</summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public async Task PrepareStopAsync(NodeSpec node, StartMoment? moment, CancellationToken cancellationToken)
     {
@@ -76,7 +79,9 @@ internal sealed class SuccessorCheck(
         }
     }
 
-    /// <summary>Prepares the stop for a reboot. Where Kubernetes does not answer, the drain itself says so.</summary>
+    /// <summary>
+    /// Prepares a validator's stop before a reboot. An unreachable Kubernetes API causes only a warning here, because the drain reports it.
+    /// </summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public async Task CheckRebootAsync(NodeSpec node, CancellationToken cancellationToken)
     {
@@ -90,7 +95,9 @@ internal sealed class SuccessorCheck(
         }
     }
 
-    /// <summary>Checks all restarts of a plan before any StatefulSet changes: from then on, any eviction brings the new pod.</summary>
+    /// <summary>
+    /// Checks all planned restarts before any StatefulSet is changed, because afterwards any eviction would start the new pod.
+    /// </summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public async Task PrepareChangesAsync(DesiredState desired, ObservedState observed, CancellationToken cancellationToken)
     {
@@ -100,7 +107,7 @@ internal sealed class SuccessorCheck(
         }
     }
 
-    /// <summary>Does the part of <see cref="PrepareChangesAsync"/> that changes nothing.</summary>
+    /// <summary>Runs the read-only part of <see cref="PrepareChangesAsync"/>.</summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public async Task<IReadOnlyList<Successor>> CheckChangesAsync(
         DesiredState desired,
@@ -120,8 +127,10 @@ internal sealed class SuccessorCheck(
         return all;
     }
 
-    /// <summary>Reads the records on the disks, and writes the ConfigMap again if its term is older than theirs.</summary>
-    /// <exception cref="SlipwayException">Unsafe: nothing tells whether that record was revoked.</exception>
+    /// <summary>Reads the holder records on the disks, and rewrites the term ConfigMap if its term is older than theirs.</summary>
+    /// <exception cref="SlipwayException">
+    /// Unsafe: a node is recorded as the holder, and it is unknown whether that record was revoked.
+    /// </exception>
     public async Task PrepareStartAsync(SetView set, CancellationToken cancellationToken)
     {
         if (set.Voter is not { Nodes: [var node], VoteAccount: { } account } validator)
@@ -164,13 +173,13 @@ internal sealed class SuccessorCheck(
         }
     }
 
-    /// <summary>Ends a run that would wait for a pod which cannot start.</summary>
+    /// <summary>Throws if the validator's pod cannot start, so that the run does not wait for it.</summary>
     /// <exception cref="SlipwayException">Preflight.</exception>
     public async Task ThrowIfStuckAsync(NodeSpec node, SetView set, CancellationToken cancellationToken)
     {
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
 
-        // Neither a cordon nor other pods hold up one that has its node already.
+        // A cordon or competing pods cannot block a pod that is already scheduled.
         var moment = pod?.Node is null ? StartMoment.Now : StartMoment.AfterDrain;
         if (
             pod is not { IsUp: true }
@@ -217,7 +226,10 @@ internal sealed class SuccessorCheck(
         return (successor.FindObstacle() is { } obstacle ? CannotStart(node, obstacle) : null, set, successor);
     }
 
-    /// <summary>Even a pod whose validator keeps crashing has the files of a Secret that was deleted.</summary>
+    /// <summary>
+    /// True if the identity Secret was deleted and the pod has the last copy of the key. A pod keeps its mounted files even while its
+    /// validator keeps crashing.
+    /// </summary>
     private async Task<bool> HasLastCopyAsync(SetView set, PodView? pod, CancellationToken cancellationToken)
     {
         var key = pod?.Phase == PodPhase.Running ? PodReference.FindIdentity(pod.Spec, set.Id.Namespace) : null;

@@ -100,7 +100,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
         return missing;
     }
 
-    /// <summary>Only the public key leaves this method.</summary>
+    /// <summary>Checks the identity keypair that the next pod will mount. Only the public key leaves this method.</summary>
     private async Task<IdentityKey?> ReadKeyAsync(SetView set, PodView present, CancellationToken cancellationToken)
     {
         if (set.Voter is not { } validator || set.KeyFile is not { } file)
@@ -115,7 +115,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
             return null;
         }
 
-        // A spare may get the next identity early. A holder that started with it would stop voting.
+        // A spare may already have the next identity. A holder that restarted with that identity would stop voting.
         var isSpare = holder.Node != set.Node;
         var next = isSpare ? pair.AccountIdentity ?? identity : identity;
         var content = await ReadAsync(file);
@@ -136,7 +136,7 @@ internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
             (await kubernetes.GetAsync(one.Id, cancellationToken)).FieldText("data", one.Key!);
     }
 
-    /// <returns>Null when the image has no such tool.</returns>
+    /// <returns>Null if the image has no solana-keygen.</returns>
     private async Task<IdentityKey?> AskKeygenAsync(SetView set, IdentityKey key, CancellationToken cancellationToken)
     {
         try

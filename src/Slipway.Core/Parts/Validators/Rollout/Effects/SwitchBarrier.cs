@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>A switch may run while another run waits. This barrier keeps that run from stopping the new holder.</summary>
+/// <summary>Prevents a run from stopping a node that became the holder through a concurrent switch while the run was waiting.</summary>
 internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, IdentityLock identities, ClientLogKeeper crashes, IFacts latest)
 {
     /// <summary>The last known role of each node.</summary>
@@ -36,7 +36,7 @@ internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, Identity
     /// <inheritdoc cref="Rollouts.IValidatorGate.BlockSwitchesAsync"/>
     public async Task<IAsyncDisposable?> BlockAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        // Every restart, drain and reboot passes here just before the pod goes.
+        // Every restart, drain and reboot calls this just before the pod is deleted, so save the log of a crashed client here.
         if (latest.Cluster.ApiReady)
         {
             await crashes.KeepIfCrashedAsync(node.Name, cancellationToken);
@@ -101,7 +101,7 @@ internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, Identity
 
 internal enum PairRole
 {
-    /// <summary>The node's pod cannot be asked, a switch away from it is unfinished, or its validator has no second node.</summary>
+    /// <summary>The node's pod cannot be queried, a switch away from the node is unfinished, or its validator has no second node.</summary>
     Unknown,
     Spare,
     Holder,

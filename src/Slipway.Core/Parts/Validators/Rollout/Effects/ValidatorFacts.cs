@@ -1,6 +1,6 @@
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Reads which validators operators have deployed.</summary>
+/// <summary>Reads the state of the validators that are deployed in the cluster.</summary>
 internal sealed class ValidatorFacts(
     DesiredState desired,
     ICluster kubernetes,
@@ -75,7 +75,7 @@ internal sealed class ValidatorFacts(
             Service = await kubernetes.GetAsync(RpcService.IdOf(validator), cancellationToken),
         };
 
-        // A key that votes stays in the cluster: the Secret is read only while no pod shows that it has the file.
+        // Avoid fetching a key that is in use: read the Secret only if no node votes and no pod reports that it has the key file.
         if (
             pair is not { HasSecret: true, Voter: null }
             || pair.Members.Any(member => member.SecretKey is not null)
@@ -89,7 +89,7 @@ internal sealed class ValidatorFacts(
         return pair with { MissingIdentity = await kubernetes.FindMissingIdentityAsync(new(wanted), cancellationToken) };
     }
 
-    /// <summary>Only public keys leave this method.</summary>
+    /// <summary>Reads the identities in the validators' Secrets. Only public keys leave this method.</summary>
     private async Task<Dictionary<string, string>> ReadIdentitiesAsync(CancellationToken cancellationToken)
     {
         var keys = new Dictionary<string, string>();

@@ -6,8 +6,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Holds a node back from going down until the validators that it depends on have caught up and its own has no leader slots for some
-/// time, as their RPCs report. A wrong answer costs at most the time that the run waits, or the slots that were to be saved.
+/// Delays taking a node down until the other validators that it depends on have caught up, and its own validator has a gap without leader
+/// slots. The gate trusts the validators' RPC: a wrong response costs at most waiting time or the leader slots that it tried to save.
 /// </summary>
 /// <param name="spec">Includes the nodes that the run skips, because their validators count too.</param>
 internal sealed class ValidatorGate(
@@ -26,13 +26,13 @@ internal sealed class ValidatorGate(
     /// <summary>A start that takes longer than this gets a hint.</summary>
     private static readonly TimeSpan s_usualStart = TimeSpan.FromMinutes(20);
 
-    /// <summary>Nodes that were let through and are not back, and whether their validator is expected to catch up.</summary>
+    /// <summary>The nodes that passed the gate and are not back yet, each with whether its validator is expected to catch up.</summary>
     private readonly Dictionary<string, bool> _restarting = [];
 
-    /// <summary>Validators of the spec that were already down when they were let through. The run waits for them last.</summary>
+    /// <summary>The spec's validators that were already down when they passed the gate. The run waits for them last.</summary>
     private readonly ConcurrentDictionary<string, NodeSpec> _wereDown = [];
 
-    /// <summary>These validators had caught up when they were let through.</summary>
+    /// <summary>The nodes whose validator had caught up when they passed the gate.</summary>
     private readonly ConcurrentBag<string> _wereUp = [];
 
     private readonly HashSet<string> _hinted = [];
@@ -92,7 +92,7 @@ internal sealed class ValidatorGate(
         }
     }
 
-    /// <exception cref="SlipwayException">TimedOut: its turn did not come. Unsafe: it runs and does not answer.</exception>
+    /// <exception cref="SlipwayException">TimedOut: no safe moment came. Unsafe: the validator is running but does not respond.</exception>
     public async Task AwaitTurnAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (!await roster.MayRunAsync(node, cancellationToken))
@@ -154,7 +154,7 @@ internal sealed class ValidatorGate(
     }
 
     /// <summary>Checks once whether the node may go down, after moving the staked identity away from it.</summary>
-    /// <returns>The reason to wait, or null if the node was let through.</returns>
+    /// <returns>The reason to wait, or null if the node passed the gate.</returns>
     private async Task<Wait?> TryLetThroughAsync(Turn turn, CancellationToken cancellationToken)
     {
         var node = turn.Node;
@@ -207,7 +207,10 @@ internal sealed class ValidatorGate(
         return trouble is null ? null : new(spare, ValidatorStatus.Stopped.Reason, trouble);
     }
 
-    /// <summary>Runs on every attempt, because a holder that was still starting has the identity only later.</summary>
+    /// <summary>
+    /// Observes the node and moves the identity away from it. This runs on every attempt, because a holder that is still starting loads the
+    /// identity only later.
+    /// </summary>
     private async Task<Candidate> ObserveAndHandOverAsync(NodeSpec node, PairRole role, CancellationToken cancellationToken)
     {
         var status = await roster.AskAsync(node, cancellationToken);
@@ -232,7 +235,9 @@ internal sealed class ValidatorGate(
     private bool NeedsRestartWindow(Candidate candidate) =>
         candidate.IsRunning && !candidate.IsChainHalted && !Options.Skip && MayVote(candidate);
 
-    /// <summary>A holder that is down gets time to start if this run has restarted it, or if the spare could not vote either.</summary>
+    /// <summary>
+    /// True if the run must wait for a holder that is down to start: either this run restarted it, or the spare cannot vote either.
+    /// </summary>
     private bool ShouldAwaitHolderStart(Candidate spare, List<DownValidator> down)
     {
         var holder = down.Find(other => other.Node == FindPartner(spare.Node));
@@ -278,7 +283,7 @@ internal sealed class ValidatorGate(
     }
 
     /// <param name="allowed">The number of other validators that may be down.</param>
-    /// <exception cref="SlipwayException">TimedOut: too many will not come back by themselves.</exception>
+    /// <exception cref="SlipwayException">TimedOut: too many validators are down and will not recover by themselves.</exception>
     private Wait WaitForOthers(NodeSpec node, PairRole role, Asked asked, List<DownValidator> down, int allowed)
     {
         var lasting = down.FindAll(other => other.Trouble is { } trouble && troubles.Lasts(other.Node.Name, trouble, asked));
@@ -293,7 +298,7 @@ internal sealed class ValidatorGate(
         return new(string.Join("; ", reasons), hint, IsForOthers: true);
     }
 
-    /// <summary>Only a validator that votes has blocks to miss.</summary>
+    /// <summary>True if the node's validator may be voting. Only such a validator can miss leader slots.</summary>
     private bool MayVote(Candidate candidate)
     {
         var node = candidate.Node;
@@ -311,7 +316,7 @@ internal sealed class ValidatorGate(
         return !isUnstaked;
     }
 
-    /// <returns>Null when the validator is idle for long enough.</returns>
+    /// <returns>The reason to wait; null if the gap before the validator's next leader slot is long enough.</returns>
     private async Task<Wait?> CheckRestartWindowAsync(Turn turn, ValidatorStatus own, CancellationToken cancellationToken)
     {
         var node = turn.Node;
@@ -375,7 +380,8 @@ internal sealed class ValidatorGate(
 
             if (troubles.HaltLasts(node.Name, own, asked))
             {
-                // Slots passed before the restart, so the change may be the cause. It must not reach the next validator.
+                // The chain advanced before this restart, so the change may have caused the halt. Stop before it reaches the next
+                // validator.
                 if (_wereUp.Contains(node.Name))
                 {
                     throw GateTexts.HaltedMeanwhile(node, own.Reason);
@@ -449,7 +455,7 @@ internal sealed class ValidatorGate(
         }
     }
 
-    /// <summary>A node that is to go down, as one attempt has observed it.</summary>
+    /// <summary>The state of a node that is about to go down, as observed in one attempt.</summary>
     private sealed record Candidate(NodeSpec Node, PairRole Role, ValidatorStatus Status, bool IsChainHalted)
     {
         public bool IsRunning => Status.State is not (ValidatorState.Absent or ValidatorState.Stopped);

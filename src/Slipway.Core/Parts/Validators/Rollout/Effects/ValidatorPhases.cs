@@ -3,7 +3,7 @@ using Slipway.Core.Rollbacks.Effects;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Carries out what <see cref="ValidatorPlanner"/> finds about StatefulSets, Services and identities.</summary>
+/// <summary>Applies the actions that <see cref="ValidatorPlanner"/> plans for StatefulSets, Services and identities.</summary>
 internal sealed class ValidatorsPhase(
     ValidatorStage stage,
     ValidatorFacts facts,
@@ -47,7 +47,7 @@ internal sealed class ValidatorsPhase(
     {
         await ChangeAsync(actions, cancellationToken);
 
-        // Last of all, so that one validator's Secret holds up no other work. The daemon's single repairs do not depend on it.
+        // Check this last, so that one validator's missing Secret blocks no other work. Individual repairs by the daemon skip the check.
         if (stage == ValidatorStage.Identities && desired is { Steps: null, FormerValidators: null })
         {
             ThrowIfIdentityIsMissing();
@@ -210,7 +210,7 @@ internal sealed class ValidatorsPhase(
             await kubernetes.PatchAsync(live.PodId, new() { ["metadata"] = marks }, dryRun: false, cancellationToken);
         }
 
-        // A patch, since kubectl may own the fields. It also removes what somebody has added to the pod.
+        // Use a patch, because kubectl may own the fields. The patch also removes manual additions to the pod template.
         var patch = new JsonObject
         {
             ["metadata"] = new JsonObject { ["labels"] = new JsonObject { [ValidatorManifest.PairLabel] = set.Validator.Name } },
@@ -227,7 +227,7 @@ internal sealed class ValidatorsPhase(
 
 internal enum ValidatorStage
 {
-    /// <summary>Kubernetes may not be there yet, and is not waited for.</summary>
+    /// <summary>Does not wait for the Kubernetes API, which may not exist yet.</summary>
     BeforeNodes,
 
     Objects,

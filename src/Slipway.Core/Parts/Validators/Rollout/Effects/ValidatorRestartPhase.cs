@@ -2,8 +2,8 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Deletes validators' pods one at a time, behind the same gate as a reboot.</summary>
-/// <param name="isAsked">True for 'slipway validator restart', which restarts a validator that is as wanted too.</param>
+/// <summary>Deletes the validators' pods one at a time. Each must pass the same gate as a reboot.</summary>
+/// <param name="isAsked">True for 'slipway validator restart', which also restarts validators that are up to date.</param>
 internal sealed class ValidatorRestartPhase(
     bool isAsked,
     DesiredState desired,
@@ -18,7 +18,9 @@ internal sealed class ValidatorRestartPhase(
     RunClock clock
 ) : Phase
 {
-    /// <summary>Beyond the pod's grace period, for kubelet to kill it and for Kubernetes to make the next one.</summary>
+    /// <summary>
+    /// The time added to the pod's grace period, for the kubelet to kill the pod and for Kubernetes to create its replacement.
+    /// </summary>
     private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(2);
 
     public static ValidatorRestartPhase For(RunContext run, bool isAsked) =>
@@ -59,7 +61,7 @@ internal sealed class ValidatorRestartPhase(
                 await successors.PrepareStopAsync(node, StartMoment.Now, cancellationToken);
                 await gate.AwaitTurnAsync(node, cancellationToken);
 
-                // The wait may have taken hours.
+                // Read and check again, because the wait may have taken hours.
                 var old = await ReadAsync(pod, cancellationToken);
                 if (await successors.FindRefusalAsync(node, StartMoment.Now, cancellationToken) is { } refusal)
                 {

@@ -6,7 +6,7 @@ using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Tells the gate which validators run, which are down, and which of them a run has stopped.</summary>
+/// <summary>Tracks for the validator gate which validators are running, which are down, and which a run has stopped.</summary>
 /// <param name="spec">Includes the nodes that the run skips, because their validators count too.</param>
 internal sealed class ValidatorRoster(
     ClusterSpec spec,
@@ -23,10 +23,10 @@ internal sealed class ValidatorRoster(
     /// <summary>How long the state folder remembers that Slipway stopped a validator, and expects it back.</summary>
     private static readonly TimeSpan s_recordLifetime = TimeSpan.FromDays(1);
 
-    /// <summary>The identities that voted when their nodes were let through. One that was set by hand is lost in a restart.</summary>
+    /// <summary>The voting identity of each node when it passed the gate. An identity that was set manually is lost in a restart.</summary>
     private readonly ConcurrentDictionary<string, string> _voters = [];
 
-    /// <summary>Nodes that the gate has let through. A validator that responds there may not have stopped yet.</summary>
+    /// <summary>The nodes that passed the gate. If their validator still responds, it may just not have stopped yet.</summary>
     private readonly HashSet<string> _stopping = [];
 
     private readonly HashSet<string> _warned = [];
@@ -36,7 +36,9 @@ internal sealed class ValidatorRoster(
     public static ValidatorRoster For(RunContext run, ValidatorRpcFinder clients, TroubleWatch troubles) =>
         new(run.Desired.Spec, clients, troubles, CiliumFacts.For(run), run.Kubernetes, run.Folder, run.Facts, run.Log, run.Clock);
 
-    /// <summary>False where no validator can run: on a machine that this run installed, and before there is Cilium.</summary>
+    /// <summary>
+    /// False if no validator can be running on the node, for example on a machine that this run installed or before Cilium is installed.
+    /// </summary>
     public async Task<bool> MayRunAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (
@@ -105,7 +107,7 @@ internal sealed class ValidatorRoster(
     }
 
     /// <param name="late">The nodes whose validators were down before this run stopped them.</param>
-    /// <returns>The other validators that are down and hold this one back.</returns>
+    /// <returns>The other validators that are down and that block this node's restart.</returns>
     public async Task<List<DownValidator>> FindDownAsync(NodeSpec node, ICollection<string> late, CancellationToken cancellationToken)
     {
         List<DownValidator> down = [];
@@ -158,7 +160,7 @@ internal sealed class ValidatorRoster(
 
             if (own is { IsDeployed: false, State: ValidatorState.CaughtUp or ValidatorState.Behind })
             {
-                // Without a StatefulSet, only this record shows this run and the next that the validator is missing.
+                // Without a StatefulSet, this record is the only way for this run and the next to know that the validator is missing.
                 Remember(folder.ValidatorRecord, node);
             }
         }
@@ -184,7 +186,7 @@ internal sealed class ValidatorRoster(
         }
     }
 
-    /// <summary>Queries the client. One that lost its voting identity in a restart counts as behind.</summary>
+    /// <summary>Queries the validator client. A client that lost its voting identity in a restart counts as behind.</summary>
     private async Task<ValidatorStatus> AskClientAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         // A machine that has not joined Kubernetes runs no pod that could be queried.
@@ -218,7 +220,10 @@ internal sealed class ValidatorRoster(
         return status;
     }
 
-    /// <summary>A validator that is down blocks the validators that it backs up, and those that the same change may break.</summary>
+    /// <summary>
+    /// True if the validator that is down blocks this node's restart: either this node is its backup, or the same change may break this
+    /// node too.
+    /// </summary>
     private async Task<bool> HoldsBackAsync(NodeSpec down, NodeSpec node, bool wasDownBefore, CancellationToken cancellationToken)
     {
         try

@@ -3,7 +3,7 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>The last conditions of an operator's 'up' or 'rollback': each validator votes, unless it cannot be expected to.</summary>
+/// <summary>The final conditions of an operator's 'up' or 'rollback': every validator that is expected to vote does vote.</summary>
 internal sealed class VoteConditions(
     DesiredState desired,
     PairAccess pairs,
@@ -14,16 +14,18 @@ internal sealed class VoteConditions(
     bool planWarnsOfStops
 ) : Phase
 {
-    /// <summary>This outlasts a switch beside the run, and kubelet's first restart of a container.</summary>
+    /// <summary>
+    /// How long a validator may be seen not voting. This is longer than a concurrent switch or the kubelet's first container restart.
+    /// </summary>
     private static readonly TimeSpan s_longestSilence = TimeSpan.FromSeconds(15);
 
-    /// <summary>An 'up' that has left out a node fails anyway, so it does not wait for votes.</summary>
+    /// <summary>Creates the conditions for 'up'. A run that skipped a node fails anyway, so it does not wait for votes.</summary>
     public static VoteConditions For(RunContext run) => Create(run, failsAnyway: run.Wanted.LeftOut.Count > 0, planWarnsOfStops: true);
 
-    /// <summary>A rollback succeeds without the nodes that were down when it was planned.</summary>
+    /// <summary>Creates the conditions for a rollback, which can succeed without the nodes that were down when it was planned.</summary>
     public static VoteConditions ForRollback(RunContext run) => Create(run, failsAnyway: run.Skipped is not null, planWarnsOfStops: false);
 
-    /// <summary>The daemon and a run for some nodes change no validator.</summary>
+    /// <summary>Returns no conditions for the daemon or a run on selected nodes, because neither changes a validator.</summary>
     public override Verification Verify() =>
         new(
             [
@@ -65,7 +67,7 @@ internal sealed class VoteConditions(
             return Excuse(pair, "the Solana cluster has halted");
         }
 
-        // With a spare that is ready, a switch brings the votes back sooner than any wait.
+        // Do not wait if a spare has caught up, because a switch restores voting sooner.
         var isOnItsWay = reports.Any(IsCatchingUp) && reports.All(report => report.State != ValidatorState.CaughtUp);
         var condition = ValidatorCondition.DecideAll([validator], reports, []).FirstOrDefault(one => one.Name == validator.Name);
         var reason = condition?.Fault is { } fault ? $"{condition.Title}: {fault.Cause}" : $"{validator.Name} is not seen to vote";
@@ -77,7 +79,7 @@ internal sealed class VoteConditions(
         };
     }
 
-    /// <returns>Null when the pair should vote, and its holder does not show that it does.</returns>
+    /// <returns>Null if the pair is expected to vote, but no holder is seen to vote.</returns>
     private async Task<Verdict?> TryAcceptAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         if (pair.Voter is not { Node: var holder })
@@ -109,7 +111,7 @@ internal sealed class VoteConditions(
         {
             { Starting: true } or { Pod.State: "pending" } => true,
 
-            // A healthy replay is never this far behind, so the votes are.
+            // A healthy client's replay is never this far behind, so the lag must be in its votes.
             { Healthy: true, SlotsBehind: > CatchUp.HealthyBehind } => false,
             _ => report is { State: ValidatorState.Behind, Stuck: false },
         };

@@ -4,37 +4,40 @@ using Slipway.Core.Evidence.Effects;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Runs commands in the network of a node's validator, whose RPC may listen on the loopback address alone. It uses the validator's own
-/// container. Where Slipway has deployed none, or cannot run a command in it, it uses the node's Cilium agent, which shares that network.
+/// Runs commands in the network namespace of a node's validator, whose RPC may listen only on loopback. Uses the validator's container if
+/// Slipway deployed it and can exec into it. Otherwise uses the node's Cilium agent, which is also in the host network.
 /// </summary>
 /// <param name="set">Null for a validator that Slipway did not deploy.</param>
 internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<CancellationToken, Task<AgentQueries>>? findAgent)
 {
     public const int UsualSeconds = 10;
 
-    /// <summary>A shell ends with these when the image lacks a program.</summary>
+    /// <summary>The shell's exit codes for a program that cannot be executed or is missing from the image.</summary>
     private const int CannotRun = 126,
         NotFound = 127;
 
-    /// <summary>The program <c>timeout</c> ends with this when the client hangs.</summary>
+    /// <summary>The exit code of <c>timeout</c> when the client hangs.</summary>
     public const int TimedOut = 124;
 
     private AgentQueries? _agent;
 
-    /// <summary>A witness gets little time, because it may be the dead holder whose spare is being judged.</summary>
+    /// <summary>
+    /// Creates a shell for querying a witness. The timeout is short, because the witness may be the failed holder whose spare is being
+    /// checked.
+    /// </summary>
     public static ClientShell ForWitness(ICluster kubernetes, SetView set, int seconds = 1) =>
         new(kubernetes, set, findAgent: null) { Seconds = seconds };
 
-    /// <summary>The client has so long to answer, and Kubernetes as long again.</summary>
+    /// <summary>The timeout for the client's response. The whole exec request may take twice as long.</summary>
     public int Seconds { get; private init; } = UsualSeconds;
 
-    /// <summary>The pod is null when there is none, or it could not be read.</summary>
+    /// <summary>The validator's pod; null if it does not exist or could not be read.</summary>
     public PodView? Pod { get; set; }
 
-    /// <summary>Kubernetes says that the validator's container does not run.</summary>
+    /// <summary>True if Kubernetes reports that the validator's container is not running.</summary>
     public bool IsStopped { get; private set; }
 
-    /// <summary>What the last command in the pod has shown.</summary>
+    /// <summary>The kubelet's state, as inferred from the last command in the pod.</summary>
     public KubeletSign Kubelet { get; private set; }
 
     public async Task ReadPodAsync(CancellationToken cancellationToken)
@@ -75,7 +78,7 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
         return beside.Value is null ? own ?? beside : beside;
     }
 
-    /// <returns>Beside the answer, whether the agent could do no better.</returns>
+    /// <returns>The result, and whether it is final because retrying through the Cilium agent would not help.</returns>
     private async Task<(Answer<T>? Answer, bool IsFinal)> RunInPodAsync<T>(
         IReadOnlyList<string> command,
         Func<string, T?> read,

@@ -2,21 +2,23 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Reads a client and its witness until <see cref="CatchUp"/> can judge it. It serves for one status.</summary>
-/// <param name="identity">The one that the client runs with.</param>
+/// <summary>Polls a client and its witness until <see cref="CatchUp"/> can decide. Each instance is used for one status query.</summary>
+/// <param name="identity">The client's current identity.</param>
 internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvider time)
 {
     private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(0.5);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>A client that replays no slot for this long has stalled. It outlasts several absent leaders in a row.</summary>
+    /// <summary>
+    /// A client that replays no slot for this long has stalled. This is longer than the gap from several absent leaders in a row.
+    /// </summary>
     public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(8);
 
-    /// <summary>The witness is null also once it has failed to answer.</summary>
+    /// <summary>Null if there is no witness or it has stopped responding.</summary>
     private ValidatorRpc? _witness;
 
-    /// <summary>Why the client has stopped answering.</summary>
+    /// <summary>The error from the last failed query of the client.</summary>
     private string? _problem;
 
     public async Task<ValidatorStatus> JudgeAsync(NodeHealth health, CancellationToken cancellationToken)
@@ -82,7 +84,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
         return status with { Slot = signs.Now.Replayed };
     }
 
-    /// <returns>Signs that more waiting would not change; null when the client stops answering.</returns>
+    /// <returns>The final readings; null if the client stops responding.</returns>
     private async Task<ReplaySigns?> WatchAsync(SlotReading first, CancellationToken cancellationToken)
     {
         var signs = new ReplaySigns(first, first);
@@ -102,7 +104,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
 
             signs = await ConfirmAsync(new(signs.Before, now) { Witness = witness, KeptUpFor = asked.Since(started) }, cancellationToken);
 
-            // One shred that a leader sent far too early stays the newest for hours. getHealth would know of a true lag so large.
+            // A shred that a leader sent far too early stays the newest for hours. A real lag of this size would show in getHealth.
             var mayBeStray = now.Received - now.Replayed > CatchUp.HealthyBehind;
             switch (CatchUp.Judge(signs))
             {
@@ -121,7 +123,7 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
         }
     }
 
-    /// <summary>Adds the signs that cost a question, as far as they are needed.</summary>
+    /// <summary>Adds the evidence that needs extra queries, but only if the state is still undecided.</summary>
     private async Task<ReplaySigns> ConfirmAsync(ReplaySigns signs, CancellationToken cancellationToken)
     {
         if (CatchUp.Judge(signs) == ReplayState.Unconfirmed && await rpc.HasSettledAsync(cancellationToken))
@@ -170,7 +172,10 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
         };
     }
 
-    /// <summary>Votes can only speak against a client: under Alpenglow one that is far behind votes to skip the newest slots.</summary>
+    /// <summary>
+    /// Adds the vote state, which can only downgrade the status. Recent votes prove nothing, because under Alpenglow a client that is far
+    /// behind votes to skip the newest slots.
+    /// </summary>
     private async Task<ValidatorStatus> WithVotesAsync(ValidatorStatus status, CancellationToken cancellationToken)
     {
         var (_, votes, problem) = await rpc.AskVoteRecordAsync(identity, cancellationToken);

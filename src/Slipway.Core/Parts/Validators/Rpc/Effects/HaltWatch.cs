@@ -1,11 +1,11 @@
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>This watch reads a client that knows of no newer slots, and its witness, until <see cref="ChainHalt"/> can judge.</summary>
+/// <summary>Polls a client that sees no new slots, and its witness, until <see cref="ChainHalt"/> can decide.</summary>
 internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(4);
 
-    /// <returns>The same status, unless the client's cluster stands still.</returns>
+    /// <returns>The status, marked as halted if the Solana cluster has halted.</returns>
     public async Task<ValidatorStatus> JudgeAsync(ValidatorStatus status, CancellationToken cancellationToken)
     {
         var waits = status.StartStage == StartProgress.Supermajority;
@@ -42,7 +42,7 @@ internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
             : null;
     }
 
-    /// <returns>Null as soon as a slot passes, or the client stops answering.</returns>
+    /// <returns>Null as soon as a slot advances or the client stops responding.</returns>
     private async Task<ReplaySigns?> WatchAsync(TimeSpan duration, CancellationToken cancellationToken)
     {
         var witness = await rpc.FindWitnessAsync(cancellationToken);

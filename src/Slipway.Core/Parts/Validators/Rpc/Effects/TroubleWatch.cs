@@ -6,7 +6,10 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Detects, for a gate or a switch, that a validator is down and will not recover by itself.</summary>
 internal sealed class TroubleWatch(ICluster kubernetes)
 {
-    /// <summary>Kubelet repeats a failed pull or start after 10 seconds, and a pod's status may be older than its node's boot.</summary>
+    /// <summary>
+    /// How long a problem must persist. The kubelet retries a failed pull or start after 10 seconds, and a pod's status may predate its
+    /// node's boot.
+    /// </summary>
     private static readonly TimeSpan s_confirmationDelay = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<(string Node, string Hint), Streak> _troubles = [];

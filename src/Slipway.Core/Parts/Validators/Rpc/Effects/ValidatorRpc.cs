@@ -4,7 +4,7 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Asks the RPC of one validator. <see cref="ValidatorRpcFinder"/> finds it.</summary>
+/// <summary>Queries the RPC of one validator. <see cref="ValidatorRpcFinder"/> creates the instances.</summary>
 internal sealed class ValidatorRpc(
     ClientShell shell,
     PolicySpec policies,
@@ -12,10 +12,13 @@ internal sealed class ValidatorRpc(
     Func<CancellationToken, Task<ValidatorRpc?>>? findWitness = null
 )
 {
-    /// <summary>A stall makes slots look long, and so a leader slot look far. Of two measurements the shorter one counts.</summary>
+    /// <summary>
+    /// The intervals over which the gate measures the slot time. It uses the shorter of the two results, because a stall makes slots seem
+    /// long and the next leader slot seem far away.
+    /// </summary>
     private static readonly TimeSpan[] s_gateSamples = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10)];
 
-    /// <summary>Somebody waits for a report, and its time is only shown.</summary>
+    /// <summary>A single short interval for status reports, where a user is waiting and the result is only displayed.</summary>
     private static readonly TimeSpan[] s_reportSamples = [TimeSpan.FromSeconds(4)];
 
     public bool HasBamUrl => shell.Pod?.FindOption("--bam-url") is not null;
@@ -33,7 +36,9 @@ internal sealed class ValidatorRpc(
     public async Task<RpcAnswers> AskAllAsync(RpcQuestion[] questions, CancellationToken cancellationToken) =>
         new(questions, await shell.RunAsync(RpcQuestion.Command(Port, shell.Seconds, questions), text => text, cancellationToken));
 
-    /// <returns>The identity of a validator that answers, and nothing else of it; else whether one runs at all.</returns>
+    /// <returns>
+    /// A status with only the identity if the validator responds; otherwise a status that says whether a validator is running.
+    /// </returns>
     public async Task<ValidatorStatus> IdentifyAsync(CancellationToken cancellationToken)
     {
         var identity = await AskAsync(RpcQuestion.Identity, cancellationToken);
@@ -48,7 +53,7 @@ internal sealed class ValidatorRpc(
             return ValidatorStatus.NoAnswer($"it hangs, and left a question open for {shell.Seconds} s") with { Hangs = true };
         }
 
-        // A validator that starts has its sockets, and no RPC. Where nobody can tell, one may run.
+        // A starting validator has its UDP sockets but no RPC yet. If the sockets cannot be read, assume that a validator may be running.
         var sockets =
             Kubelet == KubeletSign.Missed
                 ? null
@@ -65,8 +70,9 @@ internal sealed class ValidatorRpc(
     }
 
     /// <summary>
-    /// Judges the validator. It has caught up when it is healthy, passes <see cref="CatchUp"/>, and its votes, if its identity has a vote
-    /// account, are as new as those of the others. That takes half a second, and 10 to 30 seconds if it stands or has just started.
+    /// Determines the validator's status. It has caught up if it is healthy, passes <see cref="CatchUp"/>, and, if it has a vote account,
+    /// its votes are as recent as those of other validators. This takes half a second, or 10 to 30 seconds for a validator that has stalled
+    /// or just started.
     /// </summary>
     public async Task<ValidatorStatus> AskStatusAsync(CancellationToken cancellationToken)
     {
@@ -84,11 +90,11 @@ internal sealed class ValidatorRpc(
         return await new HaltWatch(this, time).JudgeAsync(status, cancellationToken);
     }
 
-    /// <returns>Its own entry in gossip; null when the validator does not tell.</returns>
+    /// <returns>The identity's gossip entry; null if there is none or the query fails.</returns>
     public async Task<GossipNode?> FindInGossipAsync(string identity, CancellationToken cancellationToken) =>
         (await FindGossipAsync(cancellationToken))?.FirstOrDefault(node => node.Identity == identity);
 
-    /// <returns>Null when the validator does not tell.</returns>
+    /// <returns>Null if a query fails.</returns>
     public async Task<int?> CountUnstakedPeersAsync(CancellationToken cancellationToken) =>
         await FindGossipAsync(cancellationToken) is { } nodes
         && (await AskAsync("getVoteAccounts", "[]", ValidatorAnswers.Voters, cancellationToken)).Value is { } voters
@@ -97,7 +103,7 @@ internal sealed class ValidatorRpc(
 
     public async Task<Answer<SlotReading>> ReadSlotsAsync(CancellationToken cancellationToken)
     {
-        // The shred is asked for first, or a slow client would look like a lag.
+        // Query the newest shred first. In the other order, a slow response would look like replay lag.
         var answers = await AskAllAsync([RpcQuestion.Received, RpcQuestion.Epoch], cancellationToken);
         var received = answers.Read(RpcQuestion.Received);
         var epoch = answers.Read(RpcQuestion.Epoch);
@@ -106,7 +112,7 @@ internal sealed class ValidatorRpc(
         return new(epoch.Command, reading, received.Problem ?? epoch.Problem);
     }
 
-    /// <returns>The age of the newest block that it has replayed; null when the validator does not tell.</returns>
+    /// <returns>The age of the newest replayed block; null if the query fails.</returns>
     public async Task<TimeSpan?> FindBlockAgeAsync(CancellationToken cancellationToken) =>
         (await AskAllAsync([RpcQuestion.Clock], cancellationToken)).ReadBlockAge(time.GetUtcNow());
 
@@ -118,27 +124,27 @@ internal sealed class ValidatorRpc(
         return shell.Pod?.HasSettled(askedAt) == true;
     }
 
-    /// <returns>The other node of its pair; null when none runs.</returns>
+    /// <returns>The RPC of the pair's other node; null if no validator runs there.</returns>
     public async Task<ValidatorRpc?> FindWitnessAsync(CancellationToken cancellationToken) =>
         findWitness is null ? null : await findWitness(cancellationToken);
 
     public Task<Answer<VoteRecord>> AskVoteRecordAsync(string identity, CancellationToken cancellationToken) =>
         AskAsync("getVoteAccounts", "[]", body => ValidatorAnswers.Votes(body, identity), cancellationToken);
 
-    /// <param name="address">Null looks for the account that <paramref name="identity"/> votes with.</param>
-    /// <returns>Null when the validator does not tell.</returns>
+    /// <param name="address">The vote account's address, or null to find the account that <paramref name="identity"/> votes with.</param>
+    /// <returns>Null if the query fails.</returns>
     public async Task<VoteAccount?> FindVoteAccountAsync(string? address, string identity, CancellationToken cancellationToken) =>
         (await AskAsync(RpcQuestion.Account(address, identity), cancellationToken)).Value;
 
-    /// <returns>Null when the validator does not tell.</returns>
+    /// <returns>Null if the query fails.</returns>
     public async Task<VoteProgress?> FindVotesAsync(string address, CancellationToken cancellationToken) =>
         (await AskAllAsync(RpcQuestion.Votes(address), cancellationToken)).ReadVotes(address);
 
-    /// <returns>In lamports; null when the validator does not tell.</returns>
+    /// <returns>The balance in lamports; null if the query fails.</returns>
     public async Task<long?> FindBalanceAsync(string address, CancellationToken cancellationToken) =>
         (await AskAsync("getBalance", $"[\"{address}\"]", ValidatorAnswers.Balance, cancellationToken)).Value?.Lamports;
 
-    /// <returns>For the present epoch; null when the validator does not tell.</returns>
+    /// <returns>The block production in the current epoch; null if the query fails.</returns>
     public async Task<BlockProduction?> FindProductionAsync(string identity, CancellationToken cancellationToken) =>
         (
             await AskAsync(
@@ -149,11 +155,11 @@ internal sealed class ValidatorRpc(
             )
         ).Value;
 
-    /// <summary>Whether the votes of an identity land, on whichever machine it runs.</summary>
+    /// <summary>True if the identity's votes are landing, regardless of the machine that it runs on.</summary>
     public async Task<bool> VotesAsync(string identity, CancellationToken cancellationToken) =>
         (await AskVoteRecordAsync(identity, cancellationToken)).Value?.Lag <= CatchUp.MaxSlotsBehind;
 
-    /// <returns>Those of the methods that the client reports as missing.</returns>
+    /// <returns>The methods that the client reports as missing.</returns>
     public async Task<IReadOnlyList<string>> FindMissingMethodsAsync(IReadOnlyList<string> methods, CancellationToken cancellationToken)
     {
         List<string> missing = [];
@@ -170,7 +176,7 @@ internal sealed class ValidatorRpc(
         return missing;
     }
 
-    /// <returns>Why a validator that runs should not restart now; null when it may.</returns>
+    /// <returns>The reason why the running validator should not restart now; null if it can restart.</returns>
     public async Task<RestartObstacle?> FindObstacleAsync(RestartWindowOptions options, CancellationToken cancellationToken)
     {
         var identity = await AskAsync(RpcQuestion.Identity, cancellationToken);
@@ -210,8 +216,10 @@ internal sealed class ValidatorRpc(
             where T : class => new($"its RPC does not respond: {answer.Problem}", IsSilence: true);
     }
 
-    /// <param name="measures">False for a validator that catches up: its slots pass faster than the cluster's.</param>
-    /// <returns>Null when the validator does not tell.</returns>
+    /// <param name="measures">
+    /// True to measure the slot time. Pass false for a validator that is catching up, because its slots advance faster than the cluster's.
+    /// </param>
+    /// <returns>Null if a query fails.</returns>
     public async Task<LeaderOutlook?> FindOutlookAsync(string identity, bool measures, CancellationToken cancellationToken) =>
         (
             await AskOutlookAsync(
@@ -236,8 +244,11 @@ internal sealed class ValidatorRpc(
     private async Task<IReadOnlyList<GossipNode>?> FindGossipAsync(CancellationToken cancellationToken) =>
         (await AskAsync("getClusterNodes", "[]", ValidatorAnswers.Gossip, cancellationToken)).Value;
 
-    /// <summary>Slots take 200 to 400 ms, by cluster and epoch, and no method tells which: two readings of the slot do.</summary>
-    /// <param name="needsSlotTime">Whether more readings are worth their wait.</param>
+    /// <summary>
+    /// Reads the leader schedule and, if needed, measures the slot time from successive slot readings. Slots take 200 to 400 ms depending
+    /// on cluster and epoch, and no RPC method reports the value.
+    /// </summary>
+    /// <param name="needsSlotTime">Decides whether the slot time is needed, because measuring it takes time.</param>
     private async Task<Answer<LeaderOutlook>> AskOutlookAsync(
         string identity,
         Func<long, LeaderSchedule, bool> needsSlotTime,
@@ -299,7 +310,10 @@ internal sealed class ValidatorRpc(
     public async Task<long?> AskSlotAsync(CancellationToken cancellationToken) =>
         (await AskAsync(RpcQuestion.Epoch, cancellationToken)).Value?.AbsoluteSlot;
 
-    /// <summary>Without a slot it would answer for the last final one, which lies in the former epoch for some seconds.</summary>
+    /// <summary>
+    /// Queries the leader slots in the epoch of the given slot. Without a slot, the RPC uses the last finalized slot, which stays in the
+    /// previous epoch for a few seconds.
+    /// </summary>
     private Task<Answer<IReadOnlyList<long>>> AskLeaderSlotsAsync(string identity, long slot, CancellationToken cancellationToken) =>
         AskAsync(
             "getLeaderSchedule",
@@ -315,7 +329,7 @@ internal sealed class ValidatorRpc(
         where T : class => (await AskAllAsync([question], cancellationToken)).Read(question);
 }
 
-/// <param name="SlotTime">Null when it was not measured, or no slot passed.</param>
+/// <param name="SlotTime">Null if it was not measured or no slot passed.</param>
 internal sealed record LeaderOutlook(long Slot, LeaderSchedule Schedule, TimeSpan? SlotTime);
 
 internal sealed record RestartObstacle(string Reason, bool IsSilence = false);

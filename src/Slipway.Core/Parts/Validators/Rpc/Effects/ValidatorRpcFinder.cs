@@ -3,14 +3,14 @@ using Slipway.Core.Evidence.Effects;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Finds the RPC of a node's validator, with the other node of its pair as the witness of its status. A failure of Kubernetes shows in the
-/// answers, and is never thrown.
+/// Finds the RPC of a node's validator, and uses the pair's other node as its witness. Kubernetes errors appear in the query results
+/// instead of being thrown.
 /// </summary>
 internal sealed class ValidatorRpcFinder(ClusterSpec spec, ICluster kubernetes, AgentPods agents, TimeProvider time)
 {
     public static ValidatorRpcFinder For(RunContext run) => new(run.Desired.Spec, run.Kubernetes, AgentPods.For(run), run.Ports.Time);
 
-    /// <summary>Uses the pods that a look has read, which saves asking Kubernetes again.</summary>
+    /// <summary>Finds the RPC from the pods of an existing observation, without querying Kubernetes again.</summary>
     public ValidatorRpc Find(PairObservation pair, string node)
     {
         var member = pair.On(node);

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>The state of a validator client, and the evidence for it.</summary>
-/// <param name="Reason">It follows "its validator" in a sentence.</param>
+/// <param name="Reason">The predicate of a sentence that starts with "its validator".</param>
 internal sealed record ValidatorStatus(ValidatorState State, string Reason)
 {
     public static ValidatorStatus Absent { get; } = new(ValidatorState.Absent, "does not exist");
@@ -29,14 +29,14 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     public static ValidatorStatus NotVoting(long lag) =>
         new(ValidatorState.Behind, $"keeps up, but its last vote is {lag} slots old") { SlotsBehind = lag, HasStoppedVoting = true };
 
-    /// <summary>A StatefulSet of <c>slipway validator manifest</c> runs it.</summary>
+    /// <summary>True if a StatefulSet of <c>slipway validator manifest</c> runs the validator.</summary>
     public bool IsDeployed { get; init; }
 
     public string? Identity { get; init; }
 
     public bool? IsHealthy { get; init; }
 
-    /// <summary>True when its slot stands still although it has replayed what it received.</summary>
+    /// <summary>True if the client has replayed all shreds that it received, but its slot does not advance.</summary>
     public bool WaitsForCluster { get; init; }
 
     /// <summary>Evidence that the whole Solana cluster has halted; null if there is none.</summary>
@@ -49,7 +49,7 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     /// <summary>The RPC accepts a request, but does not respond.</summary>
     public bool Hangs { get; init; }
 
-    /// <summary>This is a stage of <see cref="StartProgress"/>; null when the client does not tell.</summary>
+    /// <summary>A stage of <see cref="StartProgress"/>; null if the client reports none.</summary>
     public string? StartStage { get; init; }
 
     /// <summary>Replay has stalled while the Solana cluster advances.</summary>
@@ -58,7 +58,7 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     /// <summary>The client lacks a block that its identity produced, and stalls until it runs with another identity.</summary>
     public bool LacksOwnBlock { get; init; }
 
-    /// <summary>The newest slot that it has replayed.</summary>
+    /// <summary>The newest slot that the client has replayed.</summary>
     public long? Slot { get; init; }
 
     public long? SlotsBehind { get; init; }

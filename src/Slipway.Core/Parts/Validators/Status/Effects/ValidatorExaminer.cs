@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Makes the report of one validator from its pod, its RPC and its node's disks.</summary>
+/// <summary>Builds the report of one validator from its pod, its RPC and its node's disks.</summary>
 /// <param name="sets">All validators of the cluster.</param>
 internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, ClusterObservation cluster, IReadOnlyList<SetView> sets)
 {
-    /// <summary>Validators mostly share a namespace, whose pods are listed once.</summary>
+    /// <summary>Caches the pods of each namespace, because most validators share a namespace.</summary>
     private readonly ConcurrentDictionary<string, Lazy<Task<IReadOnlyList<ClusterPod>>>> _pods = [];
 
     /// <summary>Creates the full report, with progress, leader schedule, disks and balances.</summary>
@@ -49,7 +49,10 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         return report.Pair is null ? report : await WithRoleAsync(report, seen, rpc, cancellationToken);
     }
 
-    /// <returns>Null also if the Secret cannot be read; the pod's state then reports the Kubernetes error.</returns>
+    /// <returns>
+    /// The problem with the identity Secret, or null. Also null if the Secret cannot be read; the pod's state then reports the Kubernetes
+    /// error.
+    /// </returns>
     public async Task<Advice?> FindMissingIdentityAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
@@ -232,7 +235,7 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         }
     }
 
-    /// <summary>A pod that only lacks new scripts is not worth a restart.</summary>
+    /// <summary>True if the pod needs a restart to match its StatefulSet. A difference only in the scripts does not count.</summary>
     private async Task<bool> IsOutdatedAsync(SetView set, CancellationToken cancellationToken)
     {
         if (!set.HasOnlyOlderPod)

@@ -2,14 +2,16 @@ using System.ComponentModel;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Asks Kubernetes for the validators' pods, and the validators how they are. Changes nothing.</summary>
+/// <summary>Collects the status of the validators from their pods and their RPC. Changes nothing.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorSurvey
 {
-    /// <summary>Each waits some seconds for slots to pass, and costs little meanwhile.</summary>
+    /// <summary>
+    /// The number of validators to examine concurrently. Each examination mostly waits for slots to pass, which costs little.
+    /// </summary>
     private const int AtOnce = 32;
 
-    /// <returns>A report for each of the nodes that has a validator by the spec, by its label or by a StatefulSet.</returns>
+    /// <returns>A report for each node that has a validator according to the spec, its label or a StatefulSet.</returns>
     public static async Task<IReadOnlyList<ValidatorReport>> AskAsync(
         RunContext run,
         IReadOnlyList<NodeSpec> nodes,
@@ -72,7 +74,7 @@ public static class ValidatorSurvey
                 one.Role == ValidatorRoles.Holder && (one.Pair ?? one.Node) == (report.Pair ?? report.Node)
             );
 
-            // To keep an active key inside the cluster, the Secret is read only while no holder runs with it.
+            // Avoid fetching a key that is in use: read the Secret only if there is no holder.
             if (!hasHolder)
             {
                 reports[index] = report with { MissingIdentity = await examiner.FindMissingIdentityAsync(node, cancellationToken) };
@@ -232,7 +234,7 @@ public static class ValidatorSurvey
         return pair.IsStaked(member) && voteAge > CatchUp.MaxSlotsBehind ? ValidatorStatus.NotVoting(voteAge) : ValidatorStatus.CaughtUp;
     }
 
-    /// <summary>Adds what only the records tell to the reports of one validator.</summary>
+    /// <summary>Adds the information from the holder records to the reports of one validator.</summary>
     private static async Task AddRecordsAsync(
         RunContext run,
         ValidatorSpec validator,
@@ -256,7 +258,8 @@ public static class ValidatorSurvey
         var members = reports.Index().Where(one => one.Item.Pair == validator.Name).ToList();
         foreach (var (index, report) in members)
         {
-            // A holder whose identity the vote account no longer names votes until the end of the next epoch.
+            // After the vote account is changed to a new identity, the holder of the old identity keeps voting until the end of the next
+            // epoch.
             var isUnnamedHolder =
                 report is { Role: ValidatorRoles.Spare, AccountIdentity: not null }
                 && (report.Node, report.Identity) == (pair.Voter?.Node, pair.Voter?.Identity)

@@ -8,7 +8,7 @@ internal sealed class HolderFacts(ClusterSpec spec, PairAccess pairs)
     public static HolderFacts For(RunContext run) => new(run.Desired.Spec, PairAccess.For(run));
 
     /// <summary>Refuses to stop a holder that the spec does not know, because nothing would move its identity first.</summary>
-    /// <param name="isWiped">True when the node does not come back as it is.</param>
+    /// <param name="isWiped">True if the node will be wiped.</param>
     /// <returns>Null when the node may go down.</returns>
     public async Task<ChangeRefusal?> FindUnnamedHolderAsync(SetView set, bool isWiped, CancellationToken cancellationToken)
     {

@@ -4,9 +4,9 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Terminates a member that has not released the identity. It escalates until a step has visibly worked: kill the client, delete the pod,
-/// fence the machine. A machine whose kubelet is lost is fenced before the deletion. Each step has a timeout. The caller holds the
-/// validator's lock.
+/// Terminates a member that has not released the identity, escalating until a step has provably worked: kill the client, delete the pod,
+/// fence the machine. If the kubelet is unreachable, the machine is fenced before the pod is deleted. Each step has a timeout. The caller
+/// holds the validator's lock.
 /// </summary>
 internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
@@ -14,7 +14,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     private static readonly TimeSpan s_killDeadline = TimeSpan.FromSeconds(8);
 
     /// <summary>
-    /// A kubelet that works ends a small pod in 2 to 4 seconds. A client that has crashed may need longer to free its memory.
+    /// How long to wait for a deleted pod before fencing. A healthy kubelet terminates a small pod in 2 to 4 seconds, but a crashed client
+    /// may need longer to free its memory.
     /// </summary>
     private static readonly TimeSpan s_endBeforePowerCut = TimeSpan.FromSeconds(10);
 
@@ -37,7 +38,7 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         SwitchSteps.ThrowIfRestartsStaked(pair, member);
         await steps.CheckTermAsync(pair, term, cancellationToken);
 
-        // Kubelet keeps the log of one ended container, so the kill would already displace that of a crash.
+        // Save the log first. The kubelet keeps the log of only one terminated container, so the kill would replace the crash log.
         await KeepLogAsync(member, cancellationToken);
         if (rights.MayWork)
         {
@@ -59,8 +60,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         return await DeleteThenEscalateAsync(pair, member, term, rights, cancellationToken);
     }
 
-    /// <summary>Removes what would delay the start of the newest holder, once its rival has ended and the term is restored.</summary>
-    /// <param name="pair">The pair as it was before that repair.</param>
+    /// <summary>Speeds up the start of the newest holder, after its rival has been terminated and the term is restored.</summary>
+    /// <param name="pair">The pair as it was before the rival was terminated.</param>
     public async Task UnblockHolderAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         if (pair.Claimants is not [var holder, ..])
@@ -100,8 +101,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     }
 
     /// <summary>
-    /// Terminates a member whose kubelet is lost. The fence comes first, because a deletion cannot be undone. If that kubelet received the
-    /// deletion late, it would terminate a client that may be voting again by then.
+    /// Terminates a member whose kubelet is unreachable. Fencing comes first, because a pod deletion cannot be undone: a kubelet that
+    /// received it late would terminate a client that may be voting again by then.
     /// </summary>
     private async Task<HolderEnd> FenceThenDeleteAsync(
         PairObservation pair,
@@ -234,7 +235,7 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     /// Raises the term, and deletes the pod that has mounted the old term. The deletion also avoids kubelet's restart backoff, and keeps a
     /// pod from 'validator manifest' from starting with the staked key when its machine boots.
     /// </summary>
-    /// <returns>The uid of that pod; null when there was none.</returns>
+    /// <returns>The UID of the deleted pod; null if there was no pod.</returns>
     private async Task<string?> RevokeAndDeleteAsync(
         PairObservation pair,
         PairMember member,
@@ -276,14 +277,14 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     private sealed record KillResult(KubeletSign Kubelet, bool IsRevoked = false);
 }
 
-/// <summary>What <see cref="HolderLadder"/> may do to one member.</summary>
+/// <summary>The actions that <see cref="HolderLadder"/> is allowed to take against one member.</summary>
 internal sealed record LadderRights
 {
-    /// <param name="cause">Why no milder step has ended the member.</param>
+    /// <param name="cause">The reason why no earlier step has terminated the member.</param>
     /// <param name="isPodDeleted">True if the client will terminate anyway, so new votes are no reason to abort.</param>
     public delegate Task PowerCut(string cause, bool isPodDeleted, CancellationToken cancellationToken);
 
-    /// <summary>Completes when the machine is certainly off. Null if it cannot be fenced.</summary>
+    /// <summary>Fences the machine, and completes once it is confirmed to be off. Null if the machine cannot be fenced.</summary>
     public PowerCut? CutPowerAsync { get; init; }
 
     /// <summary>True if the member may be a working holder, so <see cref="ConfirmAsync"/> also runs before the first step.</summary>

@@ -60,7 +60,9 @@ internal sealed class IdentitySwitch(
         return course.HasTaken;
     }
 
-    /// <summary>Gives a vacant identity to a node. It waits for unresponsive members, and accepts any holder that appears.</summary>
+    /// <summary>
+    /// Gives an identity that has no holder to a node. Waits for unresponsive members, and accepts any holder that appears.
+    /// </summary>
     public Task GiveAsync(ValidatorSpec validator, string target, CancellationToken cancellationToken) =>
         MoveAsync(
             new(validator, target)
@@ -72,7 +74,9 @@ internal sealed class IdentitySwitch(
             cancellationToken
         );
 
-    /// <summary>Before a node goes down: moves the identity to its spare, if the node has it or has begun to hand it over.</summary>
+    /// <summary>
+    /// Moves the identity to the spare before a node goes down, if the node holds the identity or has begun to hand it over.
+    /// </summary>
     public async Task MoveAwayAsync(ValidatorSpec validator, string node, CancellationToken cancellationToken)
     {
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
@@ -123,10 +127,10 @@ internal sealed class IdentitySwitch(
     }
 
     /// <summary>
-    /// Closes the history entry of an unsuccessful switch now that the validator works, and writes the holder's record if it is missing.
+    /// Closes the history entry of an unsuccessful switch once the validator works again, and writes the holder's record if it is missing.
     /// </summary>
-    /// <returns>The entry that it has closed; null for none.</returns>
-    /// <exception cref="SlipwayException">The holder is not seen to work.</exception>
+    /// <returns>The closed entry, or null if none was closed.</returns>
+    /// <exception cref="SlipwayException">No votes of the holder were observed.</exception>
     public async Task<SwitchEntry?> NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
@@ -173,7 +177,7 @@ internal sealed class IdentitySwitch(
         await steps.RaiseTermAsync(await pairs.ObserveAsync(validator, cancellationToken), term, cancellationToken);
     }
 
-    /// <summary>Takes the identity from all members permanently. An unreachable member only has its record revoked.</summary>
+    /// <summary>Permanently removes the identity from all members. For an unreachable member, only its record is revoked.</summary>
     public async Task RetireAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);

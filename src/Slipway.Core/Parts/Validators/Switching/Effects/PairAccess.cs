@@ -6,10 +6,10 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     /// <summary>A valid record has fewer than 40 characters. The length is limited because records are sent back in a URL.</summary>
     private const int MaxRecordLength = 200;
 
-    /// <summary>An observation may have to wait 10 seconds for a running step to release its lock.</summary>
+    /// <summary>The default timeout. An observation may have to wait 10 seconds for a running step to release its lock.</summary>
     private static readonly TimeSpan s_usualTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>The timeout for a node that is presumed dead. It includes the 2 seconds that a frozen client takes.</summary>
+    /// <summary>The timeout for a node that is presumed dead. It includes the 2-second RPC timeout for a frozen client.</summary>
     public static TimeSpan ShortTimeout { get; } = TimeSpan.FromSeconds(4);
 
     /// <summary>A switch between two responsive clients completes its steps within this time.</summary>
@@ -29,11 +29,14 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     {
         var pair = await ObserveOnceAsync(validator, options, cancellationToken);
 
-        // Two holders are confirmed by a second observation, because responses from before and after a switch look the same.
+        // Confirm two holders with a second observation, because one response from before a switch and one from after it also look like two
+        // holders.
         return pair.Rival is null ? pair : await ObserveOnceAsync(validator, options with { Known = [] }, cancellationToken);
     }
 
-    /// <summary>Observes a pair for a plan. A state that a running switch would explain is observed again once that has passed.</summary>
+    /// <summary>
+    /// Observes a pair for a plan. If the pair may be in the middle of a switch, waits for the switch to finish and observes again.
+    /// </summary>
     public async Task<PairObservation> ObserveSettledAsync(
         ValidatorSpec validator,
         ObservationOptions options,
@@ -64,8 +67,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     }
 
     /// <summary>
-    /// Checks whether the Solana cluster has halted during an interrupted switch. A small cluster does that, and resumes only when the
-    /// switch finishes. Every member must have stalled, because a single stalled node may just be cut off.
+    /// Checks whether the Solana cluster has halted because of an interrupted switch. A small cluster can halt that way, and resumes only
+    /// when the switch finishes. Every member must have stalled, because a single stalled node may just be cut off.
     /// </summary>
     public async Task<bool> HasClusterStoppedAsync(PairObservation pair, CancellationToken cancellationToken)
     {
@@ -254,7 +257,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     }
 
     /// <summary>
-    /// Finds the vote account's identity, and asks slow clients again. Without it, a holder would look like a failed take.
+    /// Finds the identity that the vote account names, and queries slow clients again if needed. Without that identity, a holder would look
+    /// like a node that failed to take over.
     /// </summary>
     private async Task<string?> FindAccountIdentityAsync(PairObservation pair, CancellationToken cancellationToken)
     {
@@ -294,7 +298,7 @@ internal sealed record ObservationOptions
     /// <summary>Members that were unresponsive a moment ago. They are not queried again while they have the same pod.</summary>
     public IReadOnlyList<PairMember> Known { get; init; } = [];
 
-    /// <summary>True to give clients the longer RPC timeout of a step, so that a slow new holder does not appear dead.</summary>
+    /// <summary>True to use the longer RPC timeout of a switch step, so that a slow new holder does not appear dead.</summary>
     public bool IsPatient { get; init; }
 
     /// <summary>

@@ -10,8 +10,8 @@ internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
 
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(MaxSeconds + 5);
 
-    /// <returns>The vote history that the step has printed, a line for each file.</returns>
-    /// <exception cref="SlipwayException">The step may have been done in part.</exception>
+    /// <returns>The vote history that the step printed, one line per file.</returns>
+    /// <exception cref="SlipwayException">The step failed, and may have been partly executed.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(PairObservation pair, HolderStep step, CancellationToken cancellationToken)
     {
         var result = await kubernetes.ExecInClientAsync(step.Member.Set, Command(pair, step), s_deadline, cancellationToken);
@@ -88,12 +88,12 @@ internal sealed record HolderStep(string Name, PairMember Member, string? Identi
         ];
 }
 
-/// <summary>A step that is waiting in its pod for the vote history. If it is disposed unfinished, it changes nothing.</summary>
+/// <summary>A step that is waiting in its pod for the vote history. Disposing it before it finishes changes nothing.</summary>
 internal sealed class StartedStep(HolderStep step, IStartedCommand command) : IDisposable
 {
     public string Node => step.Member.Node;
 
-    /// <summary>Sends the vote history and completes the step. It cannot be cancelled, because nobody votes until it is done.</summary>
+    /// <summary>Sends the vote history and completes the step. This cannot be cancelled, because no node votes until it is done.</summary>
     public async Task FinishAsync(IReadOnlyList<string> history)
     {
         var input = Encoding.UTF8.GetBytes(string.Concat(history.Append("end").Select(line => $"{line}\n")));

@@ -2,7 +2,7 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>The state of one switch: the node that it is heading for, and whether it may turn back to the other one.</summary>
+/// <summary>The state of one switch: its current target, and whether it may fall back to the other node.</summary>
 internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 {
     /// <summary>Each of two nodes gets two attempts.</summary>
@@ -19,10 +19,10 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
             hung: request.IsTargetHung ? request.Target : null
         );
 
-    /// <summary>The node that was last seen to have the identity; null while none has.</summary>
+    /// <summary>The node that was last observed with the identity; null while no node has it.</summary>
     public string? Holder { get; set; }
 
-    /// <summary>A node was told to take the identity.</summary>
+    /// <summary>True once a node has been sent the command to take the identity.</summary>
     public bool HasTaken { get; set; }
 
     public Moment MovedAt { get; private set; } = clock.Now;
@@ -30,12 +30,11 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     public Backoff Backoff { get; private set; } = clock.StartBackoff();
 
     /// <summary>
-    /// The other node, which becomes the target if the current target fails. Null while there is none, as is always the case before the
-    /// switch has begun.
+    /// The node that becomes the target if the current target fails. Null if there is none, which is always the case before the first move.
     /// </summary>
     public string? Fallback { get; private set; }
 
-    /// <summary>Why the switch first turned back; null while it has not.</summary>
+    /// <summary>The failure that first made the switch fall back; null if it has not fallen back.</summary>
     public SlipwayException? FirstFailure { get; private set; }
 
     /// <summary>True after the first move. From then on, the switch continues until a node has the identity.</summary>
@@ -54,7 +53,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
         Backoff = clock.StartBackoff();
     }
 
-    /// <summary>Lets the switch turn back to this node, unless it is the target.</summary>
+    /// <summary>Makes this node the fallback, unless it is the target.</summary>
     public void AllowTurningBackTo(string node)
     {
         if (node != Target)
@@ -63,7 +62,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
         }
     }
 
-    /// <summary>Begins a resumed switch, which may turn back to the node that has released the identity.</summary>
+    /// <summary>Marks a resumed switch as begun. The node that released the identity becomes the fallback.</summary>
     public void NoteSource(string node)
     {
         if (!HasBegun)
@@ -73,7 +72,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
         }
     }
 
-    /// <summary>Leaves only the target to try, because a machine without power cannot take the identity back.</summary>
+    /// <summary>Clears the fallback, because a fenced machine cannot take the identity back.</summary>
     public void NotePowerCut()
     {
         HasBegun = true;
@@ -88,7 +87,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
             return;
         }
 
-        // A switch that has begun may turn back to its previous target, unless it has a third node for that.
+        // Once the switch has begun, the previous target becomes the fallback, unless a third node already is the fallback.
         if (HasBegun && (Fallback is null || Fallback == node))
         {
             Fallback = Target;
@@ -98,7 +97,7 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     }
 
     /// <summary>
-    /// Counts a failure of the target, and decides whether to try the fallback. While a node has the identity, the switch turns back at
+    /// Counts a failure of the target, and decides whether to try the fallback. While a node has the identity, the switch falls back at
     /// most once.
     /// </summary>
     public bool AllowsAnotherAttempt()

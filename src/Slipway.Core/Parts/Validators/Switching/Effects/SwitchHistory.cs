@@ -13,7 +13,7 @@ internal sealed class SwitchHistory(ICluster kubernetes)
 
     private const int MaxEntries = 10;
 
-    /// <returns>The newest entry comes first. A damaged list counts as empty.</returns>
+    /// <returns>The entries, newest first; empty if the stored list is invalid.</returns>
     public async Task<IReadOnlyList<SwitchEntry>> ReadAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         var text = (await kubernetes.GetAsync(Map(validator, "").Id, cancellationToken)).FieldText("data", Key);

@@ -4,8 +4,8 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Runs one switch: it observes the pair, looks the move up in <see cref="Handover.NextMove"/>, and makes it. No step is undone. When the
-/// target fails, the previous holder becomes the target, and the same loop continues.
+/// Runs one switch as a loop: observe the pair, look up the move in <see cref="Handover.NextMove"/>, and execute it. No step is ever
+/// undone. If the target fails, the previous holder becomes the target and the same loop continues.
 /// </summary>
 internal sealed class SwitchLoop(
     SwitchRequest request,
@@ -20,13 +20,13 @@ internal sealed class SwitchLoop(
     RunClock clock
 ) : IAsyncDisposable
 {
-    /// <summary>How long a member has to respond, and how long a target has to get ready while nobody votes.</summary>
+    /// <summary>How long a member has to respond, and how long a target has to become ready while no node votes.</summary>
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>How long the previous holder has to get ready while the new holder does not vote.</summary>
     private static readonly TimeSpan s_handBackTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The validator's lock; null from a wait that has released it until <see cref="RelockAsync"/>.</summary>
+    /// <summary>The validator's lock. Null after a wait has released it, until <see cref="RelockAsync"/> acquires it again.</summary>
     private IAsyncDisposable? _lock;
 
     /// <summary>Members that were unresponsive a moment ago. An observation that follows immediately does not wait for them.</summary>
@@ -96,7 +96,7 @@ internal sealed class SwitchLoop(
         }
         catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.CallLost && course.HasBegun)
         {
-            // The lock is kept. The call may have been carried out, which only the next observation shows.
+            // Keep the lock. The call may have taken effect, which only the next observation shows.
             return new MoveResult.Waiting(error.Found ?? error.Message);
         }
         catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.Refused && error.Node != Target)
@@ -109,13 +109,16 @@ internal sealed class SwitchLoop(
         }
         catch (SlipwayException error) when (SwitchFailures.KindOf(error) == SwitchFault.VotesElsewhere)
         {
-            // If a late renewal has lost the lock, the votes come from the switch of the run that took it over.
+            // If the lock was lost because of a late renewal, the votes come from a switch by the run that took the lock over.
             await locks.ThrowIfLostAsync();
             throw;
         }
     }
 
-    /// <summary>Notes the refusal for the next move. After a repeated refusal, the switch waits first, and keeps the lock.</summary>
+    /// <summary>
+    /// Records that a node other than the target refused a step. After a repeated refusal, the switch waits before it retries, and keeps
+    /// the lock.
+    /// </summary>
     private MoveResult HandleRefusalOfOther(SlipwayException error)
     {
         log.Notice($"{error.Message}: {error.Found}", warning: true);
@@ -223,7 +226,7 @@ internal sealed class SwitchLoop(
     }
 
     /// <summary>Changes the target if the other member may take over sooner.</summary>
-    /// <returns>The target, and the member that is most in its way.</returns>
+    /// <returns>The target, and the other member whose state most obstructs the switch.</returns>
     private async Task<(PairMember Target, PairMember? Other)> ChooseTargetAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         var target = pair.On(Target) ?? throw SwitchFailures.NotAsInSpec(Name);
@@ -248,14 +251,14 @@ internal sealed class SwitchLoop(
         CancellationToken cancellationToken
     )
     {
-        // The target is left running while the holder starts. Ending it raises the term, which could revoke the holder's record.
+        // Leave the target running while the holder starts. Terminating it would raise the term, which could revoke the holder's record.
         var isHolderStarting = other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null };
         if (isHolderStarting && move is SwitchMove.EndTarget or SwitchMove.RestartHungTarget)
         {
             return await obstacles.ExplainSilenceAsync(pair, target, cancellationToken);
         }
 
-        // A take without a vote history first watches for votes, which also shows that the target replays.
+        // Taking the identity without a vote history starts by watching for votes, which also proves that the target is replaying.
         var watchesFirst = move == SwitchMove.Take && Handover.Find(pair).Source is null;
         var isReplayWatched = request.Policy.HasSeenTargetReplay || watchesFirst;
         return move switch
@@ -271,7 +274,7 @@ internal sealed class SwitchLoop(
         };
     }
 
-    /// <summary>Lets the rightful holder finish its start. Ending it would discard its progress and its vote history.</summary>
+    /// <summary>Lets the rightful holder finish starting. Terminating it would discard its progress and its vote history.</summary>
     /// <returns>The result that replaces the move; null if the move can be made now.</returns>
     private async Task<MoveResult?> DeferForRestartAsync(
         SwitchMove move,
@@ -286,7 +289,7 @@ internal sealed class SwitchLoop(
             _ => null,
         };
 
-    /// <returns>Null if the target can be ended now.</returns>
+    /// <returns>Null if the target can be terminated now.</returns>
     private async Task<MoveResult?> DeferEndWhileStartingAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
         if (course.StateOf(pair, target) != MemberState.Silent || !await obstacles.IsStillStartingAsync(pair, target, cancellationToken))
@@ -303,7 +306,7 @@ internal sealed class SwitchLoop(
         return new MoveResult.Waiting(await obstacles.ExplainSilenceAsync(pair, target, cancellationToken));
     }
 
-    /// <summary>A target that cannot catch up is noted as stuck, which changes the next move.</summary>
+    /// <summary>Waits while the target catches up. A target that cannot catch up is marked as stuck, which changes the next move.</summary>
     /// <returns>Null if the switch can finish now.</returns>
     private async Task<MoveResult?> DeferFinishWhileCatchingUpAsync(PairObservation pair, CancellationToken cancellationToken)
     {
@@ -348,10 +351,10 @@ internal sealed class SwitchLoop(
         return hasLastedLongEnough ? null : $"the validator of {member.Node} does not respond";
     }
 
-    /// <summary>Turns back if the fallback is ready sooner. Otherwise the switch waits for the target, without the lock.</summary>
+    /// <summary>Switches to the fallback if it is ready before the target. Otherwise, releases the lock and waits for the target.</summary>
     private async Task<MoveResult> TurnBackOrUnlockAsync(PairObservation pair, string reason, CancellationToken cancellationToken)
     {
-        // The time for slow responses counts against the target too, because nobody votes meanwhile.
+        // Time spent on slow responses also counts against the target, because no node votes meanwhile.
         if (
             course.FindUsableFallback(pair) is { } fallback
             && !course.MovedAt.IsWithin(s_answerTimeout)

@@ -4,7 +4,7 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Makes the moves of one switch, each from its steps and waits. The caller holds the validator's lock.</summary>
+/// <summary>Executes the moves of one switch, each as a sequence of steps and waits. The caller holds the validator's lock.</summary>
 internal sealed class SwitchMoves(
     SwitchRequest request,
     SwitchCourse course,
@@ -16,12 +16,14 @@ internal sealed class SwitchMoves(
     RunClock clock
 )
 {
-    /// <summary>Each of two nodes may be ended twice.</summary>
+    /// <summary>Each of the two nodes may be terminated twice.</summary>
     private const int MaxEnds = 4;
 
     private readonly VacancyWatch _vacancy = new(waits, clock);
 
-    /// <summary>When the first holder was told to release the identity; null if the switch began with another move.</summary>
+    /// <summary>
+    /// The time at which the original holder was asked to release the identity; null if the switch began with another move.
+    /// </summary>
     private Moment? _firstReleasedAt;
 
     private string Target => course.Target;
@@ -68,7 +70,7 @@ internal sealed class SwitchMoves(
         using var take = await steps.ConnectForTakeAsync(pair, target, term, window, cancellationToken);
         await request.Guard.ConfirmAsync(pair, holder, cancellationToken);
 
-        // From here on nobody votes, so Ctrl-C must not come between the two steps.
+        // This is the last chance to cancel. No node votes between the release and the take, so Ctrl-C must not interrupt them.
         cancellationToken.ThrowIfCancellationRequested();
         NoteRelease(holder);
         var (_, history) = await steps.ReleaseAsync(pair, holder, Target, term, window.ForRelease(), CancellationToken.None);
@@ -99,7 +101,7 @@ internal sealed class SwitchMoves(
         course.AllowTurningBackTo(holder.Node);
     }
 
-    /// <summary>Gives the target an identity that no member has, once it is certain that nobody votes with it.</summary>
+    /// <summary>Gives the target an identity that no member holds, once it is certain that no machine votes with it.</summary>
     private async Task<MoveResult> TakeAsync(PairObservation observed, PairMember target, CancellationToken cancellationToken)
     {
         // A resumed switch keeps its term, which ties the records of the source and the target together.
@@ -127,14 +129,17 @@ internal sealed class SwitchMoves(
         return MoveResult.ObserveAgain;
     }
 
-    /// <summary>A kubelet with a stale copy of the ConfigMap may have restarted a terminated member with the identity.</summary>
+    /// <summary>
+    /// True if a terminated member claims the identity again. A kubelet with a stale copy of the ConfigMap may have restarted it as the
+    /// holder.
+    /// </summary>
     private async Task<bool> HasEndedMemberReturnedAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         var ended = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
         return await pairs.AnyClaimsIdentityAsync(pair, ended, cancellationToken);
     }
 
-    /// <summary>Records the bystanders as spares, prepares the target, and makes the source release the identity.</summary>
+    /// <summary>Records the uninvolved members as spares, prepares the target, and makes the source release the identity.</summary>
     private async Task<PreparedTake> PrepareTakeAsync(
         PairObservation pair,
         PairMember? source,
@@ -222,7 +227,7 @@ internal sealed class SwitchMoves(
         CancellationToken cancellationToken
     )
     {
-        // A failover's guard always throws for the node that the failover chose. The ladder's rights lack this check for that node.
+        // A failover's guard always throws if this is the node that the failover chose. LadderRights has no such check for that node.
         await request.Guard.ConfirmAsync(pair, target, cancellationToken);
         if (!course.HasBegun)
         {

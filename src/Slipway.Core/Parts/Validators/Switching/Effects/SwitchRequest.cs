@@ -27,13 +27,13 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     /// <summary>The members that were already unresponsive during planning. They get no more time to respond.</summary>
     public IReadOnlyList<PairMember> Silent { get; init; } = [];
 
-    /// <summary>When the plan observed <see cref="Silent"/>.</summary>
+    /// <summary>The time at which the plan observed the members in <see cref="Silent"/>.</summary>
     public Moment? PlannedAt { get; init; }
 
-    /// <summary>The nodes that may replace the target if they are ready first while nobody votes.</summary>
+    /// <summary>The nodes that may replace the target if they become ready first while no node votes.</summary>
     public IReadOnlyList<string> Alternatives { get; init; } = [];
 
-    /// <summary>An operator has confirmed that these machines are switched off.</summary>
+    /// <summary>The machines that an operator has confirmed to be powered off.</summary>
     public IReadOnlyList<string> SwitchedOff { get; init; } = [];
 
     /// <summary>True if the plan found that the target is <see cref="MemberState.Stuck"/>.</summary>
@@ -76,12 +76,14 @@ internal interface ISwitchGuard
     /// <exception cref="SlipwayException">The outage cannot be confirmed now.</exception>
     Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken);
 
-    /// <summary>Decides what <see cref="HolderLadder"/> may do to a member.</summary>
+    /// <summary>Returns the actions that <see cref="HolderLadder"/> is allowed to take against a member.</summary>
     LadderRights FindRights(PairObservation pair, PairMember member);
 }
 
-/// <summary>The guard of a switch that an operator or a rollout has started. It has no outage to confirm, and cuts no power.</summary>
-/// <param name="switchedOff">An operator has confirmed that these machines are switched off.</param>
+/// <summary>
+/// The guard for a switch that an operator or a rollout started. It has no outage to confirm, and never fences a machine.
+/// </summary>
+/// <param name="switchedOff">The machines that an operator has confirmed to be powered off.</param>
 internal sealed class AttendedGuard(IReadOnlyList<string> switchedOff) : ISwitchGuard
 {
     public string? From => null;

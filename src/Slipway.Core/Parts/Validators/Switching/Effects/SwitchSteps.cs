@@ -6,18 +6,18 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Makes the changes of a switch, and writes each into the journal. The caller holds the validator's lock.</summary>
+/// <summary>Executes the individual changes of a switch, and records each in the journal. The caller holds the validator's lock.</summary>
 internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
     public long NextTerm(PairObservation pair) => Handover.NextTerm(pair, time.GetUtcNow());
 
-    /// <summary>Tests what a take needs while a failure is still harmless: the key, the disk and the admin socket.</summary>
+    /// <summary>Checks the target's key, disk and admin socket before it takes the identity, while a failure is still harmless.</summary>
     /// <returns>The target with its new record.</returns>
     public async Task<PairMember> PrepareAsync(PairObservation pair, PairMember target, long term, CancellationToken cancellationToken)
     {
         if (pair.Identity != pair.AccountIdentity && pair.Identity != pair.LastIdentity)
         {
-            // After the release, nothing else would show the vote account's previous identity.
+            // Record the voting identity first. After the release, nothing else would show the vote account's previous identity.
             await WriteTermAsync(pair, pair.Term, "note the identity that votes", cancellationToken);
         }
 
@@ -26,7 +26,9 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         return target with { Record = step.Next };
     }
 
-    /// <summary>Records members as spares. The new record also invalidates any take that is still in flight to them.</summary>
+    /// <summary>
+    /// Records members as spares. The new record also invalidates any command to take the identity that is still in flight to them.
+    /// </summary>
     public async Task MarkSparesAsync(PairObservation pair, IEnumerable<PairMember> members, long term, CancellationToken cancellationToken)
     {
         foreach (var member in members)
@@ -67,7 +69,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         return (member with { Record = step.Next }, history);
     }
 
-    /// <summary>Opens the connection for a take. Nothing changes before <see cref="TakeAsync"/>.</summary>
+    /// <summary>Opens the connection for the step that takes the identity. Nothing changes before <see cref="TakeAsync"/>.</summary>
     public Task<StartedStep> ConnectForTakeAsync(
         PairObservation pair,
         PairMember target,
@@ -81,7 +83,9 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
             cancellationToken
         );
 
-    /// <param name="releasedAt">When the first holder was told to release the identity; null if the switch began otherwise.</param>
+    /// <param name="releasedAt">
+    /// The time at which the original holder was asked to release the identity; null if the switch began with another move.
+    /// </param>
     public async Task TakeAsync(PairObservation pair, StartedStep take, IReadOnlyList<string> history, Moment? releasedAt)
     {
         await effects.StepAsync(take.Node, "take the staked identity", () => take.FinishAsync(history));
@@ -91,7 +95,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         log.Notice($"{take.Node} is the holder of {pair.Name}{gap}");
     }
 
-    /// <summary>Makes the voter's record valid, and puts the newest term into the ConfigMap.</summary>
+    /// <summary>Ensures that the voting node has a valid holder record, and writes the newest term to the ConfigMap.</summary>
     public async Task RecordAsync(PairObservation pair, CancellationToken cancellationToken)
     {
         if (pair.Voter is { } voter && voter != pair.Recorded)
@@ -115,7 +119,8 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         );
 
     /// <summary>
-    /// Raises the term in a dry run. If Kubernetes refused the term after a client was terminated, no node could take over.
+    /// Checks in a dry run that the term can be raised. If Kubernetes rejected the new term after a client was terminated, no node could
+    /// take over.
     /// </summary>
     public async Task CheckTermAsync(PairObservation pair, long term, CancellationToken cancellationToken)
     {
@@ -139,7 +144,10 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
     public Task RaiseTermAsync(PairObservation pair, long term, CancellationToken cancellationToken) =>
         term <= pair.Term ? Task.CompletedTask : WriteTermAsync(pair, term, "revoke the records of previous holders", cancellationToken);
 
-    /// <summary>Kubelet refreshes a mounted ConfigMap about once a minute, and at once when the pod's annotations change.</summary>
+    /// <summary>
+    /// Annotates the pod to refresh its mounted ConfigMap. The kubelet refreshes mounts about once a minute, but immediately when the pod's
+    /// annotations change.
+    /// </summary>
     public Task RefreshMountsAsync(PairMember member, CancellationToken cancellationToken)
     {
         var metadata = new JsonObject { ["annotations"] = new JsonObject { ["slipway.dev/refreshed"] = $"{time.GetUtcNow():O}" } };

@@ -6,33 +6,37 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Watches the slots and the votes for a switch, until its next step is safe. It changes nothing.</summary>
 internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog log, RunClock clock)
 {
-    /// <summary>After this many slots, the vote account shows any vote that is too new to be a previous holder's.</summary>
+    /// <summary>
+    /// The number of slots to watch. After this many, the vote account would show a vote that is too new to come from a previous holder.
+    /// </summary>
     public const int WatchedSlots = 24;
 
     /// <summary>
-    /// A validator votes at most to the end of the leader's four slots, and may have been some slots ahead of its spare. The client never
-    /// votes on a slot that is final, so a holder without a vote history waits until this many more are.
+    /// A holder without a vote history waits until this many further slots are final, because the client never votes on a final slot. The
+    /// margin covers a previous holder that was some slots ahead of its spare and voted up to the end of a leader's four slots.
     /// </summary>
     private const int QuietSlots = 32;
 
     /// <summary>After this long, a wait for slots ends and the pair is observed again.</summary>
     private static readonly TimeSpan s_round = TimeSpan.FromSeconds(10);
 
-    /// <summary>A new holder's first vote shows within 4 seconds.</summary>
+    /// <summary>The short timeout for a new holder's first vote, which normally appears within 4 seconds.</summary>
     private static readonly TimeSpan s_firstVoteTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan s_waitTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>While an identity has no holder, each second of waiting costs votes.</summary>
+    /// <summary>The polling interval. It is short, because every second without a holder costs votes.</summary>
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(250);
 
     public static SwitchWaits For(RunContext run) => new(PairAccess.For(run), run.Kubernetes, run.Log, run.Clock);
 
     private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
 
-    /// <summary>Waits until the target has replayed the identity's last leader slots, and the next ones are far enough.</summary>
-    /// <param name="isUrgent">The holder is known not to work.</param>
-    /// <returns>Either the slots for the take, or why there are none yet.</returns>
+    /// <summary>
+    /// Waits until the target has replayed the identity's last leader slots, and its next leader slots are far enough away.
+    /// </summary>
+    /// <param name="isUrgent">True if the holder is known to have failed, which allows a shorter margin.</param>
+    /// <returns>Either the slot window for taking the identity, or the reason why there is no window yet.</returns>
     public async Task<(SlotWindow? Window, string? Obstacle)> AwaitWindowAsync(
         PairObservation pair,
         string target,
@@ -48,7 +52,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             var slotBefore = search.ReplayedSlot;
             var (obstacle, asked) = await clock.AskAsync(() => PollAsync(search.CheckAsync, s_round, cancellationToken));
 
-            // Leader slots and their margins may outlast a round. Without a holder, polling continues so that no time is lost.
+            // Leader slots and their margins may last longer than one round. Without a holder, keep polling so that no time is lost.
             var mayKeepWaiting = pair.Voter is null && search.ReplayedSlot != slotBefore && !asked.IsAfter(began, s_waitTimeout);
             if (obstacle is null || !mayKeepWaiting)
             {
@@ -57,7 +61,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         }
     }
 
-    /// <summary>Waits until an identity that no member has can be taken: nobody votes with it, and no leader slot is near.</summary>
+    /// <summary>Waits until an identity without a holder can be taken: no machine votes with it, and no leader slot is near.</summary>
     /// <returns>A window or an obstacle. Both are null on a halted cluster, where no leader slot can begin.</returns>
     public async Task<(SlotWindow? Window, string? Obstacle)> AwaitVacancyAsync(
         PairObservation pair,
@@ -105,9 +109,11 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// Watches the vote account for a number of slots, because a node with a stalled replay sees no votes however long it waits. Without a
     /// vote history, it also waits until every slot that a previous holder could have voted on is final.
     /// </summary>
-    /// <param name="vacancy">A completed watch is noted in it.</param>
-    /// <returns>The target's replayed slot. The problem is null if nobody votes, and otherwise says why that is unknown.</returns>
-    /// <exception cref="SlipwayException">Unsafe: somebody votes with the identity.</exception>
+    /// <param name="vacancy">Receives the result of a completed watch.</param>
+    /// <returns>
+    /// The target's replayed slot, and a problem. The problem is null if no machine votes, and otherwise says why that is unknown.
+    /// </returns>
+    /// <exception cref="SlipwayException">Unsafe: another machine votes with the identity.</exception>
     private async Task<(long Slot, string? Problem)> AwaitSilenceAsync(
         PairObservation pair,
         string target,
@@ -156,7 +162,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         return vacancy.Baseline is { } baseline ? NewestSlot(baseline) : null;
     }
 
-    /// <summary>Checks whether a member sees votes that are too new to be the last ones of a previous holder.</summary>
+    /// <summary>Checks whether a member sees votes that are too new to be a previous holder's last votes.</summary>
     public async Task<bool> SeesVotesAsync(PairObservation pair, string witness, CancellationToken cancellationToken)
     {
         try
@@ -216,7 +222,9 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         return null;
     }
 
-    /// <summary>Waits until the holder votes and its replay advances. Both are needed, because a stalled holder votes too.</summary>
+    /// <summary>
+    /// Waits until the holder votes and its replay advances. Both are needed, because a stalled holder still sends skip votes.
+    /// </summary>
     /// <param name="failsFast">True for a short wait, because another member could take over or an operator must be alerted.</param>
     public async Task AwaitVotesAsync(PairObservation pair, string holder, bool failsFast, CancellationToken cancellationToken)
     {
@@ -301,7 +309,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
                 return null;
             }
 
-            // A holder that is starting, or far behind, makes no blocks that a longer wait would save.
+            // Use the shorter margin for a holder that is starting or far behind, because it produces no blocks that a longer wait would
+            // save.
             if (_margin == LeaderMargin.Full && await IsFarBehindAsync(pair.Voter?.Node ?? target, slot, cancellationToken))
             {
                 _margin = LeaderMargin.Least;
@@ -322,7 +331,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         }
     }
 
-    /// <summary>The state of one watch for votes with a vacant identity.</summary>
+    /// <summary>The state of one watch for votes by an identity that has no holder.</summary>
     private sealed class SilenceWatch(ValidatorRpc rpc, PairObservation pair, bool hasHistory)
     {
         /// <summary>The slot at which the watch starts. Unless the caller sets it, it is null until the first response.</summary>
@@ -406,12 +415,12 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     }
 }
 
-/// <summary>What is known of an identity that no member has.</summary>
+/// <summary>The known facts about an identity that no member holds.</summary>
 /// <param name="IsFresh">True if this run has just seen the holder release the identity.</param>
 /// <param name="Baseline">The chain's progress, read after the last holder was terminated; null to read it now.</param>
 internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Baseline = null)
 {
-    /// <summary>The slot since which a completed watch saw no vote, so that the next watch need not start over.</summary>
+    /// <summary>The slot since which a completed watch saw no vote. The next watch continues from this slot.</summary>
     public long? SilentSince { get; private set; }
 
     /// <param name="firstSlot">The slot at which a completed watch started; null if there was no such watch.</param>

@@ -49,7 +49,10 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
             : silence;
     }
 
-    /// <returns>Null while the target's record is unread, because the target may then be the newer holder.</returns>
+    /// <returns>
+    /// The recorded holder to suggest restarting, or null. Null while the target's record is unread, because the target may then be the
+    /// newer holder.
+    /// </returns>
     public static string? FindHolderToRestart(PairObservation pair, PairMember target) =>
         pair.Voter is null && !target.IsUnread && pair.Recorded?.Node != target.Node ? pair.Recorded?.Node : null;
 

@@ -2,10 +2,10 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Makes sure that no one votes with a vacant identity before a take. It remembers what earlier moves have proved.</summary>
+/// <summary>Ensures that no machine votes with an identity before the target takes it. Reuses the results of earlier watches.</summary>
 internal sealed class VacancyWatch(SwitchWaits waits, RunClock clock)
 {
-    /// <summary>For this long after a release, the switch assumes that no one has started the identity elsewhere.</summary>
+    /// <summary>For this long after a release, the switch assumes that the identity has not been started elsewhere.</summary>
     private static readonly TimeSpan s_freshReleaseAge = TimeSpan.FromSeconds(30);
 
     private Moment? _releasedAt;
@@ -22,13 +22,13 @@ internal sealed class VacancyWatch(SwitchWaits waits, RunClock clock)
         CancellationToken cancellationToken
     )
     {
-        // The watch starts at the observed slot only if there is no source, which may have voted after that observation.
+        // Start the watch at the observed slot only if there is no source, because a source may have voted after that observation.
         var baseline = !take.HasSource && take.Target.IsLevel ? take.Target.Votes : null;
         var wasJustReleased = _releasedAt?.IsWithin(s_freshReleaseAge) == true;
         var vacancy = new Vacancy(HasHistory: take.History.Count > 0, IsFresh: wasJustReleased, Baseline: baseline);
         vacancy.NoteProvenSilence(FindProvenSilence(pair.Term, take.PreviousRecord));
 
-        // The wait notes a completed watch in the vacancy. It is stored first, so that the result survives if the wait then throws.
+        // Store the vacancy before waiting, so that the result of a completed watch survives even if the wait then throws.
         _lastWatch = new(pair.Term, take.Target.Record, vacancy);
         return waits.AwaitVacancyAsync(pair, take.Target.Node, vacancy, cancellationToken);
     }
@@ -48,7 +48,7 @@ internal sealed class VacancyWatch(SwitchWaits waits, RunClock clock)
     private sealed record Watch(long Term, HolderRecord? TargetRecord, Vacancy Vacancy);
 }
 
-/// <summary>The result of the steps that precede the take of a vacant identity.</summary>
+/// <summary>The result of the steps that prepare the target to take an identity without a holder.</summary>
 /// <param name="Target">The target, with the record that these steps have written.</param>
 /// <param name="PreviousRecord">The target's record as it was observed before these steps.</param>
 /// <param name="HasSource">True if the pair has a <see cref="Handover.Source"/>.</param>
